@@ -9,16 +9,13 @@ import io.ashlar.testkit.process.KillCycles;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,7 +84,7 @@ class KillTest {
     checked = acknowledged.size();
     cycle++;
     if (cycle % 3 == 0) {
-      delete(directory.resolve("a"));
+      LocalCluster.delete(directory.resolve("a"));
     }
     if (cycle % 3 == 1 && cycle < CYCLES) {
       signal(b, "STOP");
@@ -98,14 +95,6 @@ class KillTest {
       throws IOException, InterruptedException {
     Process kill = new ProcessBuilder("kill", "-" + signal, String.valueOf(child.pid())).start();
     assertThat(kill.waitFor()).isZero();
-  }
-
-  private static void delete(Path path) throws IOException {
-    try (Stream<Path> files = Files.walk(path)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
   }
 
   /** Runs a node until it is killed. */

@@ -4,14 +4,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.conventions.FreePorts;
 import io.ashlar.network.Cluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Nodes in this JVM that talk over loopback, at ports that were free a moment ago. */
 final class LocalCluster implements AutoCloseable {
@@ -98,5 +102,16 @@ final class LocalCluster implements AutoCloseable {
   @Override
   public void close() {
     nodes.forEach(KvStore::close);
+  }
+
+  /** Deletes a directory with its content, if it exists. */
+  static void delete(Path path) throws IOException {
+    if (Files.exists(path)) {
+      try (Stream<Path> files = Files.walk(path)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
   }
 }

@@ -11,12 +11,12 @@ import java.util.function.IntConsumer;
 @SuppressWarnings("ImmutableEnumChecker") // records of immutable values
 enum Mutant {
   REPAIR_OVERWRITES_NEWER_DATA(
-      simulated(SimulatedCluster.Setting.of(BucketStorage.MEMORY), 0, "linearizable"),
+      simulated(0, "linearizable"),
       "version/Merge",
       "return stored.counter() > incomingFloor ? stored : incoming;",
       "return incoming == null ? stored : incoming;"),
   STAMPS_A_WRITE_TWICE(
-      simulated(SimulatedCluster.Setting.of(BucketStorage.MEMORY), 9, Workload.REVIVAL),
+      simulated(9, Workload.REVIVAL),
       "coordinator/WriteOperation",
       "      succeed(null);\n    } else {",
       // After its quorum, the write overtakes any newer one.
@@ -103,7 +103,7 @@ enum Mutant {
       "needsSync |= isSynced;",
       ""),
   KEEPS_THE_SIBLINGS_THAT_WERE_READ(
-      simulated(SimulatedCluster.Setting.of(BucketStorage.MEMORY), 0, "was replaced"),
+      simulated(0, "was replaced"),
       "replica/CallServer",
       "SiblingSet.of(stored).merge(0, context, 0)",
       "SiblingSet.of(stored)");
@@ -128,11 +128,11 @@ enum Mutant {
     return new Check(attempt -> Scripts.run(storage, script), 1, symptom);
   }
 
-  private static Check simulated(SimulatedCluster.Setting setting, int killer, String symptom) {
+  private static Check simulated(int killer, String symptom) {
     IntConsumer attempt =
         number -> {
           Throwable failure =
-              setting.check().run(KvSimulationTest.FIRST + killer + number).failure();
+              SimulatedCluster.check().run(KvSimulationTest.FIRST + killer + number).failure();
           if (failure != null) {
             throw new AssertionError("seed " + (killer + number) + ": " + failure, failure);
           }

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -50,14 +49,6 @@ class OperationsTest {
 
   private LocalCluster onDisk(String... names) {
     return LocalCluster.onDisk(directory, UnaryOperator.identity(), names);
-  }
-
-  private static void delete(Path path) throws IOException {
-    try (Stream<Path> files = Files.walk(path)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
   }
 
   private static void restartOneByOne(LocalCluster cluster, List<KvNode> nodes) {
@@ -131,11 +122,11 @@ class OperationsTest {
       data(nodes.get(0)).putAll(ENTRIES);
 
       bob.close();
-      delete(directory.resolve("bob"));
+      LocalCluster.delete(directory.resolve("bob"));
       Files.move(directory.resolve("copy"), directory.resolve("bob"));
       bob = LocalCluster.awaitServing(cluster.start("bob"));
       nodes.get(2).close();
-      delete(directory.resolve("cyd"));
+      LocalCluster.delete(directory.resolve("cyd"));
       LocalCluster.awaitServing(cluster.start("cyd"));
       nodes.get(0).close();
 

@@ -21,11 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of three to five nodes and a client for a minute, while links, processes, disks and
- * clocks fail and an operator changes the members.
+ * clocks fail and an operator changes the members. Each change comes with a {@link MoveFault} that
+ * is aimed at one {@link MoveStep}, in addition to the faults at random times.
  *
  * <p>Failures that destroy nothing strike any nodes at any time. Those that destroy acknowledged
  * data strike one node, and the next only when all serve again: more is beyond the promise of a
@@ -46,33 +46,28 @@ final class SimulatedCluster {
           FaultKind.CLOCK_DRIFT,
           FaultKind.CLOCK_JUMP);
 
-  /**
-   * The subject of a run.
-   *
-   * @param storage of all buckets; null to take it from the seed
-   * @param hasWrongClock whether one clock is wrong by an hour for a while
-   * @param hasSlowDisks whether a sync takes long, and crashes are frequent
-   */
-  record Setting(@Nullable BucketStorage storage, boolean hasWrongClock, boolean hasSlowDisks) {
-    static final Setting DEFAULTS = new Setting(null, false, false);
+  /** Returns the check of one seed, which also determines the {@link SwarmConfiguration}. */
+  static SimulationCheck check() {
+    return check(false);
+  }
 
-    static Setting of(BucketStorage storage) {
-      return new Setting(storage, false, false);
-    }
+  /** Returns a check with synced buckets on disks that are slow and often lose power. */
+  static SimulationCheck checkOnSlowDisks() {
+    return check(true);
+  }
 
-    SimulationCheck check() {
-      return SimulationCheck.of(simulation -> new SimulatedCluster(simulation, this).run())
-          .withOptions(builder -> {
-            builder.disk(node -> CrashFileSystem.create());
-            if (hasSlowDisks) {
-              builder.diskTime(Latency.exponential(Duration.ofMillis(10), Duration.ofMillis(40)));
-            }
-          });
-    }
+  private static SimulationCheck check(boolean hasSlowDisks) {
+    return SimulationCheck.of(simulation -> new SimulatedCluster(simulation, hasSlowDisks).run())
+        .withOptions(builder -> {
+          builder.disk(node -> CrashFileSystem.create());
+          if (hasSlowDisks) {
+            builder.diskTime(Latency.exponential(Duration.ofMillis(10), Duration.ofMillis(40)));
+          }
+        });
   }
 
   private final Simulation simulation;
-  private final Setting setting;
+  private final SwarmConfiguration configuration;
   private final BucketStorage storage;
   private final SeededRandom random;
   private final SimulatedNodes nodes;
@@ -80,16 +75,29 @@ final class SimulatedCluster {
   private final Set<String> stopped = new HashSet<>();
   private boolean isOperating = true;
 
-  private SimulatedCluster(Simulation simulation, Setting setting) {
+  /** The one process whose clock may be wrong. */
+  private final String clockVictim;
+
+  private boolean isClockWrong;
+
+  private SimulatedCluster(Simulation simulation, boolean hasSlowDisks) {
     this.simulation = simulation;
-    this.setting = setting;
+    this.configuration = SwarmConfiguration.draw(simulation.random("configuration"), hasSlowDisks);
     this.random = simulation.random("operator");
-    this.storage = setting.storage != null ? setting.storage : any(List.of(BucketStorage.values()));
-    this.nodes = new SimulatedNodes(simulation, random.nextInt(4) == 0 ? 4 : 3, storage);
+    this.storage = configuration.storage();
+    this.nodes = new SimulatedNodes(simulation, configuration.founders(), storage);
+    this.clockVictim = any(List.of("n0", "n1", "n2", SimulatedNodes.CLIENT));
+    nodes.partitions = configuration.partitions();
+    nodes.options =
+        builder -> {
+          if (builder instanceof KvNodeBuilder node) {
+            node.repairBytesPerSecond(configuration.repairBytesPerSecond());
+          }
+        };
   }
 
   private <T> T any(List<T> choices) {
-    return choices.get(random.nextInt(choices.size()));
+    return SwarmConfiguration.any(random, choices);
   }
 
   private void run() {
@@ -97,10 +105,15 @@ final class SimulatedCluster {
       nodes.form();
       started.addAll(nodes.founders);
       nodes.add(SimulatedNodes.CLIENT, nodes.founders);
+      ColdKeys coldKeys = writeColdKeys();
       Workload workload = new Workload(simulation, nodes);
       workload.start();
       beginFaults();
-      simulation.runFor(FAULTS);
+      Duration end = simulation.elapsed().plus(FAULTS);
+      simulation.runFor(Duration.ofMillis(random.nextInt(10_000)));
+      while (simulation.elapsed().compareTo(end) < 0) {
+        moveWithFault();
+      }
       isOperating = false;
       simulation.faults().cease();
       simulation.network().heal();
@@ -110,9 +123,25 @@ final class SimulatedCluster {
       nodes.await("all replicas agree", nodes::haveConverged);
       nodes.await("all tombstones are purged", () -> nodes.tombstones() == 0);
       workload.check();
+      coldKeys.check();
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + "\nwith " + configuration, e);
     } finally {
       nodes.release();
     }
+  }
+
+  private ColdKeys writeColdKeys() {
+    simulation.runFor(Duration.ofMillis(500));
+    ColdKeys coldKeys = new ColdKeys(simulation, nodes, configuration);
+    coldKeys.write();
+    if (configuration.faults().contains(MoveFault.ROLLBACK)) {
+      // A restart makes a backup, which then holds the keys that are deleted next.
+      crash(any(nodes.founders), CrashKind.PROCESS_KILL);
+      nodes.awaitHealthy();
+    }
+    coldKeys.deleteSomeAndWatch();
+    return coldKeys;
   }
 
   private void beginFaults() {
@@ -133,7 +162,7 @@ final class SimulatedCluster {
                 kind,
                 HARMLESS.contains(kind)
                     ? interval.multipliedBy(3)
-                    : Duration.ofSeconds(setting.hasSlowDisks ? 6 : 25)));
+                    : Duration.ofSeconds(configuration.hasSlowDisks() ? 6 : 25)));
     simulation
         .faults()
         .targets(nodes.founders)
@@ -141,12 +170,9 @@ final class SimulatedCluster {
         .unleash(new Swarm(swarm.conditions(), intervals), FAULTS);
     repeat(this::drawDelays, 6_000);
     simulation.executor().scheduleWithFixedDelay(this::stopLeavers, 1, 2, TimeUnit.SECONDS);
-    repeat(this::destroyData, 12_000);
-    repeat(this::changeMembers, 20_000);
-    if (setting.hasWrongClock) {
-      later(10_000, () -> simulation.node("n0").clock().jump(Duration.ofHours(1)));
-      later(40_000, () -> simulation.node("n0").clock().jump(Duration.ofHours(-1)));
-    }
+    repeat(
+        () -> inject(any(List.of(MoveFault.WIPE, MoveFault.ROLLBACK, MoveFault.POWER_LOSS))),
+        20_000);
   }
 
   private void later(int millis, Runnable task) {
@@ -184,24 +210,89 @@ final class SimulatedCluster {
     }
   }
 
-  /** Loses a disk, restores an old copy of one, or loses what was only in memory. */
-  private void destroyData() {
-    if (!nodes.areHealthy()) {
+  /** Starts a membership change, and injects a fault when the move reaches a random step. */
+  private void moveWithFault() {
+    MoveStep target = any(List.of(MoveStep.values()));
+    MoveFault fault = any(configuration.faults());
+    changeMembers();
+    if (simulation.runUntil(() -> MoveStep.of(nodes) == target, Duration.ofSeconds(8))) {
+      if (target == MoveStep.COPY) {
+        simulation.runFor(Duration.ofMillis(random.nextInt(1 << random.nextInt(4, 12))));
+      }
+      inject(fault);
+    }
+    for (int left = random.nextInt(20);
+        left > 0 && (nodes.topology().isMoving() || !nodes.areHealthy());
+        left--) {
+      simulation.runFor(Duration.ofMillis(500));
+    }
+    simulation.runFor(Duration.ofMillis(random.nextInt(3_000)));
+  }
+
+  /** Injects a fault if the cluster promises to tolerate it now, and counts it for the matrix. */
+  private void inject(MoveFault fault) {
+    List<String> running =
+        nodes.members().stream().filter(name -> nodes.incarnation(name) != null).toList();
+    List<String> candidates =
+        running.stream()
+            .filter(name -> fault != MoveFault.ROLLBACK || nodes.hasBackup(name))
+            .toList();
+    if (candidates.isEmpty() || (destroysData(fault) && !nodes.areHealthy())) {
       return;
     }
-    String name = any(nodes.members());
-    int choice = random.nextInt(4);
-    if (choice < 2 && nodes.hasBackup(name)) {
-      simulation.reached("disk restored");
-      nodes.restoreBackup(name);
-    } else if (choice == 2) {
-      simulation.reached("disk lost");
-      simulation.node(name).crash(CrashKind.DISK_LOSS);
-    } else {
-      simulation.reached("power lost");
-      simulation.node(name).crash(CrashKind.POWER_LOSS);
+    MoveStep step = MoveStep.of(nodes);
+    simulation.reached(step == null ? fault.name() : fault.during(step));
+    String victim = any(candidates);
+    switch (fault) {
+      case KILL -> crash(victim, CrashKind.PROCESS_KILL);
+      case KILL_ALL -> running.forEach(name -> crash(name, CrashKind.PROCESS_KILL));
+      case POWER_LOSS -> crash(victim, CrashKind.POWER_LOSS);
+      case WIPE -> crash(victim, CrashKind.DISK_LOSS);
+      case ROLLBACK -> {
+        nodes.restoreBackup(victim);
+        restartLater(victim);
+      }
+      case SUSPEND -> suspend(simulation.node(victim));
+      case PARTITION -> {
+        List<String> others = started.stream().filter(name -> !name.equals(victim)).toList();
+        later(random.nextInt(6_000), simulation.network().partition(List.of(victim), others)::end);
+      }
+      case WRONG_CLOCK -> {
+        Duration offset = configuration.wrongClockOffset();
+        simulation.node(clockVictim).clock().jump(isClockWrong ? offset.negated() : offset);
+        isClockWrong = !isClockWrong;
+      }
+      case REDIRECT -> changeMembers();
     }
-    later(random.nextInt(2_000), () -> restart(name));
+  }
+
+  private boolean destroysData(MoveFault fault) {
+    return switch (fault) {
+      case WIPE, ROLLBACK -> true;
+      case POWER_LOSS -> storage != BucketStorage.SYNC;
+      case KILL -> storage == BucketStorage.MEMORY;
+      default -> false;
+    };
+  }
+
+  private void crash(String name, CrashKind kind) {
+    simulation.node(name).crash(kind);
+    restartLater(name);
+  }
+
+  private void restartLater(String name) {
+    later(random.nextInt(any(List.of(100, 2_000))), () -> restart(name));
+  }
+
+  private void suspend(SimulatedNode node) {
+    node.pause();
+    later(
+        random.nextInt(6_000),
+        () -> {
+          if (node.isPaused()) {
+            node.resume();
+          }
+        });
   }
 
   /** Stops the nodes that have left, and starts those that were joined again. */

@@ -41,6 +41,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +53,6 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedNodes implements NodeProgram {
   static final String CLIENT = "client";
   static final Duration MAX_SKEW = Duration.ofSeconds(5);
-
-  private static final int PARTITIONS = 4;
 
   /** One start of a process, with a bucket of each kind. */
   record Incarnation(
@@ -76,6 +75,12 @@ final class SimulatedNodes implements NodeProgram {
   private final List<LsmStore> stores = new ArrayList<>();
 
   private boolean isReopening;
+  private final Map<String, Server> servers = new TreeMap<>();
+  private Set<String> receivers = Set.of();
+  private long receiversLayout;
+
+  /** The partition count with which the cluster forms. */
+  int partitions = 4;
 
   /** Changes the options of the processes that start from now on. */
   Consumer<KvStoreBuilder<?>> options = builder -> {};
@@ -168,10 +173,13 @@ final class SimulatedNodes implements NodeProgram {
                         Cluster.of(node.name(), members)
                             .withDirectory(node.fileSystem().getPath("/data"))),
                     node)
-                .partitions(PARTITIONS)
+                .partitions(partitions)
                 .storeMemoryBytes(8 << 20)
                 .serveClients()
                 .build();
+    if (store instanceof KvNode) {
+      servers.put(node.name(), store.runtime.server());
+    }
     BucketOptions usual = BucketOptions.ofDefaults().withStorage(storage);
     incarnations.put(
         node.name(),
@@ -240,6 +248,7 @@ final class SimulatedNodes implements NodeProgram {
   @Override
   public void crashed(SimulatedNode node, CrashKind kind) {
     incarnations.remove(node.name());
+    servers.remove(node.name());
     if (kind != CrashKind.PROCESS_KILL) {
       boots.merge(node.name(), 1, Integer::sum);
     }
@@ -305,6 +314,25 @@ final class SimulatedNodes implements NodeProgram {
   NodeState state(String name) {
     Incarnation incarnation = incarnations.get(name);
     return incarnation == null ? NodeState.UNREACHABLE : incarnation.store.runtime.state();
+  }
+
+  /** Returns the running nodes by name. */
+  Map<String, Server> servers() {
+    return servers;
+  }
+
+  /** Returns the members that gain partitions in the current move. */
+  Set<String> receivers() {
+    Topology topology = topology();
+    if (topology.layout() != receiversLayout) {
+      receiversLayout = topology.layout();
+      receivers =
+          topology.members().stream()
+              .filter(topology::receives)
+              .map(Member::name)
+              .collect(Collectors.toSet());
+    }
+    return receivers;
   }
 
   Server server(String name) {

@@ -273,7 +273,8 @@ public final class Server implements Controller.Environment {
     }
   }
 
-  private Progress progress() {
+  /** Returns how many shards this node still has to copy. */
+  public Progress progress() {
     return disk == null ? memory.progress() : memory.progress().plus(disk.state().progress());
   }
 

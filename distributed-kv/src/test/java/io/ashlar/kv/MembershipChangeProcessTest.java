@@ -1,0 +1,207 @@
+package io.ashlar.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.kv.topology.Request;
+import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Real processes join, leave and are replaced, and a fault strikes during each of these moves. No
+ * cold key may be lost or revived, and the calls on hot keys must be linearizable.
+ */
+@Tag("ci")
+class MembershipChangeProcessTest {
+  private static final int COLD_KEYS = 1_500;
+  private static final int DELETED_KEYS = 1_000;
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  @TempDir Path home;
+  private ProcessCluster cluster;
+  private KvClient client;
+  private SeededRandom random;
+
+  @BeforeEach
+  void createCluster() {
+    cluster = new ProcessCluster(home);
+  }
+
+  @AfterEach
+  void stopCluster() throws IOException {
+    if (client != null) {
+      client.close();
+    }
+    cluster.close();
+  }
+
+  @Seeds(1)
+  void faultsDuringMovesLoseAndReviveNothing(SeededRandom seeded) throws Exception {
+    random = seeded;
+    run(
+        Tier.select(1, 1, 300),
+        List.of(
+            MoveFault.WIPE, MoveFault.KILL, MoveFault.WIPE, MoveFault.SUSPEND, MoveFault.KILL_ALL));
+  }
+
+  @Seeds(1)
+  @Tag("soak")
+  @EnabledOnOs(OS.LINUX)
+  void networkPartitionsDuringMovesOverTlsLoseAndReviveNothing(SeededRandom seeded)
+      throws Exception {
+    random = seeded;
+    cluster.useTlsAndRelays();
+
+    run(30, List.of(MoveFault.PARTITION));
+
+    assertThat(cluster.network().droppedBytes()).isPositive();
+  }
+
+  private void run(int rounds, List<MoveFault> faults) throws Exception {
+    for (String name : cluster.names()) {
+      cluster.start(name);
+    }
+    client = cluster.connect();
+    awaitStatus(ClusterStatus::isHealthy);
+    Bucket<String, String> bucket = client.bucket("data", String.class, String.class);
+    List<String> keys =
+        IntStream.range(0, COLD_KEYS + DELETED_KEYS).mapToObj(key -> "cold " + key).toList();
+    Map<String, String> expected = new HashMap<>();
+    keys.forEach(key -> expected.put(key, key.repeat(100)));
+    retry(() -> bucket.putAll(expected));
+    // The deletions raise the purge floors, below which an absent key counts as deleted.
+    for (String key : keys.subList(COLD_KEYS, keys.size())) {
+      retry(() -> bucket.delete(key));
+      expected.remove(key);
+    }
+
+    for (int round = 0; round < Integer.getInteger("ashlar.kv.rounds", rounds); round++) {
+      try (RecordedLoad load = new RecordedLoad(bucket, "hot " + round + ".", random)) {
+        String story = moveWith(faults.get(round % faults.size()));
+        System.out.printf("round %d: %s, %d calls%n", round + 1, story, load.assertLinearizable());
+      }
+      Map<String, String> found = new HashMap<>();
+      retry(() -> found.putAll(bucket.getAll(keys)));
+      assertThat(
+              keys.stream()
+                  .filter(key -> !Objects.equals(found.get(key), expected.get(key)))
+                  .count())
+          .as("cold keys that are lost or revived")
+          .isZero();
+    }
+  }
+
+  /** Carries out one membership change with a fault, and returns what has happened. */
+  private String moveWith(MoveFault fault) throws Exception {
+    List<String> members = cluster.names();
+    List<String> spare =
+        ProcessCluster.NAMES.stream().filter(name -> !members.contains(name)).toList();
+    boolean joins = members.size() == 3 || (!spare.isEmpty() && random.nextInt(3) > 0);
+    boolean leaves = !joins || random.nextBoolean();
+    String leaver = SwarmConfiguration.any(random, members);
+    ClusterChange change = ClusterChange.leave(leaver);
+    if (joins) {
+      String joiner = SwarmConfiguration.any(random, spare);
+      cluster.start(joiner);
+      change =
+          leaves
+              ? ClusterChange.replace(leaver, cluster.member(joiner))
+              : ClusterChange.join(cluster.member(joiner));
+    }
+    Request.Change request = change.request;
+    retry(() -> client.runtime.request(request));
+    boolean isMoving =
+        awaitStatus(status ->
+                !status.isMoving()
+                    || status.nodes().stream().anyMatch(node -> node.shardsToCopy() > 0))
+            .isMoving();
+
+    String victim = SwarmConfiguration.any(random, members);
+    inject(fault, victim);
+    awaitStatus(ClusterStatus::isHealthy);
+    if (leaves) {
+      cluster.retire(leaver);
+    }
+    return "%s, %s of %s %s the move"
+        .formatted(change, fault, victim, isMoving ? "during" : "after");
+  }
+
+  private void inject(MoveFault fault, String victim) throws Exception {
+    switch (fault) {
+      case KILL -> restart(List.of(victim));
+      case KILL_ALL -> restart(cluster.names());
+      case WIPE -> wipe(victim);
+      case SUSPEND -> {
+        cluster.signal(victim, "STOP");
+        awaitUnreachable(victim);
+        cluster.signal(victim, "CONT");
+      }
+      case PARTITION -> {
+        cluster.network().isolate(ProcessCluster.NAMES.indexOf(victim));
+        Executor later =
+            CompletableFuture.delayedExecutor(random.nextInt(1_000, 6_000), TimeUnit.MILLISECONDS);
+        CompletableFuture.runAsync(cluster.network()::heal, later).join();
+      }
+      default -> throw new IllegalArgumentException(fault + " exists only in the simulation");
+    }
+  }
+
+  private void wipe(String victim) throws IOException {
+    cluster.killAndWipe(victim);
+    awaitUnreachable(victim);
+    cluster.start(victim);
+  }
+
+  private void restart(List<String> victims) throws IOException {
+    victims.forEach(cluster::kill);
+    victims.forEach(this::awaitUnreachable);
+    for (String victim : victims) {
+      cluster.start(victim);
+    }
+  }
+
+  private void awaitUnreachable(String name) {
+    awaitStatus(status ->
+        status.nodes().stream()
+            .noneMatch(node -> node.name().equals(name) && node.state() != NodeState.UNREACHABLE));
+  }
+
+  private ClusterStatus awaitStatus(Predicate<ClusterStatus> condition) {
+    return polling().until(client.runtime::status, condition);
+  }
+
+  /** Repeats an idempotent call, which may exceed the default timeout on a busy machine. */
+  private static void retry(Runnable call) {
+    polling().untilAsserted(call::run);
+  }
+
+  private static ConditionFactory polling() {
+    return Awaitility.await()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(10))
+        .atMost(TIMEOUT)
+        .ignoreExceptionsMatching(e ->
+            e instanceof NotEnoughReplicasException || e instanceof UnknownWriteOutcomeException);
+  }
+}

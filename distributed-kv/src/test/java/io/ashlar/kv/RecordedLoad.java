@@ -1,0 +1,97 @@
+package io.ashlar.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.testkit.history.HistoryRecorder;
+import io.ashlar.testkit.history.KeyValueModel;
+import io.ashlar.testkit.history.LinearizabilityChecker;
+import io.ashlar.testkit.history.Reply;
+import io.ashlar.testkit.random.SeededRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Threads that read, write and delete a few hot keys, and record what they see. */
+final class RecordedLoad implements AutoCloseable {
+  private static final int CALLERS = 3;
+  private static final int KEYS = 8;
+
+  private final HistoryRecorder<KeyValueModel.Input, Reply<String>> history =
+      new HistoryRecorder<>();
+  private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(CALLERS);
+  private final List<Future<?>> callers = new ArrayList<>();
+  private final AtomicInteger acknowledged = new AtomicInteger();
+  private final Bucket<String, String> bucket;
+  private final String keyPrefix;
+
+  RecordedLoad(Bucket<String, String> bucket, String keyPrefix, SeededRandom random) {
+    this.bucket = bucket;
+    this.keyPrefix = keyPrefix;
+    for (int caller = 0; caller < CALLERS; caller++) {
+      SeededRandom own = random.fork(keyPrefix + caller);
+      callers.add(threads.scheduleWithFixedDelay(() -> call(own), 0, 20, TimeUnit.MILLISECONDS));
+    }
+  }
+
+  private void call(SeededRandom random) {
+    String key = keyPrefix + random.nextInt(KEYS);
+    String value = Long.toHexString(random.nextLong());
+    switch (random.nextInt(5)) {
+      case 0 ->
+          record(
+              new KeyValueModel.Delete(key),
+              () -> {
+                bucket.delete(key);
+                return Reply.done();
+              });
+      case 1, 2 ->
+          record(
+              new KeyValueModel.Put(key, value),
+              () -> {
+                bucket.put(key, value);
+                return Reply.done();
+              });
+      default -> read(key);
+    }
+  }
+
+  private void read(String key) {
+    record(new KeyValueModel.Get(key), () -> Reply.value(Objects.toString(bucket.get(key), "")));
+  }
+
+  private void record(KeyValueModel.Input input, Supplier<Reply<String>> action) {
+    var call = history.invoke(history.newProcess(), input);
+    try {
+      call.ok(action.get());
+      acknowledged.incrementAndGet();
+    } catch (UnknownWriteOutcomeException e) {
+      call.unknown();
+    } catch (NotEnoughReplicasException | OverloadedException e) {
+      call.fail();
+    }
+  }
+
+  /** Stops the load, checks its history, and returns the number of acknowledged calls. */
+  int assertLinearizable() throws InterruptedException {
+    assertThat(callers)
+        .as("callers, which end only by an unexpected exception")
+        .noneMatch(Future::isDone);
+    close();
+    assertThat(threads.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+    IntStream.range(0, KEYS).forEach(key -> read(keyPrefix + key));
+    LinearizabilityChecker.ofDefaults(new KeyValueModel()).assertLinearizable(history.history());
+    return acknowledged.get();
+  }
+
+  @Override
+  public void close() {
+    threads.shutdown();
+  }
+}
