@@ -2,8 +2,8 @@ package io.ashlar.kv;
 
 import io.ashlar.kv.bucket.QuorumBucket;
 import io.ashlar.kv.bucket.Quorums;
-import io.ashlar.kv.topology.Draft;
 import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.topology.TopologyBuilder;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -103,9 +103,9 @@ public final class BucketOptions {
   }
 
   private static void requireCount(String name, int count) {
-    if (count < 1 || count > Draft.MAX_REPLICAS) {
+    if (count < 1 || count > TopologyBuilder.MAX_REPLICAS) {
       throw new IllegalArgumentException(
-          name + "=" + count + ", must be from 1 to " + Draft.MAX_REPLICAS);
+          name + "=" + count + ", must be from 1 to " + TopologyBuilder.MAX_REPLICAS);
     }
   }
 

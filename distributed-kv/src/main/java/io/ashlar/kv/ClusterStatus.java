@@ -23,6 +23,8 @@ public record ClusterStatus(long epoch, boolean isMoving, List<Node> nodes, List
    * @param leadsGroup whether it leads the metadata group
    * @param partitions of how many partitions it is a replica, summed over all replication factors
    * @param shardsToCopy how many partitions of buckets it has yet to copy
+   * @param divergedShards how many partitions of buckets differ from another replica in a way that
+   *     anti-entropy cannot repair. Anything but zero needs an operator
    * @param bytes the size of its keys and values, without compression
    */
   public record Node(
@@ -34,6 +36,7 @@ public record ClusterStatus(long epoch, boolean isMoving, List<Node> nodes, List
       boolean leadsGroup,
       int partitions,
       int shardsToCopy,
+      int divergedShards,
       long bytes) {}
 
   /**
@@ -49,11 +52,15 @@ public record ClusterStatus(long epoch, boolean isMoving, List<Node> nodes, List
     buckets = List.copyOf(buckets);
   }
 
-  /** {@return whether all members serve and nothing moves, so that one of them may be stopped} */
+  /**
+   * {@return whether all members serve, no replicas have diverged and nothing moves, so that one of
+   * them may be stopped}
+   */
   public boolean isHealthy() {
     return !isMoving
         && !nodes.isEmpty()
-        && nodes.stream().allMatch(node -> node.state == NodeState.SERVING);
+        && nodes.stream()
+            .allMatch(node -> node.state == NodeState.SERVING && node.divergedShards == 0);
   }
 
   @Override
@@ -71,6 +78,8 @@ public record ClusterStatus(long epoch, boolean isMoving, List<Node> nodes, List
                   node.partitions,
                   node.bytes))
           .append(node.shardsToCopy > 0 ? ", " + node.shardsToCopy + " shards to copy" : "")
+          .append(
+              node.divergedShards > 0 ? ", " + node.divergedShards + " shards have DIVERGED" : "")
           .append(node.isJoining ? ", joining" : "")
           .append(node.isLeaving ? ", leaving" : "")
           .append(node.leadsGroup ? ", leads the metadata group" : "");

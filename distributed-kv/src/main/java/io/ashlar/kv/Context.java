@@ -9,7 +9,8 @@ import io.ashlar.kv.coordinator.KeyContext;
 public interface Context {
   /**
    * {@return this context as a URL-safe string} It can travel to a browser and back, for example as
-   * an ETag. It has a checksum, but no signature.
+   * an ETag. It has a checksum, but no signature. A forged token can replace values of its own key,
+   * as a fresh read would allow, and cannot affect other keys.
    */
   default String token() {
     throw new UnsupportedOperationException(getClass().getName() + " has no token");

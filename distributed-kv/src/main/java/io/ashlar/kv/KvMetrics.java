@@ -82,6 +82,12 @@ public final class KvMetrics implements MeterBinder {
           "tombstones",
           "Tombstones that are not purged yet",
           r -> r.server().tombstones());
+      gauge(
+          registry,
+          tags,
+          "diverged",
+          "Shards that differ from another replica beyond repair",
+          r -> r.server().divergedShards());
       counter(
           registry,
           tags,

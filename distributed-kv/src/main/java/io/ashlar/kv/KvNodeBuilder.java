@@ -3,7 +3,7 @@ package io.ashlar.kv;
 import io.ashlar.kv.node.NodeSettings;
 import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.protocol.KeyLayout;
-import io.ashlar.kv.topology.Draft;
+import io.ashlar.kv.topology.TopologyBuilder;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
 import java.util.List;
@@ -25,9 +25,9 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
 
   KvNodeBuilder(Cluster cluster, @Nullable Peers peers) {
     super(cluster, peers);
-    if (cluster.isClient() || cluster.members().size() > Draft.MAX_MEMBERS) {
+    if (cluster.isClient() || cluster.members().size() > TopologyBuilder.MAX_MEMBERS) {
       throw new IllegalArgumentException(
-          cluster + " must describe one of at most " + Draft.MAX_MEMBERS + " members");
+          cluster + " must describe one of at most " + TopologyBuilder.MAX_MEMBERS + " members");
     }
     cluster.members().keySet().forEach(name -> hosts.put(name, Host.of(name)));
   }

@@ -10,6 +10,7 @@ import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.Cluster;
 import io.ashlar.resilience.CallAbandonedException;
@@ -31,7 +32,7 @@ import java.util.function.LongSupplier;
  */
 public abstract sealed class KvStore implements AutoCloseable permits KvNode, KvClient {
   /** A move is given up on by its caller if a node that it needs is away for so long. */
-  private static final Duration MOVE_PATIENCE = Duration.ofSeconds(60);
+  private static final Duration MOVE_STALL_TIMEOUT = Duration.ofSeconds(60);
 
   final KvRuntime runtime;
 
@@ -87,7 +88,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param <K> the type of the keys
    * @param <V> the type of the values
    * @throws KvException if the bucket exists with another consistency, storage, number of replicas
-   *     or type
+   *     or type, or if it is new and the cluster has 500 buckets already
    * @throws IllegalArgumentException if a type cannot be encoded, a key contains a set or a map, or
    *     an option is not possible
    */
@@ -237,10 +238,10 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
       if (progressNanos == 0 || !copying.equals(last)) {
         last = copying;
         progressNanos = ticker.getAsLong();
-      } else if (ticker.getAsLong() - progressNanos > MOVE_PATIENCE.toNanos()) {
+      } else if (ticker.getAsLong() - progressNanos > MOVE_STALL_TIMEOUT.toNanos()) {
         throw new KvException(
             change
-                + " has made no progress for a minute. It continues when the missing nodes run; to cancel it, request the opposite change. "
+                + " has made no progress for a minute. It continues when all nodes run, have enough memory and have no diverged shards; to cancel it, request the opposite change. "
                 + status);
       }
       runtime.pause();
@@ -284,6 +285,34 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
   }
 
   /**
+   * Replaces the metadata group after most of its voters have lost their directories. This is
+   * disaster recovery: the cluster continues with the data that is left, and writes that only the
+   * lost directories held are gone. A cluster without directories does this by itself.
+   *
+   * <p>Start all members first, with empty directories where necessary. They begin to catch up
+   * after this method has returned. A client needs the same permission as for {@link #change}.
+   *
+   * @throws KvException if the group has a leader, or a member is not connected
+   */
+  public final void recoverMetadata() {
+    runtime.request(new Request.Recover(runtime.awaitTopology().generation()));
+  }
+
+  /**
+   * Deletes a bucket with all its data, whatever its types are.
+   *
+   * @param name the name of the bucket
+   * @return false if there is no such bucket
+   */
+  public final boolean dropBucket(String name) {
+    BucketDefinition bucket = runtime.awaitTopology().bucket(name);
+    if (bucket != null) {
+      runtime.request(new Request.Drop(bucket.id()));
+    }
+    return bucket != null;
+  }
+
+  /**
    * Writes all buckets to one file while the cluster runs. The file has each key as it was at some
    * moment during this call. It is not a snapshot of one moment. A client can back up and restore
    * only values of up to 1 MB.
@@ -304,9 +333,13 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * Creates the buckets of a backup and writes their values, except those that have expired. The
    * cluster may have another size. If this fails halfway, drop the buckets and start again.
    *
+   * <p>Each bucket keeps its storage and its replication factor. To change them, create the empty
+   * bucket with the new options first.
+   *
    * @param file from {@link #backup}; is verified before anything is written
    * @return the number of values
-   * @throws KvException if the file is corrupt, or one of its buckets exists and has values
+   * @throws KvException if the file is corrupt, or one of its buckets has values or needs more
+   *     nodes or directories than this cluster has
    * @throws UncheckedIOException if the file cannot be read
    */
   public final long restore(Path file) {

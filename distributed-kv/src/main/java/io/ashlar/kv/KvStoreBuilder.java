@@ -74,7 +74,8 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
 
   /**
    * Sets how far the time of day of two processes may differ. A process that is further off rejects
-   * writes to buckets in which the last write wins, and lets no values expire. Default: 5 seconds.
+   * writes to buckets in which the last write wins. Expiry does not depend on this setting, because
+   * it follows the clocks of a majority. Default: 5 seconds.
    *
    * @param skew from 100 milliseconds, because messages take time, to a day
    * @return this builder

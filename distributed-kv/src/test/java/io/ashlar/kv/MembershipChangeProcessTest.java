@@ -35,6 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 class MembershipChangeProcessTest {
   private static final int COLD_KEYS = 1_500;
   private static final int DELETED_KEYS = 1_000;
+
+  /** More than the hot keys occupy, so this growth shows that a new replica has begun to copy. */
+  private static final int COPY_STARTED_BYTES = 50_000;
+
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   @TempDir Path home;
@@ -87,13 +91,15 @@ class MembershipChangeProcessTest {
     List<String> keys =
         IntStream.range(0, COLD_KEYS + DELETED_KEYS).mapToObj(key -> "cold " + key).toList();
     Map<String, String> expected = new HashMap<>();
-    keys.forEach(key -> expected.put(key, key.repeat(100)));
+    keys.forEach(key -> expected.put(key, key.repeat(2_000)));
     retry(() -> bucket.putAll(expected));
     // The deletions raise the purge floors, below which an absent key counts as deleted.
     for (String key : keys.subList(COLD_KEYS, keys.size())) {
       retry(() -> bucket.delete(key));
       expected.remove(key);
     }
+    polling()
+        .until(() -> !bucket.explain(keys.get(keys.size() - 1)).toString().contains("tombstone"));
 
     for (int round = 0; round < Integer.getInteger("ashlar.kv.rounds", rounds); round++) {
       try (RecordedLoad load = new RecordedLoad(bucket, "hot " + round + ".", random)) {
@@ -128,12 +134,12 @@ class MembershipChangeProcessTest {
               ? ClusterChange.replace(leaver, cluster.member(joiner))
               : ClusterChange.join(cluster.member(joiner));
     }
+    long bytesBefore = totalBytes(client.status());
     Request.Change request = change.request;
     retry(() -> client.runtime.request(request));
     boolean isMoving =
         awaitStatus(status ->
-                !status.isMoving()
-                    || status.nodes().stream().anyMatch(node -> node.shardsToCopy() > 0))
+                !status.isMoving() || totalBytes(status) > bytesBefore + COPY_STARTED_BYTES)
             .isMoving();
 
     String victim = SwarmConfiguration.any(random, members);
@@ -144,6 +150,10 @@ class MembershipChangeProcessTest {
     }
     return "%s, %s of %s %s the move"
         .formatted(change, fault, victim, isMoving ? "during" : "after");
+  }
+
+  private static long totalBytes(ClusterStatus status) {
+    return status.nodes().stream().mapToLong(ClusterStatus.Node::bytes).sum();
   }
 
   private void inject(MoveFault fault, String victim) throws Exception {

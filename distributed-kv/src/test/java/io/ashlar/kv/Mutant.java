@@ -23,22 +23,22 @@ enum Mutant {
       "      if (high == -1 || !isLinearizable()) succeed(null); else startRound(Round.QUERY, 0, 0);\n"
           + "    } else if (isStamped) {\n"
           + "      if (high <= cell.counter()) succeed(null);\n"
-          + "      else { stamp(coordinator.nextCounter(high)); high = -1; resume(); }\n"
+          + "      else { stamp(coordinator.counters.next(key, high)); high = -1; resume(); }\n"
           + "    } else {"),
   REMOVES_A_TOMBSTONE_TOO_EARLY(
       scripted(
           BucketStorage.SYNC,
           Scripts::absentReplicaBlocksThePurgeAndABackupRevivesNothing,
           "while a replica is away"),
-      "replica/Purge",
+      "replica/TombstonePurger",
       "    long synced = held.synced();",
-      "    long synced = held.synced();\n    shard.raise(0, 0, shard.sealed());\n    shard.raise(0, high, 0);"),
+      "    long synced = held.synced();\n    shard.raisePurgeFloor(shard.sealed());\n    shard.sealUpTo(high);"),
   IGNORES_THE_PURGE_FLOOR_OF_A_SOURCE(
       scripted(
           BucketStorage.SYNC,
           Scripts::absentReplicaBlocksThePurgeAndABackupRevivesNothing,
           "all agree"),
-      "replica/Pull",
+      "replica/ShardPull",
       "return floor > shard.purged() ? floor : 0;",
       "return 0;"),
   ACCEPTS_A_WRITE_BELOW_THE_FLOOR(
@@ -66,7 +66,7 @@ enum Mutant {
       scripted(
           BucketStorage.MEMORY, Scripts::oldReplicasFormNoQuorumAfterTheSwitch, "outdated epoch"),
       "replica/CallServer",
-      "epoch == holdings.topology.epoch()",
+      "epoch == local.topology.epoch()",
       "true"),
   NEW_REPLICA_ANSWERS_TOO_EARLY(
       scripted(BucketStorage.MEMORY, Scripts::newReplicaServesOnlyAfterItsCopy, "at the switch"),
@@ -75,7 +75,7 @@ enum Mutant {
       ""),
   CLEAN_UP_DELETES_WHAT_THE_NODE_OWNS_AGAIN(
       scripted(BucketStorage.OS_BUFFERED, Scripts::cancelledMoveDeletesNothing, "n2"),
-      "replica/Holdings",
+      "replica/LocalShards",
       "all.stream().map(",
       "all.stream().filter(held -> held.replicas.target().contains(self)).map("),
   READS_WITHOUT_A_WRITE_BACK(
@@ -88,13 +88,13 @@ enum Mutant {
           BucketStorage.MEMORY,
           Scripts::acknowledgementOfALostIncarnationStopsCounting,
           "is missing"),
-      "topology/Draft",
+      "topology/TopologyBuilder",
       "hasNewEpoch || hasNewLayout ? 1 : 0",
       "hasNewLayout ? 1 : 0"),
   TRUSTS_A_NODE_WITHOUT_ITS_DATA(
       scripted(
           BucketStorage.MEMORY, Scripts::replicaWithoutItsDataJoinsNoQuorum, "the state of n0"),
-      "replica/Holdings",
+      "replica/LocalShards",
       "store.completeSince(bucket.storage()) >= registered.served()",
       "true"),
   ACKNOWLEDGES_BEFORE_THE_SYNC(
@@ -103,10 +103,20 @@ enum Mutant {
       "needsSync |= isSynced;",
       ""),
   KEEPS_THE_SIBLINGS_THAT_WERE_READ(
-      simulated(0, "was replaced"),
-      "replica/CallServer",
-      "SiblingSet.of(stored).merge(0, context, 0)",
-      "SiblingSet.of(stored)");
+      simulated(0, "was replaced"), "replica/CallServer", "known.merge(0, context, 0)", "known"),
+  CHECKS_THE_EPOCH_ONLY_WHEN_A_PULL_STARTS(
+      simulated(0, ColdKeys.INVARIANT),
+      "replica/AntiEntropy",
+      "return response.number == pull.report.incarnation();\n  }\n\n"
+          + "  private void start(HeldShard held, HeldShard.Source source) {",
+      "return true; }\n"
+          + "private void start(HeldShard held, HeldShard.Source source) {\n"
+          + "if (source.due != null && source.due.epoch() != local.topology.epoch()) source.due = null;"),
+  EXPIRES_BY_ITS_OWN_CLOCK(
+      simulated(0, ColdKeys.INVARIANT),
+      "replica/TombstonePurger",
+      "time().get().confirmedMillis()",
+      "clock().millis()");
 
   /**
    * A way to find a mistake.

@@ -281,6 +281,11 @@ class OperationsTest {
       assertThatThrownBy(() -> zoe.restore(directory.resolve("missing")))
           .isInstanceOf(UncheckedIOException.class);
 
+      assertThatThrownBy(() -> zoe.restore(file))
+          .hasMessageContaining("needs nodes with a directory");
+      assertThat(zoe.status().buckets()).isEmpty();
+      data(zoe).size();
+      zoe.siblingBucket("notes", String.class, String.class).size();
       assertThat(zoe.restore(file)).isEqualTo(302);
 
       assertComplete(zoe);
@@ -308,6 +313,42 @@ class OperationsTest {
       }
 
       assertComplete(pods.get(0));
+    }
+  }
+
+  /** A cluster with fewer nodes than replicas once turned a synced bucket into a buffered one. */
+  @Test
+  void restoreKeepsTheStorageOfABucket() {
+    BucketOptions synced = BucketOptions.ofDefaults().withStorage(BucketStorage.SYNC);
+    try (LocalCluster cluster = onDisk("ada")) {
+      KvNode ada = cluster.startAll().get(0);
+      ada.bucket("payments", Integer.class, String.class, synced).put(1, "paid");
+      ada.backup(directory.resolve("backup"));
+      assertThat(ada.dropBucket("payments")).isTrue();
+      assertThat(ada.dropBucket("payments")).isFalse();
+
+      ada.restore(directory.resolve("backup"));
+
+      assertThat(ada.bucket("payments", Integer.class, String.class, synced).get(1))
+          .isEqualTo("paid");
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void moveThatExceedsTheMemoryOfANodeIsRejected() {
+    try (LocalCluster cluster = LocalCluster.inMemory("ada")) {
+      KvNode ada = cluster.startAll().get(0);
+      IntStream.range(0, 30).forEach(key -> data(ada).put(key, "v".repeat(100_000)));
+      ClusterChange join = ClusterChange.join(cluster.configure("bob"));
+      cluster.add(cluster.builder("bob").memoryBytes(1 << 20).build());
+      ada.runtime.request(join.request); // The budget of a new node is unknown until it connects.
+
+      await()
+          .atMost(LocalCluster.PATIENCE)
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> ada.plan(join))
+                  .hasMessageContaining("bob would need about"));
     }
   }
 }

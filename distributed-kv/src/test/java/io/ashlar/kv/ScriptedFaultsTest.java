@@ -1,8 +1,10 @@
 package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.memory.MemoryBudget;
+import io.ashlar.kv.topology.Request;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
@@ -116,7 +118,7 @@ class ScriptedFaultsTest {
     Scripts.run(
         BucketStorage.MEMORY,
         script -> {
-          Budget budget = script.nodes.incarnation("n1").store().runtime.budget;
+          MemoryBudget budget = script.nodes.incarnation("n1").store().runtime.budget;
           for (int key = 0; key < 50; key++) {
             String name = "k" + key;
             script.call(
@@ -282,5 +284,38 @@ class ScriptedFaultsTest {
           });
       log.await("n2 cannot write to its disk");
     }
+  }
+
+  /** The new replica once finished its pulls against the empty node, and adopted the old floors. */
+  @Test
+  void lostDiskDuringAJoinLosesNoKey() {
+    Scripts.run(BucketStorage.OS_BUFFERED, Scripts::lostDiskDuringAJoinLosesNoKey);
+  }
+
+  @Test
+  void groupOnDisksIsReplacedOnlyAtAnOperatorsRequest() {
+    Scripts.run(
+        BucketStorage.SYNC,
+        script -> {
+          Runnable recover =
+              () ->
+                  script.call("n1", at -> at.store().runtime.requestAsync(new Request.Recover(0)));
+          assertThatThrownBy(recover::run).hasMessageContaining("nothing to recover");
+          script.stop("n0", CrashKind.DISK_LOSS);
+          script.stop("n1", CrashKind.DISK_LOSS);
+          script.start("n1");
+          script.runFor(5_000);
+          assertThatThrownBy(recover::run).hasMessageContaining("needs all of [n0, n1, n2]");
+          script.start("n0");
+          script.runFor(30_000);
+          assertThat(script.nodes.state("n0")).isEqualTo(NodeState.STARTING);
+
+          recover.run();
+          recover.run();
+
+          script.nodes.awaitHealthy();
+          assertThat(script.nodes.topology().generation()).isOne();
+          assertThat(script.get("n0", "warm")).isEqualTo("up");
+        });
   }
 }

@@ -3,7 +3,7 @@ package io.ashlar.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.kv.SimulatedNodes.Incarnation;
-import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.storage.MemoryStore;
 import io.ashlar.kv.storage.Shard;
@@ -325,7 +325,7 @@ final class Scripts {
 
   /** Two keys of one leaf exchange their cells, which leaves a sum of cells unchanged. */
   static void oppositeChangesOfTwoKeysChangeTheTree() {
-    Shard shard = new MemoryStore(new Budget(1 << 20)).open(1, 0, BucketStorage.MEMORY);
+    Shard shard = new MemoryStore(new MemoryBudget(1 << 20)).open(1, 0, BucketStorage.MEMORY);
     byte[] one = KeyLayout.of(1, 1, new byte[] {1});
     byte[] other = KeyLayout.of(1, 1, new byte[] {2});
     Cell first = Cell.tombstone().stamp(1, 1, 0);
@@ -338,5 +338,25 @@ final class Scripts {
     shard.replace(other, second, first);
 
     assertThat(shard.tree.root()).as("the root after two changes").isNotEqualTo(root);
+  }
+
+  /** A source returns empty while throttled pulls from it are in progress. */
+  void lostDiskDuringAJoinLosesNoKey() {
+    putAll("n0", 0, 200, "v".repeat(10_000));
+    IntStream.range(0, 30)
+        .forEach(key -> call("n0", at -> at.linear().deleteAsync("other " + key)));
+    nodes.await("the purge", () -> nodes.tombstones() == 0);
+    slowDownRepairs();
+    beginReplacement();
+    runFor(500);
+
+    stop("n1", CrashKind.DISK_LOSS);
+    start("n1");
+    nodes.await("n1 serves", nodes::areHealthy);
+    runFor(20_000);
+
+    assertThat(nodes.server("n3").shards().stream().mapToLong(Shard::values).sum())
+        .as("values of the new replica")
+        .isEqualTo(201);
   }
 }

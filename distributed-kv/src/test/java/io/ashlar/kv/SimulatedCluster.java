@@ -106,6 +106,9 @@ final class SimulatedCluster {
       started.addAll(nodes.founders);
       nodes.add(SimulatedNodes.CLIENT, nodes.founders);
       ColdKeys coldKeys = writeColdKeys();
+      simulation.always(
+          "no replicas diverge",
+          () -> nodes.servers().values().stream().allMatch(server -> server.divergedShards() == 0));
       Workload workload = new Workload(simulation, nodes);
       workload.start();
       beginFaults();
@@ -212,12 +215,16 @@ final class SimulatedCluster {
 
   /** Starts a membership change, and injects a fault when the move reaches a random step. */
   private void moveWithFault() {
-    MoveStep target = any(List.of(MoveStep.values()));
-    MoveFault fault = any(configuration.faults());
+    // Losing a disk while others copy from it is the most dangerous pair, so it gets extra weight.
+    boolean wipesSource = configuration.faults().contains(MoveFault.WIPE) && random.nextBoolean();
+    MoveStep target = wipesSource ? MoveStep.COPY : any(List.of(MoveStep.values()));
+    MoveFault fault = wipesSource ? MoveFault.WIPE : any(configuration.faults());
     changeMembers();
     if (simulation.runUntil(() -> MoveStep.of(nodes) == target, Duration.ofSeconds(8))) {
       if (target == MoveStep.COPY) {
-        simulation.runFor(Duration.ofMillis(random.nextInt(1 << random.nextInt(4, 12))));
+        // A joining node serves, and so tolerates the next loss, a moment after it begins to copy.
+        simulation.runUntil(nodes::areHealthy, Duration.ofSeconds(1));
+        simulation.runFor(Duration.ofMillis(random.nextInt(any(List.of(20, 500, 1_500)))));
       }
       inject(fault);
     }

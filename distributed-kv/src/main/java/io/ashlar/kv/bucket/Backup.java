@@ -1,6 +1,5 @@
 package io.ashlar.kv.bucket;
 
-import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.coordinator.Binding;
 import io.ashlar.kv.coordinator.KeyContext;
@@ -16,6 +15,7 @@ import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.StoredType;
 import io.ashlar.kv.topology.Topology;
+import io.ashlar.kv.topology.TopologyBuilder;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.network.bytes.ByteInput;
@@ -72,7 +72,10 @@ public final class Backup {
             bucket.name(),
             bucket.model(),
             isExact ? bucket.storage() : null,
-            isExact ? bucket.replicas() : 0,
+            // The default also suits a smaller cluster, which adds replicas as it grows.
+            isExact && bucket.replicas() != TopologyBuilder.DEFAULT_REPLICAS
+                ? bucket.replicas()
+                : 0,
             bucket.key(),
             value));
   }
@@ -86,8 +89,9 @@ public final class Backup {
       DataOutputStream out =
           new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
       out.writeLong(MAGIC);
-      for (BucketDefinition bucket : runtime.awaitTopology().buckets()) {
-        values += writeBucket(out, bucket);
+      Topology topology = runtime.awaitTopology();
+      for (BucketDefinition bucket : topology.buckets()) {
+        values += writeBucket(out, topology, bucket);
       }
       writeRecord(out, Kind.END, body -> {});
       out.flush();
@@ -99,8 +103,15 @@ public final class Backup {
     return values;
   }
 
-  private long writeBucket(DataOutputStream out, BucketDefinition bucket) throws IOException {
-    Scanner scanner = new Scanner(runtime, binding(bucket, bucket.values().get(0), false));
+  private long writeBucket(DataOutputStream out, Topology topology, BucketDefinition bucket)
+      throws IOException {
+    Binding binding = binding(bucket, bucket.values().get(0), false);
+    // An unresolved binding would create the bucket again if it has been dropped meanwhile.
+    Binding.Bound unused = binding.resolve(topology);
+    if (binding.isOfEarlierBucket(runtime.topology())) {
+      return 0;
+    }
+    Scanner scanner = new Scanner(runtime, binding);
     BucketDefinition written = null;
     long values = 0;
     for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
@@ -165,9 +176,11 @@ public final class Backup {
                 + " has values, and a restore would mix them with older ones: drop it first");
       }
     }
+    requireDefinable(topology, buckets.values());
+    long nowMillis = runtime.time().earliestMillis();
     List<Binding> types = new ArrayList<>();
     long[] values = {0};
-    try (Window window = new Window(runtime)) {
+    try (CallWindow window = new CallWindow(runtime)) {
       read(
           file,
           bucket -> {
@@ -178,7 +191,7 @@ public final class Backup {
             byte[] key = Fields.readArray(value);
             long expiresAt = Cell.NEVER - value.readVarint();
             Binding binding = types.get(value.readByte());
-            if (expiresAt > runtime.settings.clock().millis()) {
+            if (expiresAt > nowMillis) {
               byte[] bytes = Fields.rest(value);
               window.<@Nullable Void>add(
                   () -> writing(binding, key, bytes, expiresAt), done -> values[0]++);
@@ -195,14 +208,26 @@ public final class Backup {
     }
   }
 
-  /**
-   * Keeps the storage and the replicas, unless the bucket exists or the cluster cannot have them.
-   */
+  /** Tries all definitions on a copy of the topology, so that a rejection leaves nothing behind. */
+  private static void requireDefinable(Topology topology, Collection<BucketDefinition> buckets) {
+    TopologyBuilder trial = new TopologyBuilder(topology);
+    try {
+      for (BucketDefinition bucket : buckets) {
+        trial.apply(
+            binding(bucket, bucket.values().get(0), topology.bucket(bucket.name()) == null)
+                .request);
+      }
+    } catch (KvException e) {
+      throw new KvException(
+          e.getMessage()
+              + ". Nothing was restored. To restore a bucket with other options, create it first",
+          e);
+    }
+  }
+
+  /** Keeps the storage and the replication factor, unless the bucket exists already. */
   private Binding bindingFor(Topology topology, BucketDefinition bucket, StoredType type) {
-    boolean isPossible =
-        bucket.replicas() <= topology.members().size()
-            && (topology.hasDirectories() || bucket.storage() == BucketStorage.MEMORY);
-    Binding binding = binding(bucket, type, isPossible && topology.bucket(bucket.name()) == null);
+    Binding binding = binding(bucket, type, topology.bucket(bucket.name()) == null);
     runtime.request(binding.request);
     return binding;
   }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the type of the values
  */
 public final class BucketAccess<K, V> {
-  private static final int MAX_KEY = 32_768;
+
   private static final int MAX_VALUE = 8 << 20;
   private static final int MAX_CLIENT_VALUE = 1_000_000;
 
@@ -97,15 +97,11 @@ public final class BucketAccess<K, V> {
     return binding.request.name();
   }
 
-  long millis() {
-    return runtime.settings.clock().millis();
-  }
-
   /** Returns bytes of the call's own. */
   byte[] key(K key) {
     byte[] encoded = keys.encode(Objects.requireNonNull(key, "key"));
     keys.requireFaithfulKey(key, encoded);
-    requireSize("key", encoded.length, MAX_KEY);
+    requireSize("key", encoded.length, KeyLayout.MAX_KEY_BYTES);
     return key instanceof byte[] ? encoded.clone() : encoded;
   }
 

@@ -59,11 +59,7 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
 
   private @Nullable V valueOf(ReadOperation.Result result) {
     Cell cell = result.cell();
-    boolean isLive =
-        cell != null
-            && !cell.isTombstone()
-            && (cell.expiresAt() == Cell.NEVER || cell.isLive(access.millis()));
-    return isLive
+    return result.isLive()
         ? access.decodeValue(Objects.requireNonNull(cell).payload().readByte(), result.value())
         : null;
   }
@@ -71,7 +67,7 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
   @Override
   public Map<K, V> getAll(Iterable<? extends K> keys) {
     Map<K, V> found = new LinkedHashMap<>();
-    try (Window window = new Window(access.runtime)) {
+    try (CallWindow window = new CallWindow(access.runtime)) {
       for (K key : keys) {
         window.add(
             () -> reading(key),
@@ -108,7 +104,7 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
 
   @Override
   public void putAll(Map<? extends K, ? extends V> entries) {
-    try (Window window = new Window(access.runtime)) {
+    try (CallWindow window = new CallWindow(access.runtime)) {
       entries.forEach((key, value) ->
           window.<@Nullable Void>add(() -> putting(key, value, timeToLive), done -> {}));
     }
@@ -123,10 +119,10 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
   }
 
   private WriteOperation putting(K key, V value, @Nullable Duration duration) {
-    boolean expires = duration != null && duration.toSeconds() < Long.MAX_VALUE / 2_000;
-    long expiresAt =
-        expires ? access.millis() + Objects.requireNonNull(duration).toMillis() : Cell.NEVER;
-    return writing(key, Cell.value(access.value(value), expiresAt));
+    if (duration == null || duration.toSeconds() >= Long.MAX_VALUE / 2_000) {
+      return writing(key, Cell.value(access.value(value), Cell.NEVER));
+    }
+    return writing(key, Cell.value(access.value(value), 0)).expiringAfter(duration.toMillis());
   }
 
   private WriteOperation writing(K key, Cell cell) {

@@ -1,10 +1,10 @@
 package io.ashlar.kv.bucket;
 
 import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.topology.TopologyBuilder;
 
 /** Checks the quorums that an application chooses. */
 public final class Quorums {
-  private static final int DEFAULT_REPLICAS = 3;
 
   private Quorums() {}
 
@@ -14,7 +14,7 @@ public final class Quorums {
    * @param replicas 0 for the default
    */
   public static int require(String name, int quorum, int replicas, Model model) {
-    int actual = replicas == 0 ? DEFAULT_REPLICAS : replicas;
+    int actual = replicas == 0 ? TopologyBuilder.DEFAULT_REPLICAS : replicas;
     if (quorum < 1 || quorum > actual) {
       throw new IllegalArgumentException(
           name + "=" + quorum + ", must be from 1 to " + actual + ", the replicas");

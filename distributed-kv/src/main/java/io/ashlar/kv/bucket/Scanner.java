@@ -48,6 +48,12 @@ final class Scanner {
 
   /** A cursor is a partition, and after a dot the last key that was read in it. */
   Cells next(String cursor, int quorum) {
+    if (cursor.length() > 2 * KeyLayout.MAX_KEY_BYTES) {
+      throw new IllegalArgumentException(
+          "the cursor has "
+              + cursor.length()
+              + " characters, so it does not come from Page.next()");
+    }
     int partition;
     byte[] after;
     try {
@@ -76,11 +82,8 @@ final class Scanner {
   }
 
   private ScanOperation.Result read(int partition, byte @Nullable [] after, int quorum) {
-    ScanOperation.Result page =
-        runtime.call(new ScanOperation(runtime.coordinator(), binding, partition, after, quorum));
-    long now = runtime.settings.clock().millis();
-    page.cells().values().removeIf(cell -> !cell.isLive(now));
-    return page;
+    return runtime.call(
+        new ScanOperation(runtime.coordinator(), binding, partition, after, quorum));
   }
 
   /** Counts the values. Only partitions whose replicas differ, or have expired values, are read. */
@@ -88,7 +91,7 @@ final class Scanner {
     long size = sizeOf(0, runtime.call(count(0)));
     int partitions = bound().topology().partitions();
     long[] rest = {0};
-    try (Window window = new Window(runtime)) {
+    try (CallWindow window = new CallWindow(runtime)) {
       for (int next = 1; next < partitions; next++) {
         int partition = next;
         window.add(() -> count(partition), counted -> rest[0] += sizeOf(partition, counted));

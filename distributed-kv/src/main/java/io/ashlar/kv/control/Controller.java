@@ -2,13 +2,13 @@ package io.ashlar.kv.control;
 
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.link.Links;
-import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Heartbeat;
 import io.ashlar.kv.protocol.Progress;
-import io.ashlar.kv.topology.Draft;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.Topology;
+import io.ashlar.kv.topology.TopologyBuilder;
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.RaftNode;
 import java.util.Iterator;
@@ -29,15 +29,18 @@ import org.slf4j.LoggerFactory;
 public final class Controller {
   private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
 
-  /** How long all members must be connected without a leader, before the group is founded again. */
-  private static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(4);
+  /**
+   * How long all members of a cluster in memory must be connected without a leader, before they
+   * replace the group.
+   */
+  private static final long LEADER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   /** The node around a controller. */
   public interface Environment {
     Topology topology();
 
     /** Returns the first topology of a new cluster. */
-    Draft found();
+    TopologyBuilder bootstrap();
 
     void adopt(Topology topology);
 
@@ -45,33 +48,52 @@ public final class Controller {
     void execute(Runnable task);
   }
 
-  private record Caller(Neighbour peer, long call) {}
+  private record Caller(Neighbor peer, long call) {}
 
   private final Set<String> configured;
   private final Links links;
-  private final Group group;
+  private final MetadataGroup group;
   private final Environment environment;
-  private final Voters voters;
+  private final VoterSelector voters;
   private final Map<Caller, Request> requests = new LinkedHashMap<>();
 
   private boolean isProposing;
   private long lastIntactNanos;
-  private long patienceNanos = LOST_NANOS;
+  private long leaderTimeoutNanos = LEADER_TIMEOUT_NANOS;
 
   public Controller(
-      Set<String> configured, Links links, Group group, Environment environment, long now) {
+      Set<String> configured, Links links, MetadataGroup group, Environment environment, long now) {
     this.configured = configured;
     this.links = links;
     this.group = group;
     this.environment = environment;
-    this.voters = new Voters(links);
+    this.voters = new VoterSelector(links);
     this.lastIntactNanos = now;
   }
 
   /** Queues a request. Its sender repeats it if this node does not lead. */
-  public void onRequest(Neighbour from, long call, Request request) {
-    requests.put(new Caller(from, call), request);
-    step();
+  public void onRequest(Neighbor from, long call, Request request) {
+    if (request instanceof Request.Recover recover) {
+      MetadataRequests.respond(links, from, call, recover(recover));
+    } else {
+      requests.put(new Caller(from, call), request);
+      step();
+    }
+  }
+
+  /** Replaces the group at an operator's request. Returns why that is not possible, or null. */
+  private @Nullable String recover(Request.Recover request) {
+    Topology topology = environment.topology();
+    if (topology.generation() > request.generation()) {
+      return null;
+    } else if (hasLeader()) {
+      return "the metadata group has a leader, so there is nothing to recover";
+    } else if (!topology.exists() || !doAllFollow(topology)) {
+      return "recovery needs all of %s to be connected. If a node cannot return, start an empty one under its name"
+          .formatted(topology.members().stream().map(Member::name).toList());
+    }
+    replaceGroup(topology);
+    return null;
   }
 
   /** Does periodic work. */
@@ -82,37 +104,50 @@ public final class Controller {
     if (member != null && topology.exists()) {
       voters.adjust(member, topology, now);
     }
-    if (!isLeaderless(topology)) {
+    if (!mayRecoverAutomatically(topology)) {
       lastIntactNanos = now;
-    } else if (now - lastIntactNanos > patienceNanos) {
-      LOG.atWarn()
-          .addKeyValue("name", links.self().name)
-          .addKeyValue("version", topology.version())
-          .log(
-              "the metadata group elects no leader although all nodes are connected. {} founds it again from version {} of the topology",
-              links.self().name,
-              topology.version());
+    } else if (now - lastIntactNanos > leaderTimeoutNanos) {
+
       lastIntactNanos = now;
-      patienceNanos *= 2; // Very slow disks need time to elect a leader, too.
-      environment.adopt(Draft.nextGeneration(topology));
+      leaderTimeoutNanos *= 2; // A very slow network needs time to elect a leader, too.
+      replaceGroup(topology);
     }
-    patienceNanos = topology.founders().isEmpty() ? LOST_NANOS : patienceNanos;
+    leaderTimeoutNanos = topology.founders().isEmpty() ? LEADER_TIMEOUT_NANOS : leaderTimeoutNanos;
     step();
   }
 
   /**
-   * Returns whether this node has to replace the group, because most voters may have lost their
-   * logs. That takes the consent of all members instead of a vote. The new group commits nothing
-   * before all have left the old one with the same topology, and until then any commit of the old
-   * one prevails.
+   * Nodes in memory lose their logs at every restart, so they recover without an operator. With
+   * directories, a long election may only mean slow disks, and an operator has to decide.
    */
-  private boolean isLeaderless(Topology topology) {
+  private boolean mayRecoverAutomatically(Topology topology) {
     return topology.exists()
+        && !topology.hasDirectories()
         && topology.members().get(0).name().equals(links.self().name)
         && doAllFollow(topology)
-        && links.all().stream()
-            .map(Neighbour::heartbeat)
-            .noneMatch(heartbeat -> heartbeat != null && heartbeat.leads());
+        && !hasLeader();
+  }
+
+  private boolean hasLeader() {
+    return links.all().stream()
+        .map(Neighbor::heartbeat)
+        .anyMatch(heartbeat -> heartbeat != null && heartbeat.leads());
+  }
+
+  /**
+   * Starts the next generation of the group. That takes the consent of all members instead of a
+   * vote: the new group commits nothing before all have left the old one with the same topology,
+   * and until then any commit of the old one prevails.
+   */
+  private void replaceGroup(Topology topology) {
+    LOG.atWarn()
+        .addKeyValue("name", links.self().name)
+        .addKeyValue("version", topology.version())
+        .log(
+            "{} replaces the metadata group, which has no leader, starting from version {} of the topology",
+            links.self().name,
+            topology.version());
+    environment.adopt(TopologyBuilder.nextGeneration(topology));
   }
 
   private boolean doAllFollow(Topology topology) {
@@ -136,7 +171,7 @@ public final class Controller {
     if (member == null) {
       requests.clear();
     } else if (!isProposing && (topology.founders().isEmpty() || doAllFollow(topology))) {
-      Draft draft = topology.exists() ? next(member, topology) : first();
+      TopologyBuilder draft = topology.exists() ? next(member, topology) : first();
       if (draft != null && draft.isChanged()) {
         propose(member, draft.build());
       }
@@ -158,17 +193,19 @@ public final class Controller {
   }
 
   /** A member that is absent may have data, so all must be present and new. */
-  private @Nullable Draft first() {
+  private @Nullable TopologyBuilder first() {
     boolean areAllNew =
         configured.stream()
             .map(links::heartbeatOf)
             .allMatch(heartbeat -> heartbeat != null && heartbeat.version() == 0);
-    return areAllNew ? environment.found() : null;
+    return areAllNew ? environment.bootstrap() : null;
   }
 
-  private Draft next(RaftNode leader, Topology topology) {
-    Draft draft =
-        topology.founders().isEmpty() ? new Draft(topology) : new Draft(topology).confirm();
+  private TopologyBuilder next(RaftNode leader, Topology topology) {
+    TopologyBuilder draft =
+        topology.founders().isEmpty()
+            ? new TopologyBuilder(topology)
+            : new TopologyBuilder(topology).confirm();
     for (Member member : topology.members()) {
       Heartbeat heartbeat = links.heartbeatOf(member.name());
       if (heartbeat == null) {
@@ -180,7 +217,7 @@ public final class Controller {
           && isAbout(heartbeat, member, topology)
           && heartbeat.progress().toCatchUp() == 0
           // Otherwise a rolling restart would stop the next voter before this one has healed.
-          && (heartbeat.votes() || !Voters.includes(leader, member.name()))) {
+          && (heartbeat.votes() || !VoterSelector.includes(leader, member.name()))) {
         draft.serve(member);
       }
     }
@@ -199,13 +236,16 @@ public final class Controller {
   private boolean hasMoved(RaftNode leader, Topology topology) {
     for (Member member : topology.members()) {
       Heartbeat heartbeat = links.heartbeatOf(member.name());
+      if (heartbeat != null && heartbeat.progress().diverged() > 0) {
+        return false; // The switch could delete the last replica of a value.
+      }
       boolean isDone =
           member.isServing()
               && heartbeat != null
               && isAbout(heartbeat, member, topology)
               && heartbeat.progress().toCopy() == 0;
       if (member.isLeaving()
-          ? Voters.includes(leader, member.name())
+          ? VoterSelector.includes(leader, member.name())
           : !isDone && topology.receives(member)) {
         return false;
       }
@@ -217,22 +257,22 @@ public final class Controller {
    * Responds to the requests that are fulfilled or invalid, up to the first one that needs a
    * change.
    */
-  private Draft nextRequest(Topology topology) {
+  private TopologyBuilder nextRequest(Topology topology) {
     for (Iterator<Map.Entry<Caller, Request>> open = requests.entrySet().iterator();
         open.hasNext(); ) {
       Map.Entry<Caller, Request> entry = open.next();
       String problem = null;
       try {
-        Draft draft = new Draft(topology).apply(entry.getValue());
+        TopologyBuilder draft = new TopologyBuilder(topology).apply(entry.getValue());
         if (draft.isChanged()) {
           return draft;
         }
       } catch (KvException | IllegalArgumentException e) {
         problem = e.getMessage();
       }
-      Requests.respond(links, entry.getKey().peer, entry.getKey().call, problem);
+      MetadataRequests.respond(links, entry.getKey().peer, entry.getKey().call, problem);
       open.remove();
     }
-    return new Draft(topology);
+    return new TopologyBuilder(topology);
   }
 }

@@ -1,7 +1,7 @@
 package io.ashlar.kv.coordinator;
 
 import io.ashlar.kv.OverloadedException;
-import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.resilience.shedding.LoadShedder;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -13,9 +13,9 @@ public final class Admission {
 
   private final String name;
   private final LoadShedder calls;
-  private final Budget budget;
+  private final MemoryBudget budget;
 
-  public Admission(String name, int maxCalls, Budget budget, LongSupplier ticker) {
+  public Admission(String name, int maxCalls, MemoryBudget budget, LongSupplier ticker) {
     this.name = name;
     this.calls = LoadShedder.builder(maxCalls).ticker(ticker).build();
     this.budget = budget;

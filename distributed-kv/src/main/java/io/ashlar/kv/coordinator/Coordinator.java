@@ -2,13 +2,16 @@ package io.ashlar.kv.coordinator;
 
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.clock.HybridLogicalClock;
+import io.ashlar.kv.link.ClusterClock;
 import io.ashlar.kv.link.Links;
-import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.link.Neighbor;
+import io.ashlar.kv.protocol.ClusterTime;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.topology.ReplicaSet;
 import io.ashlar.kv.topology.Request;
+import io.ashlar.kv.topology.ShardCounters;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.network.bytes.ByteInput;
@@ -64,6 +67,7 @@ public final class Coordinator {
 
   final String name;
   final Links links;
+  final ShardCounters counters = new ShardCounters();
 
   /** The time at the start of the turn. */
   long now;
@@ -71,6 +75,7 @@ public final class Coordinator {
   private final Settings settings;
   private final Environment environment;
   private final HybridLogicalClock clock;
+  private final ClusterClock clusterClock;
   private final Message response = new Message();
 
   /** The calls in progress. A message names its call by the slot and a round number. */
@@ -85,12 +90,13 @@ public final class Coordinator {
   private Topology topology = Topology.NONE;
 
   /** By member id. */
-  private @Nullable Neighbour[] neighbours = {};
+  private @Nullable Neighbor[] neighbors = {};
 
   private final BitSet serving = new BitSet();
   private long writer;
-  private long lastCounter;
-  private @Nullable Boolean isSkewed;
+
+  /** Read at most once in a turn. */
+  private @Nullable ClusterTime time;
 
   /** Read by any thread. */
   private volatile boolean isStarting = true;
@@ -102,13 +108,15 @@ public final class Coordinator {
     this.admission = admission;
     this.environment = environment;
     this.clock = new HybridLogicalClock(settings.clock(), settings.maxClockSkew());
+    this.clusterClock =
+        new ClusterClock(links, settings.clock(), settings.ticker(), settings.maxClockSkew());
     this.rounds = settings.run() >>> 44;
   }
 
   /** Reads the clocks. */
   public void beginTurn() {
     now = settings.ticker().getAsLong();
-    isSkewed = null;
+    time = null;
   }
 
   public boolean isBusy() {
@@ -202,7 +210,7 @@ public final class Coordinator {
   }
 
   /** Handles a batch of responses. */
-  public void receive(Neighbour from, ByteInput batch) {
+  public void receive(Neighbor from, ByteInput batch) {
     while (response.read(batch)) {
       int slot = (int) (response.call & SLOT_MASK);
       Operation<?> operation = slot < slots.size() ? slots.get(slot) : null;
@@ -216,12 +224,14 @@ public final class Coordinator {
   public void adopt(Topology next) {
     boolean hasNewEpoch = next.epoch() != topology.epoch();
     topology = next;
+    time = null;
+    counters.adopt(next);
     Member self = next.member(name);
     long id = self == null ? 0 : self.id();
     writer = id << Cell.MEMBER_SHIFT | settings.run() >>> (Long.SIZE - Cell.MEMBER_SHIFT);
     serving.clear();
     next.members().forEach(member -> serving.set(member.id(), member.isServing()));
-    findNeighbours();
+    findNeighbors();
     forEach(operation -> {
       if (hasNewEpoch
           || !operation.hasBegun()
@@ -233,23 +243,22 @@ public final class Coordinator {
     });
   }
 
-  private void findNeighbours() {
-    neighbours =
-        new Neighbour[topology.members().stream().mapToInt(Member::id).max().orElse(0) + 1];
-    topology.members().forEach(member -> neighbours[member.id()] = links.find(member.name()));
+  private void findNeighbors() {
+    neighbors = new Neighbor[topology.members().stream().mapToInt(Member::id).max().orElse(0) + 1];
+    topology.members().forEach(member -> neighbors[member.id()] = links.find(member.name()));
   }
 
   public void connected() {
-    findNeighbours();
+    findNeighbors();
   }
 
-  public void disconnected(Neighbour neighbour) {
+  public void disconnected(Neighbor neighbor) {
     forEach(operation -> {
       if (operation.hasBegun()) {
-        operation.onDisconnected(neighbour);
+        operation.onDisconnected(neighbor);
       }
     });
-    findNeighbours();
+    findNeighbors();
     tick();
   }
 
@@ -267,16 +276,17 @@ public final class Coordinator {
   }
 
   private void expire(Operation<?> operation) {
-    String time = String.format(Locale.ROOT, " within %.1f s", (now - operation.startNanos) / 1e9);
+    String elapsed =
+        String.format(Locale.ROOT, " within %.1f s", (now - operation.startNanos) / 1e9);
     if (operation.hasBegun()) {
-      operation.abort(time);
+      operation.abort(elapsed);
     } else {
       operation.fail(
           new NotEnoughReplicasException(
               1,
               0,
               "the bucket %s could not be opened%s. The call had no effect: retry later. %s"
-                  .formatted(operation.binding.request.name(), time, environment.situation())));
+                  .formatted(operation.binding.request.name(), elapsed, environment.situation())));
     }
   }
 
@@ -291,8 +301,8 @@ public final class Coordinator {
     });
   }
 
-  @Nullable Neighbour neighbour(int member) {
-    return member < neighbours.length ? neighbours[member] : null;
+  @Nullable Neighbor neighbor(int member) {
+    return member < neighbors.length ? neighbors[member] : null;
   }
 
   boolean isServing(int member) {
@@ -300,8 +310,8 @@ public final class Coordinator {
   }
 
   private boolean isReachable(int member) {
-    Neighbour neighbour = neighbour(member);
-    return neighbour != null && neighbour.isReachable();
+    Neighbor neighbor = neighbor(member);
+    return neighbor != null && neighbor.isReachable();
   }
 
   int available(ReplicaSet replicas) {
@@ -322,51 +332,46 @@ public final class Coordinator {
   }
 
   private String stateOf(int member) {
-    Neighbour neighbour = neighbour(member);
-    if (neighbour == null || !neighbour.isReachable()) {
+    Neighbor neighbor = neighbor(member);
+    if (neighbor == null || !neighbor.isReachable()) {
       return "is not connected";
     } else if (!isServing(member)) {
       return "is catching up";
-    } else if (neighbour.isSuspected()) {
+    } else if (neighbor.isSuspected()) {
       return "is silent";
     }
-    return links.isCongested(neighbour) ? "reads too slowly" : "is serving";
+    return links.isCongested(neighbor) ? "reads too slowly" : "is serving";
   }
 
   long writer() {
     return writer;
   }
 
-  long millis() {
-    return settings.clock().millis();
-  }
-
-  /** Returns a counter above the given one that this writer has not used before. */
-  long nextCounter(long high) {
-    lastCounter = Math.max(lastCounter, high) + 1;
-    return lastCounter;
-  }
-
-  /** Returns whether the other nodes contradict this process's time of day. */
-  public boolean isSkewed() {
-    if (isSkewed == null) {
-      isSkewed =
-          links.isSkewed(
-              millis(), settings.ticker().getAsLong(), settings.maxClockSkew().toMillis());
+  /** Returns the time of day by which values expire. */
+  public ClusterTime time() {
+    if (time == null) {
+      time = clusterClock.read(topology);
     }
-    return isSkewed;
+    return time;
+  }
+
+  /** Returns whether a cell has a value that has not expired. */
+  boolean isLive(Cell cell) {
+    return cell.expiresAt() == Cell.NEVER
+        ? !cell.isTombstone()
+        : cell.isLive(time().earliestMillis());
   }
 
   /**
    * The counter begins at the fraction of the millisecond, which orders writers that share a clock.
    */
   long nextTimestamp() {
-    Instant time = settings.clock().instant();
+    Instant instant = settings.clock().instant();
     int fraction =
         (int)
-            (((long) (time.get(ChronoField.NANO_OF_SECOND) % NANOS_PER_MILLI) << Short.SIZE)
+            (((long) (instant.get(ChronoField.NANO_OF_SECOND) % NANOS_PER_MILLI) << Short.SIZE)
                 / NANOS_PER_MILLI);
-    clock.restore(HybridLogicalClock.timestamp(time.toEpochMilli(), fraction));
+    clock.restore(HybridLogicalClock.timestamp(instant.toEpochMilli(), fraction));
     return clock.next();
   }
 

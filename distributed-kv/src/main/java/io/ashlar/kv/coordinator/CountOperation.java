@@ -1,6 +1,6 @@
 package io.ashlar.kv.coordinator;
 
-import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
@@ -43,8 +43,9 @@ public final class CountOperation extends QuorumOperation<OptionalLong> {
   }
 
   @Override
-  void send(Neighbour replica) {
-    Message.write(to(replica, 0), MessageType.COUNT, number, key, 0);
+  void send(Neighbor replica) {
+    Message.write(
+        to(replica, 0), MessageType.COUNT, number, key, coordinator.time().earliestMillis());
   }
 
   @Override

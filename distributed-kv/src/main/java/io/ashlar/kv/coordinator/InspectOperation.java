@@ -2,7 +2,7 @@ package io.ashlar.kv.coordinator;
 
 import io.ashlar.kv.Explanation;
 import io.ashlar.kv.clock.HybridLogicalClock;
-import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
@@ -62,7 +62,7 @@ public final class InspectOperation extends Operation<Explanation> {
     problems.clear();
     coordinator.renumber(this);
     for (int member : next.table().get(partition).current()) {
-      Neighbour replica = coordinator.neighbour(member);
+      Neighbor replica = coordinator.neighbor(member);
       if (replica != null) {
         awaited.add(replica.name);
         ByteOutput batch =
@@ -79,7 +79,7 @@ public final class InspectOperation extends Operation<Explanation> {
   }
 
   @Override
-  void onResponse(Neighbour from, Message response) {
+  void onResponse(Neighbor from, Message response) {
     awaited.remove(from.name);
     if (response.type == MessageType.REJECTED) {
       problems.put(from.name, response.rejection().text);
@@ -90,8 +90,8 @@ public final class InspectOperation extends Operation<Explanation> {
   }
 
   @Override
-  void onDisconnected(Neighbour neighbour) {
-    awaited.remove(neighbour.name);
+  void onDisconnected(Neighbor neighbor) {
+    awaited.remove(neighbor.name);
   }
 
   @Override
@@ -148,10 +148,8 @@ public final class InspectOperation extends Operation<Explanation> {
     if (newest.hasSiblings()) {
       return SiblingSet.of(newest).values().size() + " siblings, which no writer has replaced";
     }
-    return (newest.isLive(coordinator.millis()) ? "the value of " : "no value, because of ")
+    return (coordinator.isLive(newest) ? "the value of " : "no value, because of ")
         + version(present, newest)
-        + (newest.isTombstone() || newest.isLive(coordinator.millis())
-            ? ""
-            : ", which has expired");
+        + (newest.isTombstone() || coordinator.isLive(newest) ? "" : ", which has expired");
   }
 }

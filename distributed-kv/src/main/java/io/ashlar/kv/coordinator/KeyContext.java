@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class KeyContext implements Context {
   private static final int FORMAT = 1;
 
+  /** Enough for thousands of actors, and small enough to parse without a risk. */
+  private static final int MAX_TOKEN_LENGTH = 1 << 17;
+
   /** A hash of the bucket's name and the key. */
   private final long subject;
 
@@ -77,6 +80,9 @@ public final class KeyContext implements Context {
   /** Implements {@link Context#parse}. */
   public static KeyContext parse(String token) {
     try {
+      if (token.length() > MAX_TOKEN_LENGTH) {
+        throw new CodecException("it has more than " + MAX_TOKEN_LENGTH + " characters");
+      }
       ByteInput in = Fields.input(Base64.getUrlDecoder().decode(token));
       Fields.requireVersion(in, FORMAT, "it");
       KeyContext context =

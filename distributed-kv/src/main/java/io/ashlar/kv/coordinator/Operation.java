@@ -1,7 +1,7 @@
 package io.ashlar.kv.coordinator;
 
 import io.ashlar.kv.OverloadedException;
-import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Message;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -55,9 +55,9 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   /** Returns whether {@link #begin} was called. */
   abstract boolean hasBegun();
 
-  abstract void onResponse(Neighbour from, Message response);
+  abstract void onResponse(Neighbor from, Message response);
 
-  abstract void onDisconnected(Neighbour neighbour);
+  abstract void onDisconnected(Neighbor neighbor);
 
   /** Sends what is due. */
   abstract void tick(long now);

@@ -5,7 +5,7 @@ import io.ashlar.kv.KvException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.UnknownWriteOutcomeException;
-import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
@@ -94,7 +94,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   abstract void resume();
 
   /** Writes the round's request. */
-  abstract void send(Neighbour replica);
+  abstract void send(Neighbor replica);
 
   /** Handles a successful response. */
   abstract void accept(int position, Message response);
@@ -136,7 +136,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     pump();
   }
 
-  final ByteOutput to(Neighbour replica, int size) {
+  final ByteOutput to(Neighbor replica, int size) {
     return coordinator.links.to(replica, Lane.of(bound.bucket().storage()), key.length + size);
   }
 
@@ -187,7 +187,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     int addressed = 0;
     for (int position = 0; position < replicas.size(); position++) {
       int member = replicas.member(position);
-      Neighbour replica = coordinator.neighbour(member);
+      Neighbor replica = coordinator.neighbor(member);
       if (replica != null && replica.isReachable()) {
         int bit = 1 << position;
         reachable |= bit;
@@ -223,7 +223,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
         left != 0 && (round == Round.UPDATE || isHedged || !isQuorum(answered | open));
         left &= left - 1) {
       int position = Integer.numberOfTrailingZeros(left);
-      Neighbour replica = Objects.requireNonNull(coordinator.neighbour(replicas.member(position)));
+      Neighbor replica = Objects.requireNonNull(coordinator.neighbor(replicas.member(position)));
       if (!coordinator.links.isCongested(replica)) {
         send(replica);
         open |= 1 << position;
@@ -236,9 +236,9 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     return round != Round.QUERY && kind() == OperationKind.WRITE;
   }
 
-  private int positionOf(Neighbour neighbour) {
+  private int positionOf(Neighbor neighbor) {
     for (int position = 0; position < replicas.size(); position++) {
-      if (neighbour.equals(coordinator.neighbour(replicas.member(position)))) {
+      if (neighbor.equals(coordinator.neighbor(replicas.member(position)))) {
         return position;
       }
     }
@@ -246,7 +246,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   }
 
   @Override
-  final void onResponse(Neighbour from, Message response) {
+  final void onResponse(Neighbor from, Message response) {
     int position = positionOf(from);
     if (position < 0 || (answered & 1 << position) != 0) {
       return;
@@ -268,7 +268,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     }
   }
 
-  private void onRejection(Neighbour from, int position, Message response) {
+  private void onRejection(Neighbor from, int position, Message response) {
     Rejection reason = response.rejection();
     if (rejection == null || rejection.isTransient || !reason.isTransient) {
       rejection = reason;
@@ -303,12 +303,12 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   }
 
   @Override
-  final void onDisconnected(Neighbour neighbour) {
-    int position = positionOf(neighbour);
+  final void onDisconnected(Neighbor neighbor) {
+    int position = positionOf(neighbor);
     if (position >= 0 && (open & 1 << position) != 0) {
       open &= ~(1 << position);
       if (round == Round.ONCE) {
-        abort(" before the connection with " + neighbour.name + " ended");
+        abort(" before the connection with " + neighbor.name + " ended");
       }
     }
   }
@@ -353,7 +353,9 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
                       reason)));
     } else if (rejection == Rejection.FULL || rejection == Rejection.BUSY) {
       fail(new OverloadedException(rejecter, RETRY_AFTER, subject + " had no effect" + reason));
-    } else if (rejection == Rejection.TOO_LARGE) {
+    } else if (rejection == Rejection.TOO_LARGE
+        || rejection == Rejection.INVALID_CONTEXT
+        || rejection == Rejection.UNREADABLE) {
       fail(new KvException(subject + " had no effect" + reason));
     } else if (rejection == Rejection.BELOW_FLOOR
         && bound.bucket().model() == Model.LAST_WRITE_WINS) {

@@ -1,6 +1,6 @@
 package io.ashlar.kv.coordinator;
 
-import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
@@ -24,9 +24,10 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
    *
    * @param cell null if the key is absent; without its value, unless it has siblings
    * @param value empty for a tombstone and for siblings
+   * @param isLive whether there is a value that has not expired
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Result(@Nullable Cell cell, byte[] value) {}
+  public record Result(@Nullable Cell cell, byte[] value, boolean isLive) {}
 
   private static final byte[] NO_VALUE = {};
 
@@ -98,7 +99,7 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
   }
 
   @Override
-  void send(Neighbour replica) {
+  void send(Neighbor replica) {
     if (round == Round.UPDATE) {
       store(replica, number);
     } else {
@@ -112,7 +113,7 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
     }
   }
 
-  private void store(Neighbour replica, long call) {
+  private void store(Neighbor replica, long call) {
     Cell cell = Objects.requireNonNull(merged).withValue(value);
     Message.write(to(replica, cell.length), MessageType.STORE, call, key, 1, cell);
   }
@@ -154,7 +155,7 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
   void onQuorum() {
     Cell cell = merged;
     if (round == Round.UPDATE) {
-      succeed(new Result(cell, value));
+      finish(cell);
       return;
     }
     long digest = cell == null ? 0 : cell.digest();
@@ -166,7 +167,7 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
       wantsAllCells = true;
       resume();
     } else if (cell == null || cell.counter() <= floor) {
-      succeed(new Result(cell, value)); // All replicas have everything up to the purge floor.
+      finish(cell); // All replicas have everything up to the purge floor.
     } else if (bound.bucket().model() == Model.LINEARIZABLE
         && !replicas.isWriteQuorum(holders, 0)) {
       coordinator.stats.addRepair();
@@ -174,14 +175,17 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
     } else {
       repair(answered & ~holders);
       coordinator.observe(bound, cell);
-      succeed(new Result(cell, value));
+      finish(cell);
     }
+  }
+
+  private void finish(@Nullable Cell cell) {
+    succeed(new Result(cell, value, cell != null && coordinator.isLive(cell)));
   }
 
   private void repair(int behind) {
     for (int left = behind; left != 0; left &= left - 1) {
-      Neighbour replica =
-          coordinator.neighbour(replicas.member(Integer.numberOfTrailingZeros(left)));
+      Neighbor replica = coordinator.neighbor(replicas.member(Integer.numberOfTrailingZeros(left)));
       if (replica != null && !coordinator.links.isCongested(replica)) {
         coordinator.stats.addRepair();
         store(replica, 0);

@@ -1,6 +1,6 @@
 package io.ashlar.kv.coordinator;
 
-import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Entries;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -16,13 +16,15 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads one page of a partition from a quorum, and merges the responses. It repairs nothing. */
 public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
   /**
    * A page.
    *
-   * @param cells by stored key; includes tombstones and expired values
+   * @param cells the live values by stored key
    * @param isLast whether the partition has no further keys
    * @param last the stored key up to which the page is complete, unless it is the last one
    */
@@ -30,7 +32,9 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
   public record Result(
       SortedMap<byte[], Cell> cells, boolean isLast, byte[] last, int partitions) {}
 
-  private record Part(List<Entries.Entry> entries, boolean isLast, long floor) {}
+  private static final Logger LOG = LoggerFactory.getLogger(ScanOperation.class);
+
+  private record Part(List<Entries.Entry> entries, boolean isLast) {}
 
   private final int partition;
   private final byte @Nullable [] encodedAfter;
@@ -66,9 +70,15 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
     if (partition >= partitions) {
       throw new IllegalArgumentException("the cursor belongs to a cluster with more partitions");
     }
-    return encodedAfter == null
-        ? KeyLayout.prefix(definition.bucket().id(), partition)
-        : KeyLayout.of(definition.bucket().id(), partitions, encodedAfter);
+    byte[] start =
+        encodedAfter == null
+            ? KeyLayout.prefix(definition.bucket().id(), partition)
+            : KeyLayout.of(definition.bucket().id(), partitions, encodedAfter);
+    if (KeyLayout.partition(start) != partition) {
+      throw new IllegalArgumentException(
+          "the cursor was altered, or belongs to another cluster: start the scan again");
+    }
+    return start;
   }
 
   @Override
@@ -78,7 +88,7 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
   }
 
   @Override
-  void send(Neighbour replica) {
+  void send(Neighbor replica) {
     Message.write(to(replica, 0), MessageType.SCAN, number, key, 0);
   }
 
@@ -87,10 +97,7 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
     ByteInput body = response.body();
     boolean isLast = Fields.readBoolean(body);
     parts.add(
-        new Part(
-            Entries.read(body, bound.bucket().id(), bound.topology().partitions()),
-            isLast,
-            response.number));
+        new Part(Entries.read(body, bound.bucket().id(), bound.topology().partitions()), isLast));
   }
 
   @Override
@@ -108,6 +115,27 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
         }
       }
     }
+    warnOfUnreadableCells();
+    cells.values().removeIf(cell -> !coordinator.isLive(cell));
     succeed(new Result(cells, end.isEmpty(), end.orElse(key), bound.topology().partitions()));
+  }
+
+  private void warnOfUnreadableCells() {
+    long count =
+        parts.stream()
+            .flatMap(part -> part.entries.stream())
+            .map(Entries.Entry::cell)
+            .filter(cell -> cell != null && !cell.isReadable())
+            .count();
+    if (count > 0) {
+      LOG.atWarn()
+          .addKeyValue("name", coordinator.name)
+          .addKeyValue("bucket", binding.request.name())
+          .log(
+              "A scan of {} has skipped {} unreadable cells in partition {}",
+              binding.request.name(),
+              count,
+              partition);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.kv.coordinator;
 
-import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.KvException;
+import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
@@ -61,8 +62,26 @@ public final class SiblingWrite extends QuorumOperation<@Nullable Void> {
     startRound(cell == null ? Round.ONCE : Round.UPDATE, writeQuorum, 0);
   }
 
+  /** A message above the limit of a client's connection would fail the other calls of its batch. */
   @Override
-  void send(Neighbour replica) {
+  boolean maySend() {
+    if (cell == null
+        && payload != null
+        && coordinator.links.self().isClient()
+        && payload.length + Fields.encode(context.seenIn(bound)::write).length
+            > Message.MAX_CLIENT_BODY) {
+      fail(
+          new KvException(
+              "a write to "
+                  + binding.request.name()
+                  + " had no effect, because its value and its context exceed 1 MB together: write it through a node"));
+      return false;
+    }
+    return true;
+  }
+
+  @Override
+  void send(Neighbor replica) {
     if (cell != null) {
       Message.write(to(replica, cell.length), MessageType.STORE, number, key, 1, cell);
       return;

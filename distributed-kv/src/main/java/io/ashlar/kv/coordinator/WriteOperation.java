@@ -1,7 +1,7 @@
 package io.ashlar.kv.coordinator;
 
 import io.ashlar.kv.ClockSkewException;
-import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
@@ -21,6 +21,7 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   private final byte[] encodedKey;
   private final Cell cell;
   private final int writeQuorum;
+  private long timeToLiveMillis;
   private boolean isStamped;
   private long high;
 
@@ -31,6 +32,12 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
     this.encodedKey = encodedKey;
     this.cell = cell;
     this.writeQuorum = writeQuorum;
+  }
+
+  /** Sets a time to live that starts at the cluster's time. The cell must have an expiry field. */
+  public WriteOperation expiringAfter(long millis) {
+    timeToLiveMillis = millis;
+    return this;
   }
 
   @Override
@@ -69,7 +76,7 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   @Override
   boolean maySend() {
     if (!isLinearizable() && !isStamped) {
-      if (coordinator.isSkewed()) {
+      if (coordinator.time().isOwnClockWrong()) {
         fail(
             new ClockSkewException(
                 "a write to %s had no effect, because the time of day of %s differs too much from that of the other nodes: correct the clock"
@@ -83,12 +90,15 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
 
   private void stamp(long counter) {
     cell.stamp(counter, coordinator.writer(), bound.type());
+    if (timeToLiveMillis > 0) {
+      cell.setExpiresAt(coordinator.time().latestMillis() + timeToLiveMillis);
+    }
     isStamped = true;
     binding.cellBytes = cell.length;
   }
 
   @Override
-  void send(Neighbour replica) {
+  void send(Neighbor replica) {
     if (round == Round.QUERY) {
       long growth = cell.isTombstone() ? 0 : cell.length;
       Message.write(
@@ -113,7 +123,7 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
     if (round == Round.UPDATE) {
       succeed(null);
     } else {
-      stamp(coordinator.nextCounter(high));
+      stamp(coordinator.counters.next(key, high));
       resume();
     }
   }

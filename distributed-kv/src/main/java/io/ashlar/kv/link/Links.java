@@ -1,7 +1,7 @@
 package io.ashlar.kv.link;
 
 import io.ashlar.kv.coordinator.Admission;
-import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.Handshake;
 import io.ashlar.kv.protocol.Heartbeat;
@@ -51,15 +51,15 @@ public final class Links implements Outbox, PeerHandler {
   public interface Listener {
     Handshake handshake();
 
-    void connected(Neighbour neighbour);
+    void connected(Neighbor neighbor);
 
-    void disconnected(Neighbour neighbour);
+    void disconnected(Neighbor neighbor);
 
     /** The batch is valid only during this call. */
-    void received(Neighbour from, Lane lane, long epoch, ByteInput batch);
+    void received(Neighbor from, Lane lane, long epoch, ByteInput batch);
 
     /** A client with an administrator's permission has sent a request. */
-    void receivedFromAdministrator(Neighbour from, Message request);
+    void receivedFromAdministrator(Neighbor from, Message request);
 
     void endTurn();
 
@@ -68,14 +68,14 @@ public final class Links implements Outbox, PeerHandler {
   }
 
   private final Peers peers;
-  private final Budget budget;
+  private final MemoryBudget budget;
   private final Listener listener;
-  private final Neighbour self;
+  private final Neighbor self;
 
   /** Includes this node. Read by any thread. */
-  private final Map<String, Neighbour> neighbours = new ConcurrentHashMap<>();
+  private final Map<String, Neighbor> neighbors = new ConcurrentHashMap<>();
 
-  private final List<Neighbour> written = new ArrayList<>();
+  private final List<Neighbor> written = new ArrayList<>();
   private final Deque<ByteOutput> local = new ArrayDeque<>();
   private final Deque<ByteOutput> spares = new ArrayDeque<>();
   private final ByteOutput discarded = new ByteOutput(FIRST_CAPACITY);
@@ -86,13 +86,13 @@ public final class Links implements Outbox, PeerHandler {
 
   private @Nullable Channel adminChannel;
 
-  public Links(Peers peers, Budget budget, Listener listener) {
+  public Links(Peers peers, MemoryBudget budget, Listener listener) {
     this.peers = peers;
     this.budget = budget;
     this.listener = listener;
-    this.self = new Neighbour(peers.cluster().self(), true);
+    this.self = new Neighbor(peers.cluster().self(), true);
     if (!self.isClient()) {
-      neighbours.put(self.name, self);
+      neighbors.put(self.name, self);
     }
   }
 
@@ -107,24 +107,24 @@ public final class Links implements Outbox, PeerHandler {
     Stream.of(channel, adminChannel).filter(Objects::nonNull).forEach(Channel::close);
   }
 
-  public Neighbour self() {
+  public Neighbor self() {
     return self;
   }
 
   /** Returns a connected peer or this node, otherwise null. */
-  public @Nullable Neighbour find(String name) {
-    return neighbours.get(name);
+  public @Nullable Neighbor find(String name) {
+    return neighbors.get(name);
   }
 
   /** Returns the last heartbeat of a connected node or of this one, otherwise null. */
   public @Nullable Heartbeat heartbeatOf(String name) {
-    Neighbour neighbour = neighbours.get(name);
-    return neighbour == null ? null : neighbour.heartbeat();
+    Neighbor neighbor = neighbors.get(name);
+    return neighbor == null ? null : neighbor.heartbeat();
   }
 
   /** Returns the connected peers, and this node. */
-  public Collection<Neighbour> all() {
-    return neighbours.values();
+  public Collection<Neighbor> all() {
+    return neighbors.values();
   }
 
   /** Returns the state of the channel with each other node. Called by any thread. */
@@ -133,23 +133,9 @@ public final class Links implements Outbox, PeerHandler {
     return open == null ? peers.status() : peers.status(open);
   }
 
-  /** Updates the suspicion of each neighbour. */
+  /** Updates the suspicion of each neighbor. */
   public void judge(long nanos) {
-    neighbours.values().forEach(neighbour -> neighbour.judge(nanos));
-  }
-
-  /**
-   * Returns whether this process's time of day is wrong: at least as many nodes contradict it as
-   * agree with it, itself included. If two disagree, neither can know which one is right.
-   */
-  public boolean isSkewed(long millis, long nanos, long maxSkewMillis) {
-    int lead = 1;
-    for (Neighbour neighbour : neighbours.values()) {
-      if (!neighbour.isSelf && neighbour.heartbeat() != null) {
-        lead += neighbour.skewMillis(millis, nanos) <= maxSkewMillis ? 1 : -1;
-      }
-    }
-    return lead <= 0;
+    neighbors.values().forEach(neighbor -> neighbor.judge(nanos));
   }
 
   @Override
@@ -178,15 +164,15 @@ public final class Links implements Outbox, PeerHandler {
 
   @Override
   public void onConnected(PeerId peer) {
-    Neighbour neighbour = new Neighbour(peer.name(), false);
-    neighbours.put(neighbour.name, neighbour);
-    listener.connected(neighbour);
+    Neighbor neighbor = new Neighbor(peer.name(), false);
+    neighbors.put(neighbor.name, neighbor);
+    listener.connected(neighbor);
     listener.endTurn();
   }
 
   @Override
   public void onMessage(PeerId peer, ByteBuffer message) {
-    deliver(Objects.requireNonNull(neighbours.get(peer.name())), inputOf(message));
+    deliver(Objects.requireNonNull(neighbors.get(peer.name())), inputOf(message));
   }
 
   private static ByteInput inputOf(ByteBuffer message) {
@@ -194,12 +180,12 @@ public final class Links implements Outbox, PeerHandler {
         message.array(), message.arrayOffset() + message.position(), message.remaining());
   }
 
-  private void deliver(Neighbour from, ByteInput batch) {
+  private void deliver(Neighbor from, ByteInput batch) {
     listener.received(from, Fields.readEnum(batch, LANES), batch.readVarint(), batch);
   }
 
   private void onAdminMessage(PeerId peer, ByteBuffer bytes) {
-    Neighbour from = neighbours.get(peer.name());
+    Neighbor from = neighbors.get(peer.name());
     Message request = new Message();
     if (from != null && !self.isClient() && request.read(inputOf(bytes))) {
       listener.receivedFromAdministrator(from, request);
@@ -210,7 +196,7 @@ public final class Links implements Outbox, PeerHandler {
   /**
    * Sends a client's request, and returns false if the node does not admit it as an administrator.
    */
-  public boolean sendAsAdministrator(Neighbour node, long call, byte[] request) {
+  public boolean sendAsAdministrator(Neighbor node, long call, byte[] request) {
     if (adminChannel == null) {
       adminChannel = peers.register(ADMIN_CHANNEL, Audience.CLIENTS, this::onAdminMessage);
     }
@@ -226,10 +212,10 @@ public final class Links implements Outbox, PeerHandler {
 
   @Override
   public void onDisconnected(PeerId peer) {
-    Neighbour neighbour = Objects.requireNonNull(neighbours.remove(peer.name()));
-    neighbour.isConnected = false;
-    setUnsent(neighbour, 0);
-    listener.disconnected(neighbour);
+    Neighbor neighbor = Objects.requireNonNull(neighbors.remove(peer.name()));
+    neighbor.isConnected = false;
+    setUnsent(neighbor, 0);
+    listener.disconnected(neighbor);
     listener.endTurn();
   }
 
@@ -246,22 +232,22 @@ public final class Links implements Outbox, PeerHandler {
 
   @Override
   public ByteOutput to(String peer, Lane lane, int size) {
-    Neighbour neighbour = neighbours.get(peer);
-    if (neighbour == null) {
+    Neighbor neighbor = neighbors.get(peer);
+    if (neighbor == null) {
       discarded.clear();
       return size < FIRST_CAPACITY ? discarded : new ByteOutput(size);
     }
-    return to(neighbour, lane, size);
+    return to(neighbor, lane, size);
   }
 
   /** Returns the batch for a message of about the given size. */
   @SuppressWarnings("EnumOrdinal") // an EnumMap would add a look-up to each message
-  public ByteOutput to(Neighbour neighbour, Lane lane, int size) {
-    ByteOutput batch = neighbour.batches[lane.ordinal()];
+  public ByteOutput to(Neighbor neighbor, Lane lane, int size) {
+    ByteOutput batch = neighbor.batches[lane.ordinal()];
     if (batch != null && batch.size() + size <= BATCH_BYTES) {
       return batch;
     } else if (batch != null) {
-      send(neighbour, batch);
+      send(neighbor, batch);
     }
     // Growing a batch for large messages would copy them again.
     int capacity =
@@ -269,10 +255,10 @@ public final class Links implements Outbox, PeerHandler {
     batch = size > BATCH_BYTES || spares.isEmpty() ? new ByteOutput(capacity) : spares.pop();
     Fields.writeEnum(batch, lane);
     batch.writeVarint(epoch);
-    neighbour.batches[lane.ordinal()] = batch;
-    if (!neighbour.hasBatches) {
-      neighbour.hasBatches = true;
-      written.add(neighbour);
+    neighbor.batches[lane.ordinal()] = batch;
+    if (!neighbor.hasBatches) {
+      neighbor.hasBatches = true;
+      written.add(neighbor);
     }
     return batch;
   }
@@ -280,29 +266,29 @@ public final class Links implements Outbox, PeerHandler {
   /** May be called by any thread. */
   @Override
   public boolean isCongested(String peer) {
-    Neighbour neighbour = neighbours.get(peer);
-    return neighbour != null && isCongested(neighbour);
+    Neighbor neighbor = neighbors.get(peer);
+    return neighbor != null && isCongested(neighbor);
   }
 
-  public boolean isCongested(Neighbour neighbour) {
-    long unsent = neighbour.unsentBytes;
+  public boolean isCongested(Neighbor neighbor) {
+    long unsent = neighbor.unsentBytes;
     return unsent > 0
         && unsent
-            > (self.isClient() || neighbour.isClient()
+            > (self.isClient() || neighbor.isClient()
                 ? MAX_CLIENT_QUEUE_BYTES
                 : budget.queueBytes());
   }
 
-  private void send(Neighbour neighbour, ByteOutput batch) {
-    if (neighbour.isSelf) {
+  private void send(Neighbor neighbor, ByteOutput batch) {
+    if (neighbor.isSelf) {
       local.add(batch);
       setUnsent(self, self.unsentBytes + batch.size());
       return;
     }
     Channel open = channel;
-    if (neighbour.isConnected && open != null) {
-      peers.send(neighbour.name, open, ByteBuffer.wrap(batch.array(), 0, batch.size()));
-      setUnsent(neighbour, peers.unsentBytes(neighbour.name, open));
+    if (neighbor.isConnected && open != null) {
+      peers.send(neighbor.name, open, ByteBuffer.wrap(batch.array(), 0, batch.size()));
+      setUnsent(neighbor, peers.unsentBytes(neighbor.name, open));
     }
     recycle(batch);
   }
@@ -314,10 +300,10 @@ public final class Links implements Outbox, PeerHandler {
     }
   }
 
-  private void setUnsent(Neighbour neighbour, long bytes) {
-    if (bytes != neighbour.unsentBytes) {
-      budget.addQueued(bytes - neighbour.unsentBytes);
-      neighbour.unsentBytes = bytes;
+  private void setUnsent(Neighbor neighbor, long bytes) {
+    if (bytes != neighbor.unsentBytes) {
+      budget.addQueued(bytes - neighbor.unsentBytes);
+      neighbor.unsentBytes = bytes;
     }
   }
 
@@ -326,13 +312,13 @@ public final class Links implements Outbox, PeerHandler {
    */
   private void endBatches() {
     for (int i = 0; i < written.size(); i++) {
-      Neighbour neighbour = written.get(i);
-      neighbour.hasBatches = false;
+      Neighbor neighbor = written.get(i);
+      neighbor.hasBatches = false;
       for (int lane = 0; lane < LANES.length; lane++) {
-        ByteOutput batch = neighbour.batches[lane];
+        ByteOutput batch = neighbor.batches[lane];
         if (batch != null) {
-          neighbour.batches[lane] = null;
-          send(neighbour, batch);
+          neighbor.batches[lane] = null;
+          send(neighbor, batch);
         }
       }
     }
@@ -364,9 +350,9 @@ public final class Links implements Outbox, PeerHandler {
   /** Notices the peers whose queues have drained. */
   public void updateUnsent() {
     Channel open = channel;
-    for (Neighbour neighbour : neighbours.values()) {
-      if (open != null && !neighbour.isSelf && neighbour.unsentBytes > 0) {
-        setUnsent(neighbour, peers.unsentBytes(neighbour.name, open));
+    for (Neighbor neighbor : neighbors.values()) {
+      if (open != null && !neighbor.isSelf && neighbor.unsentBytes > 0) {
+        setUnsent(neighbor, peers.unsentBytes(neighbor.name, open));
       }
     }
   }

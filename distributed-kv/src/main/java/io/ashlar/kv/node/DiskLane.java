@@ -2,7 +2,7 @@ package io.ashlar.kv.node;
 
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.link.Links;
-import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Outbox;
@@ -65,7 +65,7 @@ final class DiskLane implements Outbox {
   private final String name;
   private final LsmStore lsm;
   private final DiskStore store;
-  private final Budget budget;
+  private final MemoryBudget budget;
   private final Links links;
   private final Consumer<List<Output>> onCommit;
   private final ExecutorService ownThread;
@@ -95,7 +95,7 @@ final class DiskLane implements Outbox {
       KvSettings settings,
       long memoryBytes,
       ReplicaSettings replicaSettings,
-      Budget budget,
+      MemoryBudget budget,
       Links links,
       Consumer<List<Output>> onCommit) {
     this.name = settings.name();

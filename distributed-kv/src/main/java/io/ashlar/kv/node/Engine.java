@@ -1,13 +1,14 @@
 package io.ashlar.kv.node;
 
 import io.ashlar.kv.NotEnoughReplicasException;
-import io.ashlar.kv.control.Requests;
+import io.ashlar.kv.control.MetadataRequests;
 import io.ashlar.kv.coordinator.Admission;
 import io.ashlar.kv.coordinator.Coordinator;
 import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.link.Links;
-import io.ashlar.kv.link.Neighbour;
-import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.link.Neighbor;
+import io.ashlar.kv.memory.MemoryBudget;
+import io.ashlar.kv.protocol.ClusterTime;
 import io.ashlar.kv.protocol.Handshake;
 import io.ashlar.kv.protocol.Heartbeat;
 import io.ashlar.kv.protocol.Lane;
@@ -57,11 +58,11 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   final KvSettings settings;
   final Links links;
   final Coordinator coordinator;
-  final Requests requests;
+  final MetadataRequests requests;
   final @Nullable Server server;
 
   private final Peers peers;
-  private final Budget budget;
+  private final MemoryBudget budget;
   private final ScheduledExecutorService executor;
   private final Callbacks callbacks;
   private final Message control = new Message();
@@ -82,7 +83,11 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
 
   /** Creates an engine, and leaves nothing open if that fails. */
   Engine(
-      KvSettings settings, Peers peers, Budget budget, Admission admission, long startupEndNanos) {
+      KvSettings settings,
+      Peers peers,
+      MemoryBudget budget,
+      Admission admission,
+      long startupEndNanos) {
     this.settings = settings;
     this.peers = peers;
     this.budget = budget;
@@ -94,7 +99,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
             settings.machine(),
             this::wake);
     links = new Links(peers, budget, this);
-    requests = new Requests(links, run, this::situation);
+    requests = new MetadataRequests(links, run, this::situation);
     coordinator =
         new Coordinator(
             new Coordinator.Settings(
@@ -214,9 +219,10 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     long now = settings.nanos();
     links.updateUnsent();
     links.judge(now);
+    ClusterTime time = coordinator.time();
     requests.tick(now);
     if (server != null) {
-      server.tick(coordinator.isSkewed());
+      server.tick(time);
     }
   }
 
@@ -302,7 +308,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     topology = next;
     byte[] encoded = next.encode();
     if (server != null) {
-      links.all().forEach(neighbour -> sendTopology(neighbour, encoded));
+      links.all().forEach(neighbor -> sendTopology(neighbor, encoded));
     }
     links.setEpoch(next.epoch());
     connectMembers(last, next);
@@ -312,10 +318,10 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     coordinator.adopt(next);
   }
 
-  private void sendTopology(Neighbour neighbour, byte[] encoded) {
-    if (!neighbour.isSelf) {
+  private void sendTopology(Neighbor neighbor, byte[] encoded) {
+    if (!neighbor.isSelf) {
       Message.write(
-          links.to(neighbour, Lane.CONTROL, encoded.length),
+          links.to(neighbor, Lane.CONTROL, encoded.length),
           MessageType.TOPOLOGY,
           0,
           null,
@@ -359,29 +365,29 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   }
 
   @Override
-  public void connected(Neighbour neighbour) {
+  public void connected(Neighbor neighbor) {
     beginTurn();
     coordinator.connected();
     if (server != null) {
       if (topology.exists()) {
-        sendTopology(neighbour, topology.encode());
+        sendTopology(neighbor, topology.encode());
         links.setEpoch(topology.epoch());
       }
-      server.connected(neighbour);
+      server.connected(neighbor);
     }
   }
 
   @Override
-  public void disconnected(Neighbour neighbour) {
+  public void disconnected(Neighbor neighbor) {
     beginTurn();
-    coordinator.disconnected(neighbour);
+    coordinator.disconnected(neighbor);
     if (server != null) {
-      server.connectionChanged(neighbour);
+      server.connectionChanged(neighbor);
     }
   }
 
   @Override
-  public void received(Neighbour from, Lane lane, long epoch, ByteInput batch) {
+  public void received(Neighbor from, Lane lane, long epoch, ByteInput batch) {
     beginTurn();
     if (lane == Lane.COORDINATOR) {
       coordinator.receive(from, batch);
@@ -394,10 +400,10 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     }
   }
 
-  private void onControl(Neighbour from) {
+  private void onControl(Neighbor from) {
     if (from.isClient()) {
       Request request = Request.read(control.body());
-      if (!(request instanceof Request.Change)) {
+      if (!request.needsAdministrator()) {
         forward(from, control.call, request);
       }
       return;
@@ -412,7 +418,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     }
   }
 
-  private void onHeartbeat(Neighbour from, Heartbeat heartbeat) {
+  private void onHeartbeat(Neighbor from, Heartbeat heartbeat) {
     Heartbeat last = from.heartbeat();
     from.onHeartbeat(heartbeat, settings.nanos());
     if (!heartbeat.hasSameEffect(last)) {
@@ -424,19 +430,19 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   }
 
   @Override
-  public void receivedFromAdministrator(Neighbour from, Message request) {
+  public void receivedFromAdministrator(Neighbor from, Message request) {
     beginTurn();
     forward(from, request.call, Request.read(request.body()));
   }
 
   /** Passes the request of a client on. The client repeats it if there is no response. */
-  private void forward(Neighbour client, long call, Request request) {
+  private void forward(Neighbor client, long call, Request request) {
     CompletableFuture<?> unused =
         requests
             .submit(request, settings.nanos(), TimeUnit.SECONDS.toNanos(1))
             .whenComplete((done, failure) -> {
               if (!isEnded && !(failure instanceof NotEnoughReplicasException)) {
-                Requests.respond(
+                MetadataRequests.respond(
                     links, client, call, failure == null ? null : failure.getMessage());
               }
             });
@@ -458,7 +464,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       text.append("\n  ").append(peer);
       if (peer.connected()) {
         text.append(", ")
-            .append(Reports.stateOf(topology, peer.name(), links.heartbeatOf(peer.name())));
+            .append(StatusReports.stateOf(topology, peer.name(), links.heartbeatOf(peer.name())));
       }
     }
     return text.toString();
@@ -467,7 +473,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   String describe() {
     return situation()
         + (topology.isMoving() ? "\n  partitions are moving" : "")
-        + (coordinator.isSkewed()
+        + (coordinator.time().isOwnClockWrong()
             ? "\n  the other nodes contradict its time of day: correct the clock"
             : "")
         + "\n  memory: "

@@ -11,7 +11,8 @@ import io.ashlar.kv.coordinator.Admission;
 import io.ashlar.kv.coordinator.Coordinator;
 import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.coordinator.OperationKind;
-import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.memory.MemoryBudget;
+import io.ashlar.kv.protocol.ClusterTime;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.Transport;
@@ -41,7 +42,7 @@ public final class KvRuntime {
   private static final long SLACK_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   public final KvSettings settings;
-  public final Budget budget;
+  public final MemoryBudget budget;
 
   private final Peers peers;
   private final Engine engine;
@@ -55,7 +56,7 @@ public final class KvRuntime {
   /** Starts a node or a client, and leaves nothing open if that fails. */
   public KvRuntime(KvSettings settings) {
     this.settings = settings;
-    budget = new Budget(settings.memoryBytes());
+    budget = new MemoryBudget(settings.memoryBytes());
     timeoutNanos = settings.timeout().toNanos();
     startNanos = settings.nanos();
     startupEndNanos = startNanos + settings.startupWait().toNanos();
@@ -294,11 +295,15 @@ public final class KvRuntime {
   }
 
   public ClusterStatus status() {
-    return query(() -> Reports.status(topology(), engine.links));
+    return query(() -> StatusReports.status(topology(), engine.links));
+  }
+
+  public ClusterTime time() {
+    return query(engine.coordinator::time);
   }
 
   public MovePlan plan(Request.Change change) {
-    return query(() -> Reports.plan(topology(), change, engine.links));
+    return query(() -> StatusReports.plan(topology(), change, engine.links));
   }
 
   /** Implements {@link KvNode#isReady}. */
@@ -309,8 +314,8 @@ public final class KvRuntime {
     return state == NodeState.SERVING
         || (state == NodeState.STARTING
             && hasListened
-            && query(
-                () -> Reports.waitsForLaterMembers(settings.cluster(), topology(), engine.links)));
+            && query(() ->
+                StatusReports.waitsForLaterMembers(settings.cluster(), topology(), engine.links)));
   }
 
   public String describe() {

@@ -2,11 +2,12 @@ package io.ashlar.kv.node;
 
 import io.ashlar.kv.NodeState;
 import io.ashlar.kv.control.Controller;
-import io.ashlar.kv.control.Group;
+import io.ashlar.kv.control.MetadataGroup;
 import io.ashlar.kv.link.Links;
-import io.ashlar.kv.link.Neighbour;
-import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.link.Neighbor;
+import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.placement.Host;
+import io.ashlar.kv.protocol.ClusterTime;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.Handshake;
 import io.ashlar.kv.protocol.Heartbeat;
@@ -19,9 +20,9 @@ import io.ashlar.kv.replica.ReplicaSettings;
 import io.ashlar.kv.replica.ReplicaStats;
 import io.ashlar.kv.storage.MemoryStore;
 import io.ashlar.kv.storage.Shard;
-import io.ashlar.kv.topology.Draft;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.Topology;
+import io.ashlar.kv.topology.TopologyBuilder;
 import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.bytes.ByteInput;
@@ -64,10 +65,10 @@ public final class Server implements Controller.Environment {
   private final long run;
   private final Loop loop;
   private final Links links;
-  private final Budget budget;
+  private final MemoryBudget budget;
   private final Replica memory;
   private final @Nullable DiskLane disk;
-  private final Group group;
+  private final MetadataGroup group;
   private final Controller controller;
 
   private @Nullable Heartbeat sent;
@@ -75,9 +76,10 @@ public final class Server implements Controller.Environment {
   private boolean isSweeping;
 
   // The following are read by any thread.
-  private volatile boolean hasWrongClock;
+  private volatile ClusterTime time = ClusterTime.UNKNOWN;
   private volatile NodeState state = NodeState.STARTING;
   private volatile long tombstones;
+  private volatile int divergedShards;
 
   /** Opens the directory, and leaves nothing open if that fails. Called by the builder's thread. */
   Server(
@@ -86,7 +88,7 @@ public final class Server implements Controller.Environment {
       long run,
       Peers peers,
       Links links,
-      Budget budget,
+      MemoryBudget budget,
       Loop loop) {
     this.settings = settings;
     this.options = options;
@@ -103,7 +105,7 @@ public final class Server implements Controller.Environment {
             options.repairBytesPerSecond(),
             settings.clock(),
             settings.ticker(),
-            () -> hasWrongClock,
+            () -> time,
             stats);
     memory = new Replica(replicas, Lane.MEMORY, new MemoryStore(budget), links);
     disk =
@@ -119,7 +121,7 @@ public final class Server implements Controller.Environment {
     RandomGenerator random = new SplittableRandom(settings.random().nextLong());
     try {
       group =
-          new Group(
+          new MetadataGroup(
               peers,
               storedTopology(),
               settings.machine().occasional(settings.name(), "kv-group"),
@@ -162,14 +164,15 @@ public final class Server implements Controller.Environment {
   }
 
   @Override
-  public Draft found() {
+  public TopologyBuilder bootstrap() {
     Map<Host, String> addresses = new LinkedHashMap<>();
     for (Host host : options.hosts()) {
       addresses.put(
           host,
           Addresses.format(Objects.requireNonNull(settings.cluster().members().get(host.name()))));
     }
-    return Draft.found(Murmur3.hash64(run) | 1, options.partitions(), disk != null, addresses);
+    return TopologyBuilder.bootstrap(
+        Murmur3.hash64(run) | 1, options.partitions(), disk != null, addresses);
   }
 
   @Override
@@ -204,21 +207,21 @@ public final class Server implements Controller.Environment {
     announce();
   }
 
-  void connected(Neighbour neighbour) {
-    sendHeartbeat(neighbour, Fields.encode(heartbeat()::write));
-    connectionChanged(neighbour);
+  void connected(Neighbor neighbor) {
+    sendHeartbeat(neighbor, Fields.encode(heartbeat()::write));
+    connectionChanged(neighbor);
   }
 
-  void connectionChanged(Neighbour neighbour) {
-    if (!neighbour.isClient()) {
-      memory.connectionChanged(neighbour.name);
+  void connectionChanged(Neighbor neighbor) {
+    if (!neighbor.isClient()) {
+      memory.connectionChanged(neighbor.name);
       if (disk != null) {
-        disk.connectionChanged(neighbour.name);
+        disk.connectionChanged(neighbor.name);
       }
     }
   }
 
-  void receive(Neighbour from, Lane lane, long epoch, ByteInput batch) {
+  void receive(Neighbor from, Lane lane, long epoch, ByteInput batch) {
     if (lane == Lane.MEMORY) {
       memory.receive(from.name, epoch, batch);
     } else if (disk != null) {
@@ -236,7 +239,7 @@ public final class Server implements Controller.Environment {
     }
   }
 
-  void onRequest(Neighbour from, long call, Request request) {
+  void onRequest(Neighbor from, long call, Request request) {
     controller.onRequest(from, call, request);
   }
 
@@ -245,8 +248,9 @@ public final class Server implements Controller.Environment {
   }
 
   /** Does periodic work. */
-  void tick(boolean isSkewed) {
-    hasWrongClock = isSkewed;
+  void tick(ClusterTime now) {
+    time = now;
+    divergedShards = progress().diverged();
     memory.tick();
     tombstones = memory.tombstones() + (disk == null ? 0 : disk.state().tombstones());
     if (disk != null) {
@@ -284,15 +288,20 @@ public final class Server implements Controller.Environment {
 
   private Heartbeat heartbeat() {
     return group.heartbeat(
-        settings.clock().millis(), run, topology(), failure() != null, progress());
+        settings.clock().millis(),
+        run,
+        topology(),
+        failure() != null,
+        new Heartbeat.Memory(budget.stored(), budget.limit()),
+        progress());
   }
 
   private void announce() {
     Heartbeat heartbeat = heartbeat();
     sent = heartbeat;
     byte[] bytes = Fields.encode(heartbeat::write);
-    links.all().forEach(neighbour -> sendHeartbeat(neighbour, bytes));
-    NodeState next = Reports.stateOf(topology(), settings.name(), heartbeat);
+    links.all().forEach(neighbor -> sendHeartbeat(neighbor, bytes));
+    NodeState next = StatusReports.stateOf(topology(), settings.name(), heartbeat);
     if (next != state) {
       state = next;
       LOG.atInfo()
@@ -301,9 +310,9 @@ public final class Server implements Controller.Environment {
     }
   }
 
-  private void sendHeartbeat(Neighbour neighbour, byte[] heartbeat) {
+  private void sendHeartbeat(Neighbor neighbor, byte[] heartbeat) {
     Message.write(
-        links.to(neighbour, Lane.CONTROL, heartbeat.length),
+        links.to(neighbor, Lane.CONTROL, heartbeat.length),
         MessageType.HEARTBEAT,
         0,
         null,
@@ -321,13 +330,18 @@ public final class Server implements Controller.Environment {
     return tombstones;
   }
 
+  /** Called by any thread. */
+  public int divergedShards() {
+    return divergedShards;
+  }
+
   /** Returns the rest of a sentence about the state. */
   String explainState() {
     Progress progress = progress();
     return switch (state) {
       case STARTING ->
           topology().exists()
-              ? "is starting: it serves after the metadata group has registered this start"
+              ? "is starting: it serves after the metadata group has registered this start. If most nodes have lost their directories, call KvStore.recoverMetadata"
               : "is starting, and knows no cluster yet: a new one forms when all of %s run, and an existing one must join this node"
                   .formatted(settings.cluster().members().keySet());
       case CATCHING_UP ->
@@ -341,7 +355,12 @@ public final class Server implements Controller.Environment {
           "is serving"
               + (progress.toCopy() == 0
                   ? ""
-                  : ", and has " + progress.toCopy() + " shards left to copy");
+                  : ", and has " + progress.toCopy() + " shards left to copy")
+              + (progress.diverged() == 0
+                  ? ""
+                  : ", but "
+                      + progress.diverged()
+                      + " shards have diverged from other replicas: see its log");
     };
   }
 

@@ -26,7 +26,11 @@ public record Heartbeat(
     boolean leads,
     boolean votes,
     boolean hasFailed,
+    Memory memory,
     Progress progress) {
+  /** The bytes that a node's buckets in memory occupy, and its memory budget. */
+  public record Memory(long storedBytes, long limitBytes) {}
+
   /** The time between two heartbeats. */
   public static final Duration INTERVAL = Duration.ofMillis(250);
 
@@ -48,10 +52,13 @@ public record Heartbeat(
     Fields.writeBoolean(out, leads);
     Fields.writeBoolean(out, votes);
     Fields.writeBoolean(out, hasFailed);
+    out.writeVarint(memory.storedBytes);
+    out.writeVarint(memory.limitBytes);
     out.writeVarint(progress.incarnation());
     out.writeVarint(progress.layout());
     out.writeVarint(progress.toCatchUp());
     out.writeVarint(progress.toCopy());
+    out.writeVarint(progress.diverged());
     out.writeVarint(progress.bytes());
   }
 
@@ -65,9 +72,11 @@ public record Heartbeat(
         Fields.readBoolean(in),
         Fields.readBoolean(in),
         Fields.readBoolean(in),
+        new Memory(in.readVarint(), in.readVarint()),
         new Progress(
             in.readVarint(),
             in.readVarint(),
+            Fields.readInt(in),
             Fields.readInt(in),
             Fields.readInt(in),
             in.readVarint()));

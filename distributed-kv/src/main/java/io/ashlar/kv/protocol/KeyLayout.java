@@ -23,6 +23,7 @@ public final class KeyLayout {
   public static final int PREFIX_SIZE = 6;
 
   public static final int HEADER_SIZE = 10;
+  public static final int MAX_KEY_BYTES = 32_768;
   public static final int MAX_PARTITIONS = 65_535;
 
   private static final VarHandle INTS =
@@ -73,5 +74,15 @@ public final class KeyLayout {
   /** Returns the key as its codec has written it. */
   public static byte[] encoded(byte[] key) {
     return Arrays.copyOfRange(key, HEADER_SIZE, key.length);
+  }
+
+  /**
+   * Returns whether a stored key from an untrusted sender has the size and the hash that it must
+   * have.
+   */
+  public static boolean isValid(byte[] key, int partitions) {
+    return key.length >= HEADER_SIZE
+        && key.length <= HEADER_SIZE + MAX_KEY_BYTES
+        && Arrays.equals(key, of(bucket(key), partitions, encoded(key)));
   }
 }

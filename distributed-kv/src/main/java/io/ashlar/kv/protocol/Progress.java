@@ -7,10 +7,12 @@ package io.ashlar.kv.protocol;
  * @param layout of that topology
  * @param toCatchUp the shards that the node must catch up on before it serves
  * @param toCopy the shards that it must copy before a move can end
+ * @param diverged the shards that differ from another replica in a way that cannot be repaired
  * @param bytes the size of its keys and cells
  */
-public record Progress(long incarnation, long layout, int toCatchUp, int toCopy, long bytes) {
-  public static final Progress NONE = new Progress(0, 0, 0, 0, 0);
+public record Progress(
+    long incarnation, long layout, int toCatchUp, int toCopy, int diverged, long bytes) {
+  public static final Progress NONE = new Progress(0, 0, 0, 0, 0, 0);
 
   /** Adds the progress of the node's other replica, which may follow another topology. */
   public Progress plus(Progress other) {
@@ -19,6 +21,7 @@ public record Progress(long incarnation, long layout, int toCatchUp, int toCopy,
         layout,
         toCatchUp + other.toCatchUp,
         toCopy + other.toCopy,
+        diverged + other.diverged,
         bytes + other.bytes);
   }
 

@@ -13,7 +13,13 @@ public enum Rejection {
   TOO_LARGE(
       false,
       "has a value or siblings above the size limit, which is 1 MB for a client: use a node for larger ones"),
-  STORAGE(false, "cannot use its disk");
+  STORAGE(false, "cannot use its disk"),
+  /** A replica that is far behind learns the counters of the others within a second. */
+  COUNTER_AHEAD(true, "has seen no counter or time near that of this write"),
+  INVALID_CONTEXT(
+      false, "rejects the context, which cannot come from a read of this key: read the key again"),
+  UNREADABLE(false, "has an unreadable cell for this key: overwrite it, using an empty context"),
+  MALFORMED(false, "cannot decode the request");
 
   /** Whether the same request can succeed a moment later. */
   public final boolean isTransient;

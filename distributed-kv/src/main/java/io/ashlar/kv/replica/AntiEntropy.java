@@ -1,6 +1,7 @@
 package io.ashlar.kv.replica;
 
 import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
@@ -12,10 +13,12 @@ import io.ashlar.network.bytes.ByteInput;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -30,12 +33,18 @@ import org.slf4j.LoggerFactory;
  * <p>A few pulls run at a time, and each has one page in flight. So calls never wait behind much
  * repair, and a byte rate limits it further. An interrupted transfer resumes by itself, because the
  * trees show what is left.
+ *
+ * <p>A pull promises that this shard has everything that the source has reported, and then adopts
+ * the source's purge floor. That holds only if every response comes from the incarnation that sent
+ * the report. A source that has restarted may be empty, and the floor would turn all of its missing
+ * values into deletions. Comparing epochs at the start of a pull is not enough, because the source
+ * can restart at any later step.
  */
 final class AntiEntropy {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
   private static final int TICKS_PER_ROUND = 4;
   private static final int MAX_PULLS = 4;
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** A request that awaits its response. */
   private sealed interface Exchange {
@@ -44,12 +53,13 @@ final class AntiEntropy {
     long sentNanos();
   }
 
-  private record Comparison(String peer, long sentNanos, int member, int bucket, List<Summary> own)
+  private record Comparison(
+      String peer, long sentNanos, int member, int bucket, List<ShardSummary> own)
       implements Exchange {}
 
-  private record Transfer(String peer, long sentNanos, Pull pull) implements Exchange {}
+  private record Transfer(String peer, long sentNanos, ShardPull pull) implements Exchange {}
 
-  private final Holdings holdings;
+  private final LocalShards local;
   private final Outbox outbox;
   private final CatchUp catchUp;
   private final Map<Long, Exchange> exchanges = new LinkedHashMap<>();
@@ -67,16 +77,16 @@ final class AntiEntropy {
 
   private boolean hasWarnedOfMemory;
 
-  AntiEntropy(Holdings holdings, Outbox outbox, CatchUp catchUp) {
-    this.holdings = holdings;
+  AntiEntropy(LocalShards local, Outbox outbox, CatchUp catchUp) {
+    this.local = local;
     this.outbox = outbox;
     this.catchUp = catchUp;
-    this.lastCall = holdings.settings.run() >>> 30;
+    this.lastCall = local.settings.run() >>> 30;
     this.allowance = bytesPerTick();
   }
 
   private long bytesPerTick() {
-    return holdings.settings.repairBytesPerSecond() / TICKS_PER_ROUND;
+    return local.settings.repairBytesPerSecond() / TICKS_PER_ROUND;
   }
 
   void adopt(boolean restarts) {
@@ -85,23 +95,23 @@ final class AntiEntropy {
       queue.clear();
       throttled.clear();
       pulls = 0;
-      holdings.topology.members().forEach(this::compareWith);
+      local.topology.members().forEach(this::compareWith);
     }
   }
 
   void connectionChanged(String peer) {
     abandon(exchange -> exchange.peer().equals(peer));
-    Member member = holdings.topology.member(peer);
+    Member member = local.topology.member(peer);
     if (member != null) {
       compareWith(member);
     }
   }
 
   void tick() {
-    long now = holdings.nanos();
-    abandon(exchange -> now - exchange.sentNanos() > PATIENCE_NANOS);
+    long now = local.nanos();
+    abandon(exchange -> now - exchange.sentNanos() > RESPONSE_TIMEOUT_NANOS);
     if (++ticks % TICKS_PER_ROUND == 0 || (catchUp.isBehind() && pulls == 0)) {
-      holdings.topology.members().forEach(this::compareWith);
+      local.topology.members().forEach(this::compareWith);
     }
     allowance = Math.min(allowance, 0) + bytesPerTick();
     while (allowance > 0 && !throttled.isEmpty()) {
@@ -124,8 +134,8 @@ final class AntiEntropy {
 
   /** A node that catches up is the one that is behind, so others do not pull from it needlessly. */
   private void compareWith(Member member) {
-    if (holdings.registered == null
-        || member.id() == holdings.self
+    if (local.registered == null
+        || member.id() == local.self
         || !(member.isServing() || catchUp.isBehind())) {
       return;
     }
@@ -135,36 +145,36 @@ final class AntiEntropy {
         awaited.add(comparison.bucket);
       }
     }
-    for (BucketDefinition bucket : holdings.topology.buckets()) {
-      if (Lane.of(bucket.storage()) == holdings.lane && !awaited.contains(bucket.id())) {
+    for (BucketDefinition bucket : local.topology.buckets()) {
+      if (Lane.of(bucket.storage()) == local.lane && !awaited.contains(bucket.id())) {
         compare(member, bucket.id());
       }
     }
   }
 
   private void compare(Member member, int bucket) {
-    List<HeldShard> shared = holdings.shared(bucket, holdings.self, member.id());
+    List<HeldShard> shared = local.shared(bucket, local.self, member.id());
     if (!shared.isEmpty()) {
-      List<Summary> own = shared.stream().map(HeldShard::summary).toList();
+      List<ShardSummary> own = shared.stream().map(HeldShard::summary).toList();
       send(
-          new Comparison(member.name(), holdings.nanos(), member.id(), bucket, own),
-          new Pull.Step(
+          new Comparison(member.name(), local.nanos(), member.id(), bucket, own),
+          new ShardPull.Step(
               MessageType.COMPARE,
               shared.get(0).shard.prefix,
-              Fields.encode(out -> out.writeLong(Summary.fingerprint(own)))));
+              Fields.encode(out -> out.writeLong(ShardSummary.fingerprint(own)))));
     }
   }
 
-  private void send(Exchange exchange, Pull.Step step) {
+  private void send(Exchange exchange, ShardPull.Step step) {
     exchanges.put(++lastCall, exchange);
     int size = step.key().length + step.body().length;
-    holdings.settings.stats().repairBytes.add(size);
+    local.settings.stats().repairBytes.add(size);
     Message.write(
-        outbox.to(exchange.peer(), holdings.lane, size),
+        outbox.to(exchange.peer(), local.lane, size),
         step.type(),
         lastCall,
         step.key(),
-        holdings.topology.layout(),
+        local.topology.layout(),
         step.body());
   }
 
@@ -174,11 +184,11 @@ final class AntiEntropy {
       return;
     }
     ByteInput body = response.body();
-    holdings.settings.stats().repairBytes.add(body.remaining());
+    local.settings.stats().repairBytes.add(body.remaining());
     boolean isOk = response.type == MessageType.OK;
     if (exchange instanceof Transfer transfer) {
       allowance -= body.remaining();
-      advance(transfer, isOk ? body : null);
+      advance(transfer, isOk && isFromReporter(transfer.pull, response) ? body : null);
     } else if (isOk) {
       compared((Comparison) exchange, response.number, body);
     }
@@ -187,17 +197,19 @@ final class AntiEntropy {
     startPulls();
   }
 
-  private void compared(Comparison comparison, long epoch, ByteInput body) {
+  private void compared(Comparison comparison, long incarnation, ByteInput body) {
+    long epoch = body.readVarint();
     catchUp.heardFrom(comparison.member);
     boolean isComplete = Fields.readBoolean(body);
-    List<Summary> different = Fields.readList(body, () -> Summary.read(body));
-    for (Summary summary : different.isEmpty() ? comparison.own : different) {
-      HeldShard held = holdings.find(comparison.bucket, summary.partition());
+    List<ShardSummary> different = Fields.readList(body, () -> ShardSummary.read(body));
+    for (ShardSummary summary : different.isEmpty() ? comparison.own : different) {
+      HeldShard held = local.find(comparison.bucket, summary.partition());
       HeldShard.Source source = held == null ? null : held.source(comparison.member);
       if (held != null && source != null) {
-        HeldShard.Report report = new HeldShard.Report(summary, epoch, isComplete);
-        source.last = epoch == holdings.topology.epoch() ? report : null;
-        held.shard.raise(0, summary.sealed(), 0);
+        HeldShard.Report report = new HeldShard.Report(summary, incarnation, epoch, isComplete);
+        source.last = epoch == local.topology.epoch() ? report : null;
+        held.shard.observeCounter(summary.high());
+        held.shard.sealUpTo(summary.sealed());
         if (different.isEmpty() || summary.root() == held.shard.tree.root()) {
           source.due = null;
           pulled(held, source, report);
@@ -221,10 +233,14 @@ final class AntiEntropy {
       HeldShard held = queue.remove();
       held.isScheduled = false;
       // Partitions start with different sources, which spreads the load of a large transfer.
-      for (int i = 0; i < held.sources.size() && !held.isScheduled && holdings.holds(held); i++) {
+      for (int i = 0; i < held.sources.size() && !held.isScheduled && local.holds(held); i++) {
         start(held, held.sources.get((held.partition + i) % held.sources.size()));
       }
     }
+  }
+
+  private static boolean isFromReporter(ShardPull pull, Message response) {
+    return response.number == pull.report.incarnation();
   }
 
   private void start(HeldShard held, HeldShard.Source source) {
@@ -233,53 +249,51 @@ final class AntiEntropy {
     if (report != null && report.summary().root() == held.shard.tree.root()) {
       pulled(held, source, report);
     } else if (report != null) {
-      Pull pull = new Pull(holdings, held, source, report);
-      Pull.Step step = pull.first();
+      ShardPull pull = new ShardPull(local, held, source, report);
+      ShardPull.Step step = pull.first();
       held.isScheduled = true;
       pulls++;
-      send(new Transfer(holdings.topology.nameOf(source.member), holdings.nanos(), pull), step);
+      send(new Transfer(local.topology.nameOf(source.member), local.nanos(), pull), step);
     }
   }
 
   private void advance(Transfer transfer, @Nullable ByteInput body) {
-    Pull pull = transfer.pull;
-    if (body == null || !holdings.holds(pull.held)) {
+    ShardPull pull = transfer.pull;
+    if (body == null || !local.holds(pull.held)) {
       end(pull.held);
       return;
     }
     catchUp.heardFrom(pull.source.member);
-    Pull.Step step = pull.next(body);
+    ShardPull.Step step = pull.next(body);
     if (step == null) {
       if (pull.isStoreFull()) {
         warnOfMemory();
+      } else if (pull.divergedKey() != null) {
+        diverged(pull);
       } else {
         pulled(pull.held, pull.source, pull.report);
       }
       end(pull.held);
     } else if (allowance > 0) {
-      send(new Transfer(transfer.peer, holdings.nanos(), pull), step);
+      resume(transfer, step);
     } else {
       throttled.add(() -> resume(transfer, step));
     }
   }
 
-  /** A source that has restarted meanwhile may have lost what its report promised. */
-  private void resume(Transfer transfer, Pull.Step step) {
-    if (transfer.pull.report.epoch() == holdings.topology.epoch()) {
-      send(new Transfer(transfer.peer, holdings.nanos(), transfer.pull), step);
-    } else {
-      end(transfer.pull.held);
-    }
+  /** Sends the next request of a pull. */
+  private void resume(Transfer transfer, ShardPull.Step step) {
+    send(new Transfer(transfer.peer, local.nanos(), transfer.pull), step);
   }
 
   private void warnOfMemory() {
     if (!hasWarnedOfMemory) {
       hasWarnedOfMemory = true;
       LOG.atWarn()
-          .addKeyValue("name", holdings.settings.name())
+          .addKeyValue("name", local.settings.name())
           .log(
               "{} cannot copy its buckets in memory: it {}",
-              holdings.settings.name(),
+              local.settings.name(),
               Rejection.FULL.text);
     }
   }
@@ -293,11 +307,39 @@ final class AntiEntropy {
   }
 
   private void pulled(HeldShard held, HeldShard.Source source, HeldShard.Report report) {
-    Summary summary = report.summary();
-    held.shard.raise(summary.high(), summary.sealed(), summary.purged());
-    if (report.epoch() == holdings.topology.epoch()) {
+    ShardSummary summary = report.summary();
+    held.shard.raisePurgeFloor(summary.purged());
+    source.isDiverged = false;
+    if (report.epoch() == local.topology.epoch()) {
       source.pulledSealed = Math.max(source.pulledSealed, summary.sealed());
     }
+    copied(held, source, report);
+  }
+
+  /**
+   * Raises the alarm. The floor stays where it is, because a higher one would spread the
+   * difference.
+   */
+  private void diverged(ShardPull pull) {
+    if (!pull.source.isDiverged) {
+      pull.source.isDiverged = true;
+      LOG.atError()
+          .addKeyValue("name", local.settings.name())
+          .addKeyValue("bucket", pull.held.bucket.name())
+          .log(
+              "{} has diverged from {} in partition {} of the bucket {}: it lacks a value that it cannot repair, with the encoded key 0x{}. Write or delete that key again, or restart the faulty node with an empty directory",
+              local.settings.name(),
+              local.topology.nameOf(pull.source.member),
+              pull.held.partition,
+              pull.held.bucket.name(),
+              HexFormat.of()
+                  .formatHex(KeyLayout.encoded(Objects.requireNonNull(pull.divergedKey()))));
+    }
+    catchUp.countDivergedShards();
+    copied(pull.held, pull.source, pull.report); // One bad key must not keep a node from serving.
+  }
+
+  private void copied(HeldShard held, HeldShard.Source source, HeldShard.Report report) {
     source.isCopied = true;
     source.wasComplete |= report.isComplete();
     catchUp.review(held);

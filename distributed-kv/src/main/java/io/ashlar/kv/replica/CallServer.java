@@ -1,5 +1,6 @@
 package io.ashlar.kv.replica;
 
+import io.ashlar.kv.clock.HybridLogicalClock;
 import io.ashlar.kv.protocol.Entries;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -17,40 +18,61 @@ import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the requests of coordinators. */
+/**
+ * Answers the requests of coordinators. Everything that a client sends is untrusted, and so is
+ * every context, which may have passed through a browser.
+ */
 final class CallServer {
   /** A smaller cell is always sent, because its digest would save little. */
   private static final int SMALL_CELL = 256;
 
   private static final int MAX_SIBLING_BYTES = 1 << 24;
 
-  private final Holdings holdings;
-  private final Outbox outbox;
+  /**
+   * How far an untrusted counter may be ahead of its shard. A genuine one is ahead by the writes of
+   * at most a second. At this step size, exhausting the counters of one shard takes 2^38 forged
+   * requests.
+   */
+  private static final long MAX_COUNTER_LEAD = 1 << 24;
 
-  /** The last counter of a sibling from this actor. It survives the move of a shard. */
-  private long lastDot;
+  /** A context cannot grow the version vector of a key beyond this size. */
+  private static final int MAX_CONTEXT_ACTORS = 1_024;
+
+  private final LocalShards local;
+  private final Outbox outbox;
 
   /** The sender of the present request, and the number of its call. */
   private String peer = "";
 
   private long call;
 
-  CallServer(Holdings holdings, Outbox outbox) {
-    this.holdings = holdings;
+  CallServer(LocalShards local, Outbox outbox) {
+    this.local = local;
     this.outbox = outbox;
   }
 
   void handle(String sender, long epoch, Message request) {
     peer = sender;
     call = request.call;
-    HeldShard held = epoch == holdings.topology.epoch() ? holdings.find(request.key) : null;
+    HeldShard held = epoch == local.topology.epoch() ? local.find(request.key) : null;
     if (held == null) {
       reject(Rejection.OTHER_EPOCH);
-    } else if (request.type == MessageType.STORE) {
+      return;
+    }
+    try {
+      dispatch(held, request);
+    } catch (CodecException e) {
+      reject(Rejection.MALFORMED);
+    }
+  }
+
+  private void dispatch(HeldShard held, Message request) {
+    if (request.type == MessageType.STORE) {
       store(held, keyOf(request), request.cell(), request.number != 0);
-    } else if (!holdings.isServing() || !held.isCurrent) {
+    } else if (!local.isServing() || !held.isCurrent) {
       reject(Rejection.CATCHING_UP);
     } else {
       switch (request.type) {
@@ -58,7 +80,7 @@ final class CallServer {
         case FETCH -> fetch(held.shard, keyOf(request), request.number != 0);
         case WRITE -> write(held, keyOf(request), request.body());
         case SCAN -> scan(held.shard, request.key);
-        default -> count(held.shard);
+        default -> count(held.shard, request.number);
       }
     }
   }
@@ -68,6 +90,21 @@ final class CallServer {
       throw new CodecException("a key of " + request.key.length + " bytes is malformed");
     }
     return request.key;
+  }
+
+  private boolean isFromClient() {
+    return peer.startsWith("#");
+  }
+
+  /**
+   * Returns the cell that a write replaces. A new key with a wrong hash could never be repaired.
+   */
+  private @Nullable Cell cellToReplace(Shard shard, byte[] key) {
+    Cell stored = shard.get(key);
+    if (stored == null && isFromClient() && !KeyLayout.isValid(key, local.topology.partitions())) {
+      throw new CodecException("a key does not match its hash");
+    }
+    return stored;
   }
 
   private ByteOutput response(int size) {
@@ -80,7 +117,7 @@ final class CallServer {
 
   /** Rejects the request unless a response of this size can be sent now. */
   private boolean admits(int size) {
-    if (size > Message.MAX_CLIENT_BODY && peer.startsWith("#")) {
+    if (size > Message.MAX_CLIENT_BODY && isFromClient()) {
       reject(Rejection.TOO_LARGE);
       return false;
     } else if (size > SMALL_CELL && outbox.isCongested(peer)) {
@@ -92,7 +129,7 @@ final class CallServer {
 
   /** Reports a full store already now, so that the write fails before it has any effect. */
   private void probe(Shard shard, long size) {
-    if (size > 0 && !holdings.store.fitsWrite(size)) {
+    if (size > 0 && !local.store.fitsWrite(size)) {
       reject(Rejection.FULL);
     } else {
       Message.write(response(0), MessageType.OK, call, null, shard.high());
@@ -100,13 +137,15 @@ final class CallServer {
   }
 
   private void fetch(Shard shard, byte[] key, boolean wantsCell) {
-    if (holdings.lane == Lane.DISK && outbox.isCongested(peer)) {
+    if (local.lane == Lane.DISK && outbox.isCongested(peer)) {
       reject(Rejection.BUSY); // before the read, which costs more than the response
       return;
     }
     Cell cell = shard.get(key);
     if (cell == null) {
       Message.write(response(0), MessageType.OK, call, null, shard.purged());
+    } else if (!cell.isReadable()) {
+      reject(Rejection.UNREADABLE);
     } else if (!wantsCell && cell.length > SMALL_CELL) {
       byte[] digest = Fields.encode(out -> out.writeLong(cell.digest()));
       Message.write(response(0), MessageType.DIGEST, call, null, shard.purged(), digest);
@@ -122,18 +161,25 @@ final class CallServer {
    *     would only make the replicas differ
    */
   private void store(HeldShard held, byte[] key, Cell cell, boolean isAdmitted) {
-    if (cell.hasSiblings() != (held.bucket.model() == Model.SIBLINGS)) {
+    if (cell.hasSiblings() != (held.bucket.model() == Model.SIBLINGS) || !cell.isReadable()) {
       throw new CodecException("a cell does not fit the bucket " + held.bucket.name());
     }
     Shard shard = held.shard;
-    Cell stored = shard.get(key);
+    Cell stored = cellToReplace(shard, key);
+    if (isFromClient() && !isPlausible(held, cell.counter())) {
+      reject(Rejection.COUNTER_AHEAD);
+      return;
+    }
     if (isDelayed(shard, stored, cell)) {
       Message.reject(response(0), call, shard.sealed(), Rejection.BELOW_FLOOR);
       return;
     }
     Cell merged = Merge.of(stored, shard.purged(), cell, 0);
     if (Merge.changes(stored, merged)) {
-      if (merged != null && !fits(stored, merged, isAdmitted)) {
+      if (merged != null && isFromClient() && merged.length > MAX_SIBLING_BYTES) {
+        reject(Rejection.TOO_LARGE);
+        return;
+      } else if (merged != null && !fits(stored, merged, isAdmitted)) {
         reject(Rejection.FULL);
         return;
       }
@@ -141,32 +187,43 @@ final class CallServer {
     }
     if (call == 0) {
       return; // a read repair, for which no coordinator waits
-    } else if (holdings.isServing()) {
+    } else if (local.isServing()) {
       Message.write(response(0), MessageType.OK, call, null, 0);
     } else {
       reject(Rejection.CATCHING_UP);
     }
   }
 
-  /**
-   * Returns whether a write would change what is sealed. Siblings need no seal: each is created at
-   * a replica, above that replica's seal.
-   */
-  private static boolean isDelayed(Shard shard, @Nullable Cell stored, Cell cell) {
-    if (cell.hasSiblings() || cell.counter() > shard.sealed()) {
-      return false;
+  /** Returns whether an untrusted counter is close enough to what this replica knows. */
+  private boolean isPlausible(HeldShard held, long counter) {
+    if (held.bucket.model() != Model.LAST_WRITE_WINS) {
+      return counter - held.shard.high() <= MAX_COUNTER_LEAD;
     }
-    return stored != null
-        ? cell.compareTags(stored) > 0
-        : !cell.isTombstone() || cell.counter() > shard.purged();
+    return counter <= held.shard.high()
+        || HybridLogicalClock.millis(counter)
+            <= Math.max(
+                HybridLogicalClock.millis(held.shard.sealed()) + 1,
+                local.settings.latestPlausibleMillis());
+  }
+
+  /** Returns whether a write would change what is sealed. */
+  private static boolean isDelayed(Shard shard, @Nullable Cell stored, Cell cell) {
+    if (cell.counter() > shard.sealed()) {
+      return false;
+    } else if (stored == null) {
+      return !cell.isTombstone() || cell.counter() > shard.purged();
+    }
+    return cell.hasSiblings()
+        ? Merge.changes(stored, Merge.of(stored, 0, cell, 0))
+        : cell.compareTags(stored) > 0;
   }
 
   private boolean fits(@Nullable Cell stored, Cell next, boolean isAdmitted) {
     int growth = next.length - (stored == null ? 0 : stored.length);
     return growth <= 0
         || ((isAdmitted || next.isTombstone())
-            ? holdings.store.fitsRepair(growth)
-            : holdings.store.fitsWrite(growth));
+            ? local.store.fitsRepair(growth)
+            : local.store.fitsWrite(growth));
   }
 
   /** Replaces the siblings of a context by a new one, or by none. */
@@ -176,14 +233,24 @@ final class CallServer {
     }
     SiblingSet context = SiblingSet.read(body).context();
     byte[] value = body.readArray();
+    if (value != null && value.length == 0) {
+      throw new CodecException("a value lacks the version of its type");
+    }
     Shard shard = held.shard;
-    Cell stored = shard.get(key);
-    lastDot = Math.max(Math.max(lastDot, shard.high()), context.lastCounter()) + 1;
+    Cell stored = cellToReplace(shard, key);
+    SiblingSet known = Objects.requireNonNullElse(SiblingSet.tryRead(stored), SiblingSet.EMPTY);
+    SiblingSet rest = known.merge(0, context, 0);
+    if (!isPlausible(held, context.lastCounter())
+        || rest.actors() > Math.max(MAX_CONTEXT_ACTORS, known.actors())) {
+      reject(Rejection.INVALID_CONTEXT);
+      return;
+    }
+    long counter = local.dots.next(key, Math.max(shard.high(), context.lastCounter()));
     long actor =
-        (long) holdings.self << Cell.MEMBER_SHIFT
-            | holdings.settings.run() >>> (Long.SIZE - Cell.MEMBER_SHIFT);
-    SiblingSet rest = SiblingSet.of(stored).merge(0, context, 0);
-    Cell next = Cell.siblings(lastDot, value == null ? rest : rest.with(actor, lastDot, value));
+        (long) local.self << Cell.MEMBER_SHIFT
+            | local.settings.run() >>> (Long.SIZE - Cell.MEMBER_SHIFT);
+
+    Cell next = Cell.siblings(counter, value == null ? rest : rest.with(actor, counter, value));
     if (next.length > MAX_SIBLING_BYTES) {
       reject(Rejection.TOO_LARGE);
     } else if (!fits(stored, next, false)) {
@@ -195,6 +262,10 @@ final class CallServer {
   }
 
   private void scan(Shard shard, byte[] after) {
+    if (outbox.isCongested(peer)) {
+      reject(Rejection.BUSY); // before the reads, which cost far more than the request
+      return;
+    }
     Entries page = new Entries();
     boolean isLast = true;
     for (int leaf = KeyLayout.leaf(after); isLast && leaf < MerkleTree.LEAVES; leaf++) {
@@ -214,14 +285,13 @@ final class CallServer {
     Fields.writeBoolean(body, isLast);
     page.writeTo(body);
     if (admits(body.size())) {
-      Message.write(
-          response(body.size()), MessageType.OK, call, null, shard.purged(), body.toByteArray());
+      Message.write(response(body.size()), MessageType.OK, call, null, 0, body.toByteArray());
     }
   }
 
   /** Responds without the root if the count may include expired values. */
-  private void count(Shard shard) {
-    if (shard.mayHaveExpired(holdings.settings.clock().millis())) {
+  private void count(Shard shard, long nowMillis) {
+    if (shard.mayHaveExpired(nowMillis)) {
       Message.write(response(0), MessageType.OK, call, null, 0);
     } else {
       byte[] root = Fields.encode(out -> out.writeLong(shard.tree.root()));

@@ -31,18 +31,19 @@ final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
   /** A replica that has been silent for so long is not waited for, unless it is needed. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private final Holdings holdings;
+  private final LocalShards local;
   private final Set<HeldShard> toCatchUp = new LinkedHashSet<>();
   private final Set<HeldShard> toCopy = new LinkedHashSet<>();
   private final Map<Integer, Long> heardNanos = new HashMap<>();
   private long beginNanos;
   private long bytes;
+  private int divergedShards;
   private boolean hasWarned;
 
-  CatchUp(Holdings holdings) {
-    this.holdings = holdings;
+  CatchUp(LocalShards local) {
+    this.local = local;
   }
 
   /** Starts again for a new layout or incarnation. Later buckets have no earlier writes. */
@@ -50,20 +51,20 @@ final class CatchUp {
     toCatchUp.clear();
     toCopy.clear();
     heardNanos.clear();
-    beginNanos = holdings.nanos();
-    Member self = holdings.registered;
+    beginNanos = local.nanos();
+    Member self = local.registered;
     if (self == null) {
       return;
     }
-    for (HeldShard held : holdings.all) {
+    for (HeldShard held : local.all) {
       if (!held.isCurrent) {
         toCopy.add(held);
       } else if (!self.isServing()) {
         toCatchUp.add(held);
       }
     }
-    long found = holdings.store.completeSince(BucketStorage.SYNC);
-    if (holdings.lane == Lane.DISK && found < self.served()) {
+    long found = local.store.completeSince(BucketStorage.SYNC);
+    if (local.lane == Lane.DISK && found < self.served()) {
       LOG.atWarn()
           .addKeyValue("name", self.name())
           .log(
@@ -72,7 +73,7 @@ final class CatchUp {
               found == 0 ? "an empty directory" : "an older copy of its directory");
     }
     if (toCatchUp.isEmpty() && !self.isServing()) {
-      holdings.store.markComplete(self.incarnation());
+      local.store.markComplete(self.incarnation());
     }
     review();
   }
@@ -82,34 +83,39 @@ final class CatchUp {
   }
 
   void heardFrom(int member) {
-    heardNanos.put(member, holdings.nanos());
+    heardNanos.put(member, local.nanos());
   }
 
   /** Checks all shards, because time has passed. */
   void review() {
     List.copyOf(toCatchUp).forEach(this::review);
     List.copyOf(toCopy).forEach(this::review);
-    bytes = holdings.all.stream().mapToLong(held -> held.shard.bytes()).sum();
+    bytes = local.all.stream().mapToLong(held -> held.shard.bytes()).sum();
+    countDivergedShards();
+  }
+
+  void countDivergedShards() {
+    divergedShards = (int) local.all.stream().filter(HeldShard::isDiverged).count();
   }
 
   void review(HeldShard held) {
     Set<HeldShard> open = held.isCurrent ? toCatchUp : toCopy;
-    if (open.contains(held) && (!holdings.holds(held) || isDone(held))) {
+    if (open.contains(held) && (!local.holds(held) || isDone(held))) {
       open.remove(held);
       if (open.isEmpty() && toCatchUp.isEmpty()) {
-        holdings.store.markComplete(holdings.incarnation());
+        local.store.markComplete(local.incarnation());
       }
     }
   }
 
   private boolean isDone(HeldShard held) {
-    int complete = held.isCurrent && holdings.isComplete(held.bucket) ? 1 : 0;
+    int complete = held.isCurrent && local.isComplete(held.bucket) ? 1 : 0;
     boolean hasAll = true;
     for (HeldShard.Source source : held.sources) {
       complete += source.wasComplete ? 1 : 0;
       hasAll &= source.isCopied;
-      long silentNanos = holdings.nanos() - heardNanos.getOrDefault(source.member, beginNanos);
-      if (!source.isCopied && silentNanos < PATIENCE_NANOS) {
+      long silentNanos = local.nanos() - heardNanos.getOrDefault(source.member, beginNanos);
+      if (!source.isCopied && silentNanos < MAX_SILENCE_NANOS) {
         return false;
       }
     }
@@ -118,11 +124,11 @@ final class CatchUp {
     if (!meetsEachMajority && hasAll && !hasWarned) {
       hasWarned = true;
       LOG.atWarn()
-          .addKeyValue("name", holdings.settings.name())
+          .addKeyValue("name", local.settings.name())
           .addKeyValue("bucket", held.bucket.name())
           .log(
               "{}: {} of the {} replicas of the bucket {} may have lost data at the same time. The bucket continues with all that is left",
-              holdings.settings.name(),
+              local.settings.name(),
               replicas - complete,
               replicas,
               held.bucket.name());
@@ -132,6 +138,11 @@ final class CatchUp {
 
   Progress progress() {
     return new Progress(
-        holdings.incarnation(), holdings.topology.layout(), toCatchUp.size(), toCopy.size(), bytes);
+        local.incarnation(),
+        local.topology.layout(),
+        toCatchUp.size(),
+        toCopy.size(),
+        divergedShards,
+        bytes);
   }
 }

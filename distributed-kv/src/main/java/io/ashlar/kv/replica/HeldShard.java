@@ -27,6 +27,9 @@ final class HeldShard {
 
     boolean wasComplete;
 
+    /** Whether the last pull found a difference that anti-entropy cannot repair. */
+    boolean isDiverged;
+
     Source(int member) {
       this.member = member;
     }
@@ -35,9 +38,11 @@ final class HeldShard {
   /**
    * A summary with the state of its sender.
    *
+   * @param incarnation the incarnation of the sender. A later one may have lost the data that this
+   *     report describes
    * @param isComplete whether the sender has every write that it has ever acknowledged
    */
-  record Report(Summary summary, long epoch, boolean isComplete) {}
+  record Report(ShardSummary summary, long incarnation, long epoch, boolean isComplete) {}
 
   final BucketDefinition bucket;
   final int partition;
@@ -84,8 +89,17 @@ final class HeldShard {
     return Math.max(synced, shard.purged());
   }
 
-  Summary summary() {
-    return new Summary(
+  boolean isDiverged() {
+    for (Source source : sources) {
+      if (source.isDiverged) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  ShardSummary summary() {
+    return new ShardSummary(
         partition, shard.tree.root(), shard.high(), shard.sealed(), synced(), shard.purged());
   }
 }

@@ -22,24 +22,27 @@ import java.util.Map;
 
 /** Answers the requests of replicas that pull from this one. It keeps no state about them. */
 final class RepairServer {
-  private final Holdings holdings;
+  private final LocalShards local;
   private final Outbox outbox;
 
-  RepairServer(Holdings holdings, Outbox outbox) {
-    this.holdings = holdings;
+  RepairServer(LocalShards local, Outbox outbox) {
+    this.local = local;
     this.outbox = outbox;
   }
 
-  /** Responds to a request, whose number is the layout of its sender. */
+  /**
+   * Responds to a request, whose number is the layout of its sender. Each response carries the
+   * incarnation of this node.
+   */
   void handle(String peer, Message request) {
-    Member puller = holdings.topology.member(peer);
-    HeldShard held = holdings.find(request.key);
+    Member puller = local.topology.member(peer);
+    HeldShard held = local.find(request.key);
     // Before its registration, this node cannot tell whether its data is complete.
-    if (holdings.registered == null
+    if (local.registered == null
         || puller == null
         || held == null
-        || request.number != holdings.topology.layout()) {
-      Message.reject(outbox.to(peer, holdings.lane, 0), request.call, 0, Rejection.OTHER_EPOCH);
+        || request.number != local.topology.layout()) {
+      Message.reject(outbox.to(peer, local.lane, 0), request.call, 0, Rejection.OTHER_EPOCH);
       return;
     }
     ByteOutput out = new ByteOutput(256);
@@ -51,22 +54,23 @@ final class RepairServer {
       default -> throw new CodecException(request.type + " is no request to a replica");
     }
     Message.write(
-        outbox.to(peer, holdings.lane, out.size()),
+        outbox.to(peer, local.lane, out.size()),
         MessageType.OK,
         request.call,
         null,
-        holdings.topology.epoch(),
+        local.incarnation(),
         out.toByteArray());
   }
 
   /** Sends no summaries if the puller has the same ones, so replicas that agree exchange little. */
   private void compare(BucketDefinition bucket, Member puller, long fingerprint, ByteOutput out) {
-    List<Summary> summaries =
-        holdings.shared(bucket.id(), puller.id(), holdings.self).stream()
+    List<ShardSummary> summaries =
+        local.shared(bucket.id(), puller.id(), local.self).stream()
             .map(HeldShard::summary)
             .toList();
-    Fields.writeBoolean(out, holdings.isComplete(bucket));
-    boolean isSame = Summary.fingerprint(summaries) == fingerprint;
+    out.writeVarint(local.topology.epoch());
+    Fields.writeBoolean(out, local.isComplete(bucket));
+    boolean isSame = ShardSummary.fingerprint(summaries) == fingerprint;
     Fields.writeList(out, isSame ? List.of() : summaries, summary -> summary.write(out));
   }
 
@@ -129,9 +133,7 @@ final class RepairServer {
     while (keys.remaining() > 0) {
       byte[] key =
           KeyLayout.of(
-              KeyLayout.bucket(shard.prefix),
-              holdings.topology.partitions(),
-              Fields.readArray(keys));
+              KeyLayout.bucket(shard.prefix), local.topology.partitions(), Fields.readArray(keys));
       Cell cell = shard.get(key);
       if (!page.fits(cell)) {
         break;

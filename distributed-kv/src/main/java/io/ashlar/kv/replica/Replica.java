@@ -30,13 +30,13 @@ public final class Replica {
 
   private static final int GROUP = 32;
 
-  private final Holdings holdings;
+  private final LocalShards local;
   private final Outbox outbox;
   private final CallServer calls;
   private final RepairServer repairs;
   private final CatchUp catchUp;
   private final AntiEntropy antiEntropy;
-  private final Purge purge;
+  private final TombstonePurger purge;
   private final Message[] messages =
       Stream.generate(Message::new).limit(GROUP).toArray(Message[]::new);
   private final CellTable[] tables = new CellTable[GROUP];
@@ -51,19 +51,19 @@ public final class Replica {
   private boolean canWrite = true;
 
   public Replica(ReplicaSettings settings, Lane lane, ShardStore store, Outbox outbox) {
-    this.holdings = new Holdings(settings, lane, store);
+    this.local = new LocalShards(settings, lane, store);
     this.outbox = outbox;
-    this.calls = new CallServer(holdings, outbox);
-    this.repairs = new RepairServer(holdings, outbox);
-    this.catchUp = new CatchUp(holdings);
-    this.purge = new Purge(holdings);
-    this.antiEntropy = new AntiEntropy(holdings, outbox, catchUp);
+    this.calls = new CallServer(local, outbox);
+    this.repairs = new RepairServer(local, outbox);
+    this.catchUp = new CatchUp(local);
+    this.purge = new TombstonePurger(local);
+    this.antiEntropy = new AntiEntropy(local, outbox, catchUp);
   }
 
   /** Continues with a newer topology. */
   public void adopt(Topology topology) {
-    boolean hasNewEpoch = topology.epoch() != holdings.topology.epoch();
-    boolean restarts = holdings.adopt(topology);
+    boolean hasNewEpoch = topology.epoch() != local.topology.epoch();
+    boolean restarts = local.adopt(topology);
     if (restarts) {
       catchUp.begin();
     }
@@ -100,7 +100,7 @@ public final class Replica {
     int found = 0;
     for (int i = 0; i < count; i++) {
       byte[] key = messages[i].key;
-      HeldShard held = key.length < KeyLayout.HEADER_SIZE ? null : holdings.find(key);
+      HeldShard held = key.length < KeyLayout.HEADER_SIZE ? null : local.find(key);
       if (held != null) {
         trees[found] = held.shard.tree;
         tables[found] = held.shard.tableOf(key);
@@ -132,7 +132,7 @@ public final class Replica {
 
   private void reject(String peer, Message message) {
     if (!message.type.isResponse()) {
-      Lane lane = message.type.isCall() ? Lane.COORDINATOR : holdings.lane;
+      Lane lane = message.type.isCall() ? Lane.COORDINATOR : local.lane;
       Message.reject(outbox.to(peer, lane, 0), message.call, 0, Rejection.STORAGE);
     }
   }
@@ -142,9 +142,9 @@ public final class Replica {
       readFailure =
           "has a corrupt file: restart it with an empty directory (" + e.getMessage() + ")";
       LOG.atError()
-          .addKeyValue("name", holdings.settings.name())
+          .addKeyValue("name", local.settings.name())
           .setCause(e)
-          .log("{} {}", holdings.settings.name(), readFailure);
+          .log("{} {}", local.settings.name(), readFailure);
     }
   }
 
@@ -193,11 +193,11 @@ public final class Replica {
 
   /** Returns the shards, for checks of a node that stands still. */
   public List<Shard> shards() {
-    return holdings.all.stream().map(held -> held.shard).toList();
+    return local.all.stream().map(held -> held.shard).toList();
   }
 
   /** Returns the number of tombstones. */
   public long tombstones() {
-    return holdings.all.stream().mapToLong(held -> held.shard.tombstones()).sum();
+    return local.all.stream().mapToLong(held -> held.shard.tombstones()).sum();
   }
 }

@@ -1,16 +1,17 @@
 package io.ashlar.kv.replica;
 
+import io.ashlar.kv.protocol.ClusterTime;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The environment of a {@link Replica}.
  *
  * @param run identifies this start of the node
  * @param timeout how long a write may be on its way
- * @param hasWrongClock whether the other nodes contradict this one's time of day
+ * @param time returns the cluster's time as of the last heartbeat, in any thread
  */
 public record ReplicaSettings(
     String name,
@@ -20,5 +21,12 @@ public record ReplicaSettings(
     long repairBytesPerSecond,
     InstantSource clock,
     LongSupplier ticker,
-    BooleanSupplier hasWrongClock,
-    ReplicaStats stats) {}
+    Supplier<ClusterTime> time,
+    ReplicaStats stats) {
+  /** Returns a time of day that no process with a correct clock has reached yet. */
+  long latestPlausibleMillis() {
+    return Math.max(clock.millis(), time.get().latestMillis())
+        + maxClockSkew.toMillis()
+        + timeout.toMillis();
+  }
+}

@@ -1,7 +1,7 @@
 package io.ashlar.kv.storage;
 
 import io.ashlar.kv.BucketStorage;
-import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.version.Cell;
 import java.nio.ByteBuffer;
@@ -19,11 +19,11 @@ public final class MemoryStore implements ShardStore {
 
   private static final int MAX_SINGLE_TABLE = 1_000;
 
-  private final Budget budget;
+  private final MemoryBudget budget;
   private final Map<ByteBuffer, MemoryShard> shards = new HashMap<>();
   private long complete;
 
-  public MemoryStore(Budget budget) {
+  public MemoryStore(MemoryBudget budget) {
     this.budget = budget;
   }
 

@@ -126,8 +126,26 @@ public abstract class Shard {
     return purged;
   }
 
-  /** Raises the counters to at least these values. */
-  public final void raise(long newHigh, long newSealed, long newPurged) {
+  /** Records a counter that another replica has seen. */
+  public final void observeCounter(long counter) {
+    raise(counter, 0, 0);
+  }
+
+  /** Rejects writes up to a counter from now on. */
+  public final void sealUpTo(long counter) {
+    raise(0, counter, 0);
+  }
+
+  /**
+   * Raises the purge floor, which cannot be undone. The caller must have evidence for the <i>purge
+   * floor invariant</i>: for each key, this shard has the latest write up to the floor or a later
+   * write, unless that write was a deletion or has expired.
+   */
+  public final void raisePurgeFloor(long floor) {
+    raise(0, 0, floor);
+  }
+
+  private void raise(long newHigh, long newSealed, long newPurged) {
     if (newHigh > high || newSealed > sealed || newPurged > purged) {
       purged = Math.max(purged, newPurged);
       sealed = Math.max(purged, Math.max(sealed, newSealed));

@@ -14,10 +14,16 @@ public sealed interface Request {
   enum Kind {
     DEFINE,
     DROP,
-    CHANGE
+    CHANGE,
+    RECOVER
   }
 
   void write(ByteOutput out);
+
+  /** Returns whether a client needs an administrator's permission for this request. */
+  default boolean needsAdministrator() {
+    return this instanceof Change || this instanceof Recover;
+  }
 
   static Request read(ByteInput in) {
     return switch (Fields.readEnum(in, Kind.values())) {
@@ -29,6 +35,7 @@ public sealed interface Request {
               Fields.readInt(in),
               StoredType.read(in),
               StoredType.read(in));
+      case RECOVER -> new Recover(Fields.readInt(in));
       case DROP -> new Drop(Fields.readInt(in));
       case CHANGE ->
           new Change(
@@ -115,6 +122,20 @@ public sealed interface Request {
       }
       out.writeText(address);
       out.writeText(leaves);
+    }
+  }
+
+  /**
+   * Replaces a metadata group that has lost its majority. Any node carries this out, because there
+   * is no leader.
+   *
+   * @param generation identifies the group to replace, so that a repeated request has no effect
+   */
+  record Recover(int generation) implements Request {
+    @Override
+    public void write(ByteOutput out) {
+      Fields.writeEnum(out, Kind.RECOVER);
+      out.writeVarint(generation);
     }
   }
 }

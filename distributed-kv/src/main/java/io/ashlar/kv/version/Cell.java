@@ -72,6 +72,7 @@ public final class Cell {
     if (length < HEADER_SIZE
         || (array[offset] & ~(TOMBSTONE | EXPIRES | SIBLINGS)) != 0
         || length < cell.headerSize() + (cell.isTombstone() ? 0 : 1)
+        || ((array[offset] & EXPIRES) != 0 && array[offset] != EXPIRES)
         || cell.counter() < 0
         || cell.counter() > MAX_COUNTER) {
       throw new CodecException("a cell of " + length + " bytes is malformed");
@@ -141,6 +142,16 @@ public final class Cell {
 
   public boolean hasSiblings() {
     return (flags() & SIBLINGS) != 0;
+  }
+
+  /** Returns false if this cell has siblings that cannot be decoded. */
+  public boolean isReadable() {
+    return !hasSiblings() || SiblingSet.tryRead(this) != null;
+  }
+
+  /** Changes the expiry of a new cell that was created with one. */
+  public void setExpiresAt(long millis) {
+    LONGS.set(array, offset + HEADER_SIZE, millis);
   }
 
   /** Returns milliseconds since 1970, or {@link #NEVER}. */

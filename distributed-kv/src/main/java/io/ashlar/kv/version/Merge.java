@@ -34,6 +34,20 @@ public final class Merge {
         : stored;
   }
 
+  /** Returns whether a merge would discard an incoming value for no other reason than the floor. */
+  public static boolean isDeletedOnlyByFloor(@Nullable Cell stored, long floor, Cell incoming) {
+    if (incoming.hasSiblings()) {
+      SiblingSet known = SiblingSet.tryRead(stored);
+      SiblingSet offered = SiblingSet.of(incoming);
+      return known != null
+          && known.merge(floor, offered, 0).values().size()
+              < known.merge(0, offered, 0).values().size();
+    }
+    return !incoming.isTombstone()
+        && incoming.counter() <= floor
+        && (stored == null || incoming.compareTags(stored) > 0);
+  }
+
   /** Returns whether a merge has produced anything but the stored cell. */
   public static boolean changes(@Nullable Cell stored, @Nullable Cell merged) {
     return stored != merged;
@@ -41,8 +55,13 @@ public final class Merge {
 
   private static @Nullable Cell ofSiblings(
       @Nullable Cell stored, long storedFloor, @Nullable Cell incoming, long incomingFloor) {
-    SiblingSet set =
-        SiblingSet.of(stored).merge(storedFloor, SiblingSet.of(incoming), incomingFloor);
+    SiblingSet known = SiblingSet.tryRead(stored);
+    SiblingSet offered = SiblingSet.tryRead(incoming);
+    // An unreadable cell is evidence of nothing, and any readable one replaces it.
+    if (known == null || offered == null) {
+      return offered == null || incoming == null ? stored : incoming;
+    }
+    SiblingSet set = known.merge(storedFloor, offered, incomingFloor);
     long counter =
         Math.max(stored == null ? 0 : stored.counter(), incoming == null ? 0 : incoming.counter());
     if (set.values().isEmpty() && counter <= Math.max(storedFloor, incomingFloor)) {

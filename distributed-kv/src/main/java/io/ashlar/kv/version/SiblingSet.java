@@ -48,6 +48,24 @@ public final class SiblingSet {
     return cell == null ? EMPTY : read(cell.payload());
   }
 
+  /** Returns the set in a cell, which may be absent, or null if the cell is malformed. */
+  public static @Nullable SiblingSet tryRead(@Nullable Cell cell) {
+    try {
+      SiblingSet set = of(cell);
+      return cell == null
+              || (set.lastCounter() <= cell.counter() && set.values.isEmpty() == cell.isTombstone())
+          ? set
+          : null;
+    } catch (CodecException e) {
+      return null;
+    }
+  }
+
+  /** Returns the number of actors in the version vector. */
+  public int actors() {
+    return vector.size();
+  }
+
   /** Returns the values, in an order that is the same on all nodes. */
   public Collection<byte[]> values() {
     return values.values();
@@ -113,7 +131,9 @@ public final class SiblingSet {
     for (long left = in.readVarint(); left > 0; left--) {
       Dot dot = new Dot(in.readLong(), readCounter(in));
       byte[] value = in.readArray();
-      if (value == null || dot.counter > set.vector.getOrDefault(dot.actor, 0L)) {
+      if (value == null
+          || value.length == 0
+          || dot.counter > set.vector.getOrDefault(dot.actor, 0L)) {
         throw new CodecException("the sibling " + dot + " is malformed");
       }
       set.values.put(dot, value);
@@ -123,7 +143,7 @@ public final class SiblingSet {
 
   private static long readCounter(ByteInput in) {
     long counter = in.readVarint();
-    if (counter < 1 || counter > Cell.MAX_COUNTER / 2) {
+    if (counter < 1 || counter > Cell.MAX_COUNTER) {
       throw new CodecException("counter=" + counter + " of a sibling set is out of range");
     }
     return counter;

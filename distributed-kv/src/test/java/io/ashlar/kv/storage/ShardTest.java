@@ -3,7 +3,7 @@ package io.ashlar.kv.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.kv.BucketStorage;
-import io.ashlar.kv.memory.Budget;
+import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.network.Cluster;
@@ -65,7 +65,7 @@ class ShardTest {
 
   @Seeds(2)
   void shardInMemoryKeepsItsEntriesInOrderAndReturnsItsMemory(SeededRandom random) {
-    Budget budget = new Budget(1 << 30);
+    MemoryBudget budget = new MemoryBudget(1 << 30);
     MemoryStore store = new MemoryStore(budget);
     Shard shard = store.open(1, 0, BucketStorage.MEMORY);
     SortedMap<byte[], Cell> model = new TreeMap<>(Arrays::compareUnsigned);

@@ -128,6 +128,21 @@ public final class KvTool {
     }
   }
 
+  @Command(description = "Deletes a bucket with all its data. Exits with 1 if it does not exist.")
+  int drop(@Mixin ClientOptions cluster, @Parameters(paramLabel = "BUCKET") String bucket) {
+    try (KvClient client = cluster.connect()) {
+      return client.dropBucket(bucket) ? 0 : 1;
+    }
+  }
+
+  @Command(
+      description = "Replaces the metadata group after most nodes have lost their directories.")
+  void recover(@Mixin ClientOptions cluster) {
+    try (KvClient client = cluster.connect()) {
+      client.recoverMetadata();
+    }
+  }
+
   private static Bucket<String, String> strings(KvClient client, String bucket) {
     return client.bucket(bucket, String.class, String.class);
   }

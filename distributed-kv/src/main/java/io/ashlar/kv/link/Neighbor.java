@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A peer for the time of one connection, or this node itself. Confined to the event loop.
  *
- * <p><b>Clocks.</b> A message is delayed, so a neighbour's time of day always seems too early,
- * never too late. The latest that was seen within some seconds is closest to the truth. It is kept
+ * <p><b>Clocks.</b> A message is delayed, so a neighbor's time of day always seems too early, never
+ * too late. The latest that was seen within some seconds is closest to the truth. It is kept
  * relative to the ticker, which does not jump, so a jump of this node's own time of day shows
  * immediately.
  */
-public final class Neighbour {
+public final class Neighbor {
   /** At this suspicion, one silence in a hundred million is innocent. */
   private static final double SUSPICIOUS = 8;
 
@@ -46,7 +46,7 @@ public final class Neighbour {
 
   private long earlierLead = Long.MIN_VALUE;
 
-  Neighbour(String name, boolean isSelf) {
+  Neighbor(String name, boolean isSelf) {
     this.name = name;
     this.isSelf = isSelf;
   }
@@ -96,8 +96,8 @@ public final class Neighbour {
     return isSuspected;
   }
 
-  /** Returns by how many milliseconds its time of day differs from the given one. */
-  long skewMillis(long millis, long nanos) {
-    return Math.abs(Math.max(lead, earlierLead) + TimeUnit.NANOSECONDS.toMillis(nanos) - millis);
+  /** Returns its time of day at a reading of the local ticker. Requires a heartbeat. */
+  long estimateMillis(long nanos) {
+    return Math.max(lead, earlierLead) + TimeUnit.NANOSECONDS.toMillis(nanos);
   }
 }

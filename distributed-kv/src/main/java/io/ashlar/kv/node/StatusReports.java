@@ -1,24 +1,29 @@
 package io.ashlar.kv.node;
 
+import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.ClusterStatus;
+import io.ashlar.kv.KvException;
 import io.ashlar.kv.MovePlan;
 import io.ashlar.kv.NodeState;
 import io.ashlar.kv.link.Links;
 import io.ashlar.kv.protocol.Heartbeat;
 import io.ashlar.kv.protocol.Progress;
 import io.ashlar.kv.topology.BucketDefinition;
-import io.ashlar.kv.topology.Draft;
 import io.ashlar.kv.topology.Member;
+import io.ashlar.kv.topology.ReplicaSet;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.Topology;
+import io.ashlar.kv.topology.TopologyBuilder;
 import io.ashlar.network.Cluster;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Derives what operators see from a topology and the heartbeats. Called in the event loop. */
-final class Reports {
-  private Reports() {}
+final class StatusReports {
+  private StatusReports() {}
 
   static NodeState stateOf(Topology topology, String name, @Nullable Heartbeat heartbeat) {
     Member member = topology.member(name);
@@ -49,6 +54,7 @@ final class Reports {
               heartbeat != null && heartbeat.leads(),
               (int) topology.replicaSets().filter(set -> set.isCurrent(member.id())).count(),
               progress.toCatchUp() + progress.toCopy(),
+              progress.diverged(),
               progress.bytes()));
     }
     return new ClusterStatus(
@@ -60,7 +66,8 @@ final class Reports {
 
   /** Returns what has to move for a change, assuming that all partitions have the same size. */
   static MovePlan plan(Topology topology, Request.Change change, Links links) {
-    Topology next = new Draft(topology).apply(change).build();
+    Topology next = new TopologyBuilder(topology).apply(change).build();
+    requireMemory(next, links);
     long bytes = 0;
     long replicas = 0;
     for (Member member : topology.members()) {
@@ -85,6 +92,37 @@ final class Reports {
       }
     }
     return new MovePlan(transfers);
+  }
+
+  /**
+   * Rejects a move that would stall, because a node cannot hold the shards in memory that it gains.
+   */
+  private static void requireMemory(Topology next, Links links) {
+    List<ReplicaSet> shards =
+        next.buckets().stream()
+            .filter(bucket -> bucket.storage() == BucketStorage.MEMORY)
+            .flatMap(bucket -> next.tableOf(bucket).stream())
+            .toList();
+    Map<Member, Heartbeat.Memory> memories = new LinkedHashMap<>();
+    long storedBytes = 0;
+    long storedShards = 0;
+    for (Member member : next.members()) {
+      Heartbeat heartbeat = links.heartbeatOf(member.name());
+      if (heartbeat != null) {
+        memories.put(member, heartbeat.memory());
+        storedBytes += heartbeat.memory().storedBytes();
+        storedShards += shards.stream().filter(set -> set.isCurrent(member.id())).count();
+      }
+    }
+    long shardBytes = storedBytes / Math.max(1, storedShards);
+    memories.forEach((member, memory) -> {
+      long needed = shardBytes * shards.stream().filter(set -> set.contains(member.id())).count();
+      if (needed > memory.limitBytes() && next.receives(member)) {
+        throw new KvException(
+            "%s would need about %,d bytes for buckets in memory, but its budget is %,d: delete values, add a node or raise memoryBytes first"
+                .formatted(member.name(), needed, memory.limitBytes()));
+      }
+    });
   }
 
   /** Returns whether the node only waits for members that an ordered start launches after it. */

@@ -14,8 +14,9 @@ import java.util.Set;
  * rules out both in three steps, which the replicas learn from each other's summaries:
  *
  * <ol>
- *   <li><b>Seal.</b> A replica rejects writes up to a counter. All replicas have been beyond it for
- *       a timeout, so no punctual write is hit. Time affects only that courtesy.
+ *   <li><b>Seal.</b> A replica rejects writes up to a counter. We seal a counter one timeout after
+ *       every replica has passed it, so that in-flight writes are not rejected. Safety does not
+ *       depend on this delay.
  *   <li><b>Sync.</b> A replica has pulled from all others after they were sealed. It now has every
  *       write up to that counter that will ever exist.
  *   <li><b>Purge.</b> All replicas have synced, in one epoch. The counter becomes the purge floor,
@@ -24,13 +25,13 @@ import java.util.Set;
  *
  * <p>An absent replica blocks these steps until it returns or is removed.
  */
-final class Purge {
+final class TombstonePurger {
   /** Bounds the entries that one tick reads without freeing them. */
   private static final int MAX_KEPT_PER_TICK = 50_000;
 
   private static final int LEAVES_PER_SLICE = 64;
 
-  private final Holdings holdings;
+  private final LocalShards local;
 
   /** Whether all members serve and no partition moves. */
   private boolean isSettled;
@@ -44,19 +45,19 @@ final class Purge {
   private int shardsLeft;
   private int allowance;
 
-  Purge(Holdings holdings) {
-    this.holdings = holdings;
+  TombstonePurger(LocalShards local) {
+    this.local = local;
   }
 
   void adopt(boolean hasNewEpoch) {
-    isSettled = holdings.isServing() && !holdings.topology.isMoving();
+    isSettled = local.isServing() && !local.topology.isMoving();
     serving.clear();
-    holdings.topology.members().stream()
+    local.topology.members().stream()
         .filter(Member::isServing)
         .forEach(member -> serving.add(member.id()));
     shardsLeft = 0;
     if (hasNewEpoch) {
-      for (HeldShard held : holdings.all) {
+      for (HeldShard held : local.all) {
         for (HeldShard.Source source : held.sources) {
           source.last = null;
           source.pulledSealed = 0;
@@ -67,10 +68,10 @@ final class Purge {
 
   void tick() {
     if (isSettled) {
-      long now = holdings.nanos();
-      holdings.all.forEach(held -> advance(held, now));
+      long now = local.nanos();
+      local.all.forEach(held -> advance(held, now));
     }
-    shardsLeft = holdings.all.size();
+    shardsLeft = local.all.size();
     allowance = MAX_KEPT_PER_TICK;
   }
 
@@ -79,15 +80,15 @@ final class Purge {
     long high = shard.high();
     long synced = held.synced();
     for (HeldShard.Source source : held.sources) {
-      if (source.last == null || !serving.contains(source.member)) {
+      if (source.last == null || source.isDiverged || !serving.contains(source.member)) {
         return;
       }
       high = Math.min(high, source.last.summary().high());
       synced = Math.min(synced, source.last.summary().synced());
     }
-    shard.raise(0, 0, synced);
+    shard.raisePurgeFloor(synced);
     if (held.sealCandidate > shard.sealed() && now - held.sealCandidateNanos >= graceNanos(held)) {
-      shard.raise(0, held.sealCandidate, 0);
+      shard.sealUpTo(held.sealCandidate);
     }
     if (held.sealCandidate <= shard.sealed() && shard.tombstones() > 0) {
       held.sealCandidate = high;
@@ -96,7 +97,7 @@ final class Purge {
   }
 
   private long graceNanos(HeldShard held) {
-    ReplicaSettings settings = holdings.settings;
+    ReplicaSettings settings = local.settings;
     boolean usesClocks = held.bucket.model() == Model.LAST_WRITE_WINS;
     return settings.timeout().toNanos() + (usesClocks ? settings.maxClockSkew().toNanos() : 0);
   }
@@ -105,13 +106,15 @@ final class Purge {
     return shardsLeft > 0 && allowance > 0;
   }
 
-  /** Sweeps a few leaves. A wrong clock must not expire values, which would spread. */
+  /**
+   * Sweeps a few leaves. Expiry spreads to all replicas, so it uses only a time that a majority has
+   * confirmed.
+   */
   void sweep() {
-    ReplicaSettings settings = holdings.settings;
-    long now = settings.hasWrongClock().getAsBoolean() ? Long.MIN_VALUE : settings.clock().millis();
+    long now = local.settings.time().get().confirmedMillis();
     for (int swept = 0; swept < LEAVES_PER_SLICE && isSweeping(); ) {
-      position %= holdings.all.size();
-      Shard shard = holdings.all.get(position).shard;
+      position %= local.all.size();
+      Shard shard = local.all.get(position).shard;
       int next = shard.nextToSweep(leaf, now);
       leaf = next + 1;
       if (next < 0) {

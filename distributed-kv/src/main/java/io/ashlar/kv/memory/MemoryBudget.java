@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>New values may fill three quarters of it. Repairs may fill all of it, so that a replica can
  * follow the others. Calls always get an eighth, so that a full node can still read and delete.
  */
-public final class Budget {
+public final class MemoryBudget {
   private static final long MIN_QUEUE_BYTES = 1 << 20;
   private static final long MAX_QUEUE_BYTES = 1 << 25;
 
@@ -19,12 +19,17 @@ public final class Budget {
   /** Written by the event loop alone. */
   private final AtomicLong stored = new AtomicLong();
 
-  public Budget(long limit) {
+  public MemoryBudget(long limit) {
     this.limit = limit;
   }
 
   public long limit() {
     return limit;
+  }
+
+  /** Returns the bytes that buckets in memory occupy. */
+  public long stored() {
+    return stored.get();
   }
 
   public long used() {

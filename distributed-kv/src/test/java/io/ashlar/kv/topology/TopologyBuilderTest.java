@@ -9,17 +9,18 @@ import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.protocol.Fields;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The changes of a topology. */
-class DraftTest {
+class TopologyBuilderTest {
   private static final StoredType TEXT = new StoredType("text", 1, "");
 
   private static Topology threeNodes() {
     Map<Host, String> addresses = new LinkedHashMap<>();
     Stream.of("a", "b", "c").forEach(name -> addresses.put(Host.of(name), name + ":1"));
-    return Draft.found(1, 256, false, addresses).apply(define("first", TEXT)).build();
+    return TopologyBuilder.bootstrap(1, 256, false, addresses).apply(define("first", TEXT)).build();
   }
 
   private static Request define(String name, StoredType value) {
@@ -27,7 +28,7 @@ class DraftTest {
   }
 
   private static Topology apply(Topology topology, Request request) {
-    return new Draft(topology).apply(request).build();
+    return new TopologyBuilder(topology).apply(request).build();
   }
 
   @Test
@@ -46,7 +47,7 @@ class DraftTest {
   @Test
   void commitOfTheOldGroupBeatsANewGeneration() {
     Topology last = threeNodes();
-    Topology refounded = Draft.nextGeneration(last);
+    Topology refounded = TopologyBuilder.nextGeneration(last);
 
     assertThat(refounded.isNewerThan(last)).isTrue();
     assertThat(apply(last, define("second", TEXT)).isNewerThan(refounded)).isTrue();
@@ -68,5 +69,15 @@ class DraftTest {
         assertThatThrownBy(() -> apply(topology, request))
             .isInstanceOf(KvException.class)
             .hasMessageContaining(message));
+  }
+
+  /** The work of every node grows with the number of buckets, so that number has a limit. */
+  @Test
+  void bucketBeyondTheLimitIsRejected() {
+    TopologyBuilder full = new TopologyBuilder(threeNodes());
+    IntStream.range(1, 500).forEach(customer -> full.apply(define("customer " + customer, TEXT)));
+
+    assertThatThrownBy(() -> full.apply(define("one more", TEXT)))
+        .hasMessageContaining("has 500 buckets already");
   }
 }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>So the bytes follow the differences, and values flow only to the replica that is behind.
  */
-final class Pull {
+final class ShardPull {
   /** Bounds the entries that one request lists, and so the time for which it occupies a replica. */
   private static final int MAX_LISTED = 2_048;
 
@@ -49,7 +49,7 @@ final class Pull {
   final HeldShard.Source source;
   final HeldShard.Report report;
 
-  private final Holdings holdings;
+  private final LocalShards local;
   private final Shard shard;
 
   /** The leaves that differ, and those of them in the last request. */
@@ -64,9 +64,10 @@ final class Pull {
   private final Deque<byte[]> wanted = new ArrayDeque<>();
   private MessageType awaited = MessageType.TREE;
   private boolean isStoreFull;
+  private byte @Nullable [] divergedKey;
 
-  Pull(Holdings holdings, HeldShard held, HeldShard.Source source, HeldShard.Report report) {
-    this.holdings = holdings;
+  ShardPull(LocalShards local, HeldShard held, HeldShard.Source source, HeldShard.Report report) {
+    this.local = local;
     this.held = held;
     this.shard = held.shard;
     this.source = source;
@@ -104,6 +105,11 @@ final class Pull {
   /** Returns whether the pull has ended early, because the memory budget is exhausted. */
   boolean isStoreFull() {
     return isStoreFull;
+  }
+
+  /** Returns a key whose difference this pull could not repair, or null. */
+  byte @Nullable [] divergedKey() {
+    return divergedKey;
   }
 
   private void readLeaves(ByteInput in) {
@@ -177,7 +183,24 @@ final class Pull {
   private boolean wants(byte[] key, Cell tag) {
     Cell stored = shard.get(key);
     return tag.hasSiblings()
+        || contradictsFloor(stored, tag)
         || Merge.changes(stored, Merge.of(stored, shard.purged(), tag, sourceFloor()));
+  }
+
+  /**
+   * Returns whether the source has a value that this shard's floor declares deleted, although the
+   * source's floor is at least as high. Both then claim to know all writes up to that counter, so
+   * one of them is wrong.
+   */
+  private boolean contradictsFloor(@Nullable Cell stored, Cell incoming) {
+    return report.summary().purged() >= shard.purged()
+        && Merge.isDeletedOnlyByFloor(stored, shard.purged(), incoming);
+  }
+
+  /** Replicas remove an expired value at slightly different times, which is not a divergence. */
+  private boolean mayHaveExpired(Cell cell) {
+    return cell.expiresAt() != Cell.NEVER
+        && cell.expiresAt() <= local.settings.latestPlausibleMillis();
   }
 
   /** Returns the source's purge floor if it knows of deletions that this shard may have missed. */
@@ -203,19 +226,26 @@ final class Pull {
   }
 
   private List<Entries.Entry> read(ByteInput in) {
-    return Entries.read(in, held.bucket.id(), holdings.topology.partitions());
+    return Entries.read(in, held.bucket.id(), local.topology.partitions());
   }
 
   private void merge(byte[] key, @Nullable Cell incoming) {
     Cell stored = shard.get(key);
+    if (incoming != null
+        && (incoming.isReadable()
+            ? contradictsFloor(stored, incoming) && !mayHaveExpired(incoming)
+            : stored == null)) {
+      divergedKey = key;
+      return;
+    }
     Cell merged = Merge.of(stored, shard.purged(), incoming, sourceFloor());
     if (Merge.changes(stored, merged)) {
       int growth = (merged == null ? 0 : merged.length) - (stored == null ? 0 : stored.length);
-      if (growth > 0 && !holdings.store.fitsRepair(growth)) {
+      if (growth > 0 && !local.store.fitsRepair(growth)) {
         isStoreFull = true;
       } else {
         shard.replace(key, stored, merged);
-        holdings.settings.stats().repairedCells.increment();
+        local.settings.stats().repairedCells.increment();
       }
     }
   }

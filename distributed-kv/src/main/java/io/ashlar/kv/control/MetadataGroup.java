@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * This node's member of the metadata group. Each node has one, and up to five of them vote.
  * Thread-safe.
  */
-public final class Group {
-  private static final Logger LOG = LoggerFactory.getLogger(Group.class);
+public final class MetadataGroup {
+  private static final Logger LOG = LoggerFactory.getLogger(MetadataGroup.class);
   private static final long MAX_LOG_BYTES = 1 << 20;
   private static final String FOLDER = "kv-group-";
 
@@ -51,7 +51,7 @@ public final class Group {
    * @param onCommit receives each topology, in the thread of the state machine
    * @param onLeader is called in any thread when this node becomes the leader
    */
-  public Group(
+  public MetadataGroup(
       Peers peers,
       Topology known,
       Executor blocking,
@@ -133,7 +133,12 @@ public final class Group {
 
   /** Returns this node's heartbeat. */
   public Heartbeat heartbeat(
-      long millis, long run, Topology topology, boolean hasFailed, Progress progress) {
+      long millis,
+      long run,
+      Topology topology,
+      boolean hasFailed,
+      Heartbeat.Memory memory,
+      Progress progress) {
     RaftNode present = member(topology);
     NodeStatus status = present == null ? null : present.status();
     boolean votes = status != null && status.isVoter();
@@ -147,6 +152,7 @@ public final class Group {
         status != null && status.isLeader(),
         votes,
         hasFailed,
+        memory,
         progress);
   }
 

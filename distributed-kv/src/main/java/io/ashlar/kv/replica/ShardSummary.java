@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param synced the replica has all writes of all replicas up to this counter
  */
-record Summary(int partition, long root, long high, long sealed, long synced, long purged) {
+record ShardSummary(int partition, long root, long high, long sealed, long synced, long purged) {
   void write(ByteOutput out) {
     out.writeVarint(partition);
     out.writeLong(root);
@@ -21,17 +21,17 @@ record Summary(int partition, long root, long high, long sealed, long synced, lo
     out.writeVarint(sealed - purged);
   }
 
-  static Summary read(ByteInput in) {
+  static ShardSummary read(ByteInput in) {
     int partition = Fields.readInt(in);
     long root = in.readLong();
     long high = in.readVarint();
     long sealed = high - in.readVarint();
-    return new Summary(
+    return new ShardSummary(
         partition, root, high, sealed, sealed - in.readVarint(), sealed - in.readVarint());
   }
 
   /** Returns a number that differs between lists of summaries, with near certainty. */
-  static long fingerprint(List<Summary> summaries) {
+  static long fingerprint(List<ShardSummary> summaries) {
     return Murmur3.hash64(Fields.encode(out -> summaries.forEach(summary -> summary.write(out))));
   }
 }

@@ -19,13 +19,19 @@ import java.util.stream.Stream;
  * The next topology while it is being changed. A method that throws a {@link KvException} leaves
  * the draft unusable. Not thread-safe.
  */
-public final class Draft {
+public final class TopologyBuilder {
   /** The limit of the metadata group's connections. */
   public static final int MAX_MEMBERS = 99;
 
   public static final int MAX_REPLICAS = 16;
 
-  private static final int DEFAULT_REPLICAS = 3;
+  public static final int DEFAULT_REPLICAS = 3;
+
+  /**
+   * Every node compares every shard once a second, so even an empty bucket costs processor time.
+   */
+  private static final int MAX_BUCKETS = 500;
+
   private static final int MAX_TYPES = 127;
 
   private final Topology base;
@@ -37,7 +43,7 @@ public final class Draft {
   private boolean hasNewEpoch;
   private boolean hasNewLayout;
 
-  public Draft(Topology base) {
+  public TopologyBuilder(Topology base) {
     this.base = base;
     base.members().forEach(member -> members.put(member.name(), member));
     base.buckets().forEach(bucket -> buckets.put(bucket.name(), bucket));
@@ -46,15 +52,15 @@ public final class Draft {
   }
 
   /** Returns the draft of a cluster's first topology. */
-  public static Draft found(
+  public static TopologyBuilder bootstrap(
       long clusterId, int partitions, boolean hasDirectories, Map<Host, String> addresses) {
     List<Member> members = new ArrayList<>();
     addresses.forEach((host, address) ->
         members.add(new Member(members.size() + 1, host, address, Member.Role.ACTIVE, 0, 0, 0)));
     // A client that outlives a cluster must not find its epoch in the next one.
     long epoch = clusterId >>> 40;
-    Draft draft =
-        new Draft(
+    TopologyBuilder draft =
+        new TopologyBuilder(
             new Topology(
                 clusterId,
                 0,
@@ -78,11 +84,11 @@ public final class Draft {
   public static Topology nextGeneration(Topology last) {
     List<String> founders =
         last.members().stream().map(Member::name).limit(Topology.MAX_VOTERS).toList();
-    return new Draft(last).build(last.version(), last.generation() + 1, founders);
+    return new TopologyBuilder(last).build(last.version(), last.generation() + 1, founders);
   }
 
   /** Makes this the first topology that a new generation of the group commits. */
-  public Draft confirm() {
+  public TopologyBuilder confirm() {
     isChanged = true;
     return this;
   }
@@ -158,7 +164,7 @@ public final class Draft {
    *
    * @throws KvException if it is not valid
    */
-  public Draft apply(Request request) {
+  public TopologyBuilder apply(Request request) {
     if (request instanceof Request.Define define) {
       define(define);
     } else if (request instanceof Request.Drop drop) {
@@ -201,7 +207,11 @@ public final class Draft {
   private BucketDefinition create(Request.Define request) {
     BucketStorage usual = base.hasDirectories() ? BucketStorage.OS_BUFFERED : BucketStorage.MEMORY;
     BucketStorage storage = Objects.requireNonNullElse(request.storage(), usual);
-    if (storage != BucketStorage.MEMORY && !base.hasDirectories()) {
+    if (buckets.size() >= MAX_BUCKETS) {
+      throw new KvException(
+          "the bucket %s cannot be created, because the cluster has %d buckets already: drop one, or share a bucket by making the tenant part of the key"
+              .formatted(request.name(), MAX_BUCKETS));
+    } else if (storage != BucketStorage.MEMORY && !base.hasDirectories()) {
       throw new KvException(
           "storage="
               + storage

@@ -7,6 +7,7 @@ import io.ashlar.kv.storage.ShardStore;
 import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.ReplicaSet;
+import io.ashlar.kv.topology.ShardCounters;
 import io.ashlar.kv.topology.Topology;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,10 +17,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The shards that the topology assigns to this node on one medium. */
-final class Holdings {
+final class LocalShards {
   final ReplicaSettings settings;
   final Lane lane;
   final ShardStore store;
+
+  /** The counters of the siblings that this node has created. They survive the move of a shard. */
+  final ShardCounters dots = new ShardCounters();
 
   Topology topology = Topology.NONE;
 
@@ -42,7 +46,7 @@ final class Holdings {
 
   private @Nullable HeldShard @Nullable [] lastShards;
 
-  Holdings(ReplicaSettings settings, Lane lane, ShardStore store) {
+  LocalShards(ReplicaSettings settings, Lane lane, ShardStore store) {
     this.settings = settings;
     this.lane = lane;
     this.store = store;
@@ -62,6 +66,7 @@ final class Holdings {
     boolean restarts = next.layout() != topology.layout() || incarnation() != before;
     self = member == null ? 0 : member.id();
     topology = next;
+    dots.adopt(next);
 
     Map<Integer, @Nullable HeldShard[]> earlier = restarts ? Map.of() : buckets;
     buckets = new HashMap<>();
@@ -80,7 +85,9 @@ final class Holdings {
         }
       }
     }
-    store.retain(all.stream().map(held -> held.shard).collect(Collectors.toSet()));
+    if (restarts || !buckets.keySet().containsAll(earlier.keySet())) {
+      store.retain(all.stream().map(held -> held.shard).collect(Collectors.toSet()));
+    }
     return restarts;
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Runs many calls of one thread, a bounded number at a time. A call that is rejected as overloaded
  * had no effect, so it is repeated, and the window shrinks. Not thread-safe.
  */
-final class Window implements AutoCloseable {
+final class CallWindow implements AutoCloseable {
   private static final int MAX_CALLS = 256;
 
   private record Call<T extends @Nullable Object>(
@@ -23,7 +23,7 @@ final class Window implements AutoCloseable {
   private final Deque<Call<?>> calls = new ArrayDeque<>();
   private int limit = MAX_CALLS;
 
-  Window(KvRuntime runtime) {
+  CallWindow(KvRuntime runtime) {
     this.runtime = runtime;
   }
 

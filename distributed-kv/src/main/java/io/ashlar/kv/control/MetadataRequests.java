@@ -3,7 +3,7 @@ package io.ashlar.kv.control;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.link.Links;
-import io.ashlar.kv.link.Neighbour;
+import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.Heartbeat;
 import io.ashlar.kv.protocol.Lane;
@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  * The requests of this process to the controller. Each is repeated until it has a response. A
  * client sends them to any node, which passes them on. Confined to the event loop.
  */
-public final class Requests {
+public final class MetadataRequests {
   private static final long RESEND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final class Pending {
     final Request request;
     final long deadlineNanos;
     final CompletableFuture<@Nullable Void> future = new CompletableFuture<>();
-    @Nullable Neighbour receiver;
+    @Nullable Neighbor receiver;
     long sentNanos;
 
     Pending(Request request, long deadlineNanos) {
@@ -46,7 +46,7 @@ public final class Requests {
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
   private long lastCall;
 
-  public Requests(Links links, long run, Supplier<String> situation) {
+  public MetadataRequests(Links links, long run, Supplier<String> situation) {
     this.links = links;
     this.situation = situation;
     this.lastCall = run >>> 30;
@@ -78,7 +78,7 @@ public final class Requests {
 
   private KvException timedOut(Pending request) {
     if (links.self().isClient()
-        && request.request instanceof Request.Change
+        && request.request.needsAdministrator()
         && request.receiver == null
         && !links.all().isEmpty()) {
       return new KvException(
@@ -92,15 +92,17 @@ public final class Requests {
   }
 
   private void send(long call, Pending request, long now) {
-    Neighbour last = request.receiver;
-    if (last != null && isReceiver(last) && now - request.sentNanos < RESEND_NANOS) {
+    Neighbor last = request.receiver;
+    if (last != null
+        && isReceiver(last, request.request)
+        && now - request.sentNanos < RESEND_NANOS) {
       return;
     }
     byte[] bytes = Fields.encode(request.request::write);
-    List<Neighbour> nodes = new ArrayList<>(links.all());
+    List<Neighbor> nodes = new ArrayList<>(links.all());
     Collections.rotate(nodes, -nodes.indexOf(last) - 1); // Another node may respond.
-    for (Neighbour node : nodes) {
-      if (isReceiver(node) && sendTo(node, call, request.request, bytes)) {
+    for (Neighbor node : nodes) {
+      if (isReceiver(node, request.request) && sendTo(node, call, request.request, bytes)) {
         request.receiver = node;
         request.sentNanos = now;
         return;
@@ -108,15 +110,16 @@ public final class Requests {
     }
   }
 
-  private boolean isReceiver(Neighbour node) {
+  private boolean isReceiver(Neighbor node, Request request) {
     Heartbeat heartbeat = node.heartbeat();
     return node.isReachable()
         && heartbeat != null
-        && (heartbeat.leads() || links.self().isClient());
+        && (links.self().isClient()
+            || (request instanceof Request.Recover ? node.isSelf : heartbeat.leads()));
   }
 
-  private boolean sendTo(Neighbour node, long call, Request request, byte[] bytes) {
-    if (links.self().isClient() && request instanceof Request.Change) {
+  private boolean sendTo(Neighbor node, long call, Request request, byte[] bytes) {
+    if (links.self().isClient() && request.needsAdministrator()) {
       return links.sendAsAdministrator(node, call, bytes);
     }
     Message.write(
@@ -125,7 +128,7 @@ public final class Requests {
   }
 
   /** Responds to a request; with a problem if it was not valid. */
-  public static void respond(Links links, Neighbour peer, long call, @Nullable String problem) {
+  public static void respond(Links links, Neighbor peer, long call, @Nullable String problem) {
     byte[] body = Fields.encode(out -> out.writeText(problem));
     Message.write(links.to(peer, Lane.CONTROL, body.length), MessageType.OK, call, null, 0, body);
   }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class BudgetTest {
+class MemoryBudgetTest {
   private static final long MIB = 1 << 20;
 
-  private final Budget budget = new Budget(64 * MIB);
+  private final MemoryBudget budget = new MemoryBudget(64 * MIB);
 
   @Test
   void callsGetHalfOfWhatIsFree() {

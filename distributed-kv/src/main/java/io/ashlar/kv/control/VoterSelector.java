@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
  * Keeps the voters of the metadata group on up to five members that stay. Confined to the event
  * loop.
  */
-final class Voters {
+final class VoterSelector {
   /** The group's list of members is half a second old, and a change may be stuck on a dead node. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
 
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long CHANGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Links links;
   private @Nullable CompletableFuture<?> change;
   private long changeNanos;
 
-  Voters(Links links) {
+  VoterSelector(Links links) {
     this.links = links;
   }
 
@@ -39,7 +39,8 @@ final class Voters {
    * Starts the next change. Additions come first, so that the group never tolerates fewer failures.
    */
   void adjust(RaftNode leader, Topology topology, long now) {
-    if (change != null && now - changeNanos < (change.isDone() ? PAUSE_NANOS : PATIENCE_NANOS)) {
+    if (change != null
+        && now - changeNanos < (change.isDone() ? PAUSE_NANOS : CHANGE_TIMEOUT_NANOS)) {
       return;
     }
     Set<String> voters = new TreeSet<>();

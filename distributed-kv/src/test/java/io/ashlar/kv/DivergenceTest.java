@@ -1,0 +1,115 @@
+package io.ashlar.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.replica.Replica;
+import io.ashlar.kv.storage.MerkleTree;
+import io.ashlar.kv.storage.Shard;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.testkit.simulation.CrashKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Replicas whose cells were changed behind the protocol's back, as a bug or bad memory would. */
+class DivergenceTest {
+  /** Replaces the only cell of a bucket on one node. */
+  private static void tamper(
+      Scripts script, String node, String bucket, UnaryOperator<@Nullable Cell> change) {
+    int id = script.nodes.topology().bucket(bucket).id();
+    for (Shard shard : script.nodes.server(node).shards()) {
+      List<byte[]> keys = new ArrayList<>();
+      for (int leaf = 0; leaf < MerkleTree.LEAVES && KeyLayout.bucket(shard.prefix) == id; leaf++) {
+        shard.scan(leaf, shard.prefix, (key, cell) -> keys.add(key));
+      }
+      keys.forEach(key -> shard.replace(key, shard.get(key), change.apply(shard.get(key).copy())));
+    }
+  }
+
+  private static Cell truncated(Cell cell) {
+    return new Cell(cell.array, 0, cell.length - 2);
+  }
+
+  private static void raiseFloors(Scripts script) {
+    IntStream.range(0, 30)
+        .forEach(key -> script.call("n0", at -> at.linear().deleteAsync("other " + key)));
+    script.nodes.await("the purge", () -> script.nodes.tombstones() == 0);
+  }
+
+  @Test
+  void valueThatIsMissingBelowTheFloorRaisesAnAlarmAndSurvivesOnTheOtherReplicas() {
+    try (LoggedLines log = new LoggedLines(Replica.class)) {
+      Scripts.run(
+          BucketStorage.MEMORY,
+          script -> {
+            raiseFloors(script);
+            tamper(script, "n1", "linear", cell -> null);
+
+            IntStream.range(0, 30)
+                .forEach(key -> script.call("n0", at -> at.linear().deleteAsync("other " + key)));
+            script.runFor(15_000);
+            script.beginReplacement();
+            script.runFor(5_000);
+
+            assertThat(script.nodes.server("n1").divergedShards()).isOne();
+            assertThat(script.nodes.topology().isMoving()).as("the move waits").isTrue();
+            assertThat(script.nodes.server("n0").shards()).anyMatch(shard -> shard.values() == 1);
+            script.put("n0", "warm", "again");
+            script.nodes.await("all agree", script.nodes::haveConverged);
+            assertThat(script.nodes.server("n1").divergedShards()).isZero();
+          });
+      log.await("n1 has diverged from n0");
+    }
+  }
+
+  @Test
+  void unreadableCellIsRepairedFromAnotherReplica() {
+    Scripts.run(
+        BucketStorage.MEMORY,
+        script -> {
+          script.call(
+              "n0",
+              at ->
+                  at.all().withQuorums(3, 3).putAsync("eve", "tea", at.all().emptyContext("eve")));
+
+          tamper(script, "n0", "all", DivergenceTest::truncated);
+
+          assertThat(script.call("n0", at -> at.all().getAsync("eve")).values())
+              .containsExactly("tea");
+          script.nodes.await("all agree", script.nodes::haveConverged);
+        });
+  }
+
+  @Test
+  void cellThatNoReplicaCanReadAffectsOnlyItsKey() {
+    try (LoggedLines log = new LoggedLines(Replica.class)) {
+      Scripts.run(
+          BucketStorage.MEMORY,
+          script -> {
+            script.call(
+                "n0",
+                at ->
+                    at.all()
+                        .withQuorums(3, 3)
+                        .putAsync("eve", "tea", at.all().emptyContext("eve")));
+            script.nodes.founders.forEach(
+                name -> tamper(script, name, "all", DivergenceTest::truncated));
+
+            script.restart("n2", CrashKind.PROCESS_KILL);
+
+            assertThat(script.get("n2", "warm")).isEqualTo("up");
+            assertThatThrownBy(() -> script.call("n0", at -> at.all().getAsync("eve")))
+                .hasMessageContaining("unreadable cell");
+            script.call("n0", at -> at.all().putAsync("eve", "nuts", at.all().emptyContext("eve")));
+            assertThat(script.call("n1", at -> at.all().getAsync("eve")).values())
+                .containsExactly("nuts");
+          });
+      log.await("n2 has diverged");
+    }
+  }
+}
