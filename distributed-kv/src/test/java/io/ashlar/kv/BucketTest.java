@@ -42,7 +42,6 @@ class BucketTest {
 
   record RetypedOrder(long id, String discount) {}
 
-  private final AtomicLong clockOffset = new AtomicLong();
   private LocalCluster cluster;
   private KvNode ada;
   private KvNode bob;
@@ -50,14 +49,9 @@ class BucketTest {
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    InstantSource clock = () -> Instant.now().plusMillis(clockOffset.get());
     cluster =
         LocalCluster.onDisk(
-            directory,
-            builder -> builder.clock(clock).maxClockSkew(Duration.ofDays(1)),
-            "ada",
-            "bob",
-            "cyd");
+            directory, builder -> builder.maxClockSkew(Duration.ofDays(1)), "ada", "bob", "cyd");
     List<KvNode> nodes = cluster.startAll();
     ada = nodes.get(0);
     bob = nodes.get(1);
@@ -122,22 +116,28 @@ class BucketTest {
 
   @Test
   void valuesExpireByTheirOwnOrTheBucketsTimeToLive() {
-    Bucket<String, String> bucket =
-        ada.bucket(
-            "expiring", String.class, String.class, DEFAULTS.withTimeToLive(Duration.ofHours(1)));
-    bucket.put("usual", "v");
-    bucket.putAsync("longer", "v", Duration.ofHours(3)).join();
-    bucket.put("longest", "v", Duration.ofSeconds(Long.MAX_VALUE));
+    AtomicLong clockOffset = new AtomicLong();
+    InstantSource clock = () -> Instant.now().plusMillis(clockOffset.get());
+    try (LocalCluster single = new LocalCluster(builder -> builder.clock(clock), "ada")) {
+      Bucket<String, String> bucket =
+          single
+              .start("ada")
+              .bucket(
+                  "expiring",
+                  String.class,
+                  String.class,
+                  DEFAULTS.withTimeToLive(Duration.ofHours(1)));
+      bucket.put("usual", "v");
+      bucket.putAsync("longer", "v", Duration.ofHours(3)).join();
+      bucket.put("longest", "v", Duration.ofSeconds(Long.MAX_VALUE));
 
-    clockOffset.addAndGet(Duration.ofHours(2).toMillis());
-    try {
+      clockOffset.addAndGet(Duration.ofHours(2).toMillis());
+
       assertThat(bucket.get("usual")).isNull();
       assertThat(bucket.explain("usual").toString()).contains("no value");
       assertThat(bucket.scan().map(Map.Entry::getKey))
           .containsExactlyInAnyOrder("longer", "longest");
       assertThat(bucket.size()).isEqualTo(2);
-    } finally {
-      clockOffset.set(0);
     }
   }
 

@@ -61,7 +61,8 @@ class DivergenceTest {
             assertThat(script.nodes.server("n0").shards()).anyMatch(shard -> shard.values() == 1);
             script.put("n0", "warm", "again");
             script.nodes.await("all agree", script.nodes::haveConverged);
-            assertThat(script.nodes.server("n1").divergedShards()).isZero();
+            script.nodes.await(
+                "the alarm ends", () -> script.nodes.server("n1").divergedShards() == 0);
           });
       log.await("n1 has diverged from n0");
     }

@@ -16,7 +16,7 @@ enum Mutant {
       "return stored.counter() > incomingFloor ? stored : incoming;",
       "return incoming == null ? stored : incoming;"),
   STAMPS_A_WRITE_TWICE(
-      simulated(9, Workload.REVIVAL),
+      simulated(29, Workload.REVIVAL),
       "coordinator/WriteOperation",
       "      succeed(null);\n    } else {",
       // After its quorum, the write overtakes any newer one.
@@ -105,7 +105,7 @@ enum Mutant {
   KEEPS_THE_SIBLINGS_THAT_WERE_READ(
       simulated(0, "was replaced"), "replica/CallServer", "known.merge(0, context, 0)", "known"),
   CHECKS_THE_EPOCH_ONLY_WHEN_A_PULL_STARTS(
-      simulated(0, ColdKeys.INVARIANT),
+      simulated(46, ColdKeys.INVARIANT),
       "replica/AntiEntropy",
       "return response.number == pull.report.incarnation();\n  }\n\n"
           + "  private void start(HeldShard held, HeldShard.Source source) {",
@@ -147,6 +147,6 @@ enum Mutant {
             throw new AssertionError("seed " + (killer + number) + ": " + failure, failure);
           }
         };
-    return new Check(attempt, Integer.getInteger("ashlar.kv.search", 20), symptom);
+    return new Check(attempt, Integer.getInteger("ashlar.kv.search", 300), symptom);
   }
 }

@@ -318,4 +318,19 @@ class ScriptedFaultsTest {
           assertThat(script.get("n0", "warm")).isEqualTo("up");
         });
   }
+
+  /** The group once shrank to two voters while it waited for the new node. */
+  @Test
+  void metadataGroupSurvivesALostDiskWhileAReplacementHasNotStarted() {
+    Scripts.run(
+        BucketStorage.OS_BUFFERED,
+        script -> {
+          script.nodes.request("n0", ClusterChange.replace("n2", SimulatedNodes.member("n3")));
+          script.runFor(5_000);
+
+          script.restart("n1", CrashKind.DISK_LOSS);
+
+          assertThat(script.get("n1", "warm")).isEqualTo("up");
+        });
+  }
 }

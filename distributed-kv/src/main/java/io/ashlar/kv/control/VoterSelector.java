@@ -3,6 +3,7 @@ package io.ashlar.kv.control;
 import io.ashlar.kv.link.Links;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Topology;
+import io.ashlar.raft.GroupMember;
 import io.ashlar.raft.MembershipChange;
 import io.ashlar.raft.RaftNode;
 import java.util.List;
@@ -22,6 +23,8 @@ final class VoterSelector {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
 
   private static final long CHANGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final int MIN_FAULT_TOLERANT_VOTERS = 3;
 
   private final Links links;
   private @Nullable CompletableFuture<?> change;
@@ -56,11 +59,26 @@ final class VoterSelector {
                 !voters.contains(member.name()) && links.heartbeatOf(member.name()) != null)
             .findFirst()
             .map(member -> addition(member, leaving))
-            .or(() -> leaving.stream().findFirst().map(MembershipChange::remove));
+            .or(() ->
+                leaving.stream()
+                    .filter(name -> mayRemove(leader, name, staying))
+                    .findFirst()
+                    .map(MembershipChange::remove));
     if (next.isPresent()) {
       change = leader.client().changeAsync(next.get());
       changeNanos = now;
     }
+  }
+
+  /**
+   * A voter stays until its successor votes, because a group of two would not survive a lost disk.
+   */
+  private static boolean mayRemove(RaftNode leader, String name, List<Member> staying) {
+    List<String> voters =
+        leader.members().stream().filter(GroupMember::isVoter).map(GroupMember::name).toList();
+    return !voters.contains(name)
+        || staying.stream().map(Member::name).filter(voters::contains).count()
+            >= Math.min(MIN_FAULT_TOLERANT_VOTERS, staying.size());
   }
 
   private static MembershipChange addition(Member member, Set<String> leaving) {
