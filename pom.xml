@@ -33,6 +33,7 @@
     <module>storage-btree</module>
     <module>storage-lsm</module>
     <module>storage-lsm/tool</module>
+    <module>network/codec</module>
     <module>network</module>
     <module>messaging</module>
     <module>sharding</module>

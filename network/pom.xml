@@ -13,7 +13,7 @@
   <artifactId>ashlar-network</artifactId>
 
   <name>Ashlar network</name>
-  <description>The connections between the nodes of a cluster; transports over TCP and TLS, and codecs.</description>
+  <description>The connections between the nodes of a cluster; transports over TCP and TLS.</description>
 
   <properties>
     <ashlar.coverage.line>0.85</ashlar.coverage.line>
@@ -22,23 +22,17 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-network-codec</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <!-- JsonCodec. -->
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <!-- The package simulation. -->

@@ -7,13 +7,12 @@
 module io.ashlar.coordination {
   requires transitive io.ashlar.loadbalancer;
   requires transitive java.net.http;
+  requires io.ashlar.network.codec;
   requires org.slf4j;
-  requires static com.fasterxml.jackson.databind;
   requires static io.ashlar.raft;
   requires static lettuce.core;
   requires static micrometer.core;
   requires static org.jspecify;
-  requires static tools.jackson.databind;
 
   exports io.ashlar.coordination;
   exports io.ashlar.coordination.consul;

@@ -8,15 +8,14 @@ module io.ashlar.messaging {
   requires transitive io.ashlar.resilience;
   requires transitive io.ashlar.storage.log;
   requires transitive java.sql;
+  requires io.ashlar.network.codec;
   requires org.slf4j;
   requires static com.cronutils;
-  requires static com.fasterxml.jackson.databind;
   requires static kafka.clients;
   requires static lettuce.core;
   requires static micrometer.core;
   requires static micrometer.observation;
   requires static org.jspecify;
-  requires static tools.jackson.databind;
 
   exports io.ashlar.messaging;
   exports io.ashlar.messaging.event;

@@ -13,7 +13,8 @@ class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
     super(
         "io.ashlar.coordination",
-        "com.fasterxml.jackson..",
+        "io.ashlar.network.bytes",
+        "io.ashlar.network.codec",
         "io.ashlar.loadbalancer",
         "io.ashlar.raft",
         "io.ashlar.raft.map",
@@ -22,14 +23,13 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.micrometer.core..",
         "org.apache.curator..",
         "org.apache.zookeeper..",
-        "org.slf4j..",
-        "tools.jackson..");
+        "org.slf4j..");
   }
 
   @ParameterizedTest
   @CsvSource({
     "raft, io.ashlar.raft..",
-    "consul, ..jackson..",
+    "consul, io.ashlar.network.codec",
     "redis, io.lettuce..",
     "zookeeper, org.apache.."
   })

@@ -3,7 +3,14 @@ package io.ashlar.messaging;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import java.util.List;
+import io.ashlar.network.codec.Codec;
+import io.ashlar.network.codec.Format;
+import io.ashlar.network.codec.JsonCodec;
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts payloads to bytes and back. Thread-safe.
@@ -17,6 +24,8 @@ import java.util.List;
  * <p>Every serializer passes a {@code byte[]} unchanged and a {@code String} as UTF-8.
  */
 public final class Serializer {
+  private static final Serializer JSON = ofCodec(JsonCodec::ofDefaults);
+
   private final Writer writer;
   private final Reader reader;
 
@@ -68,12 +77,21 @@ public final class Serializer {
    * ignores unknown properties, so that a producer can add fields before its consumers know them.
    * It neither invents nor drops values: a fraction for an integer, a missing primitive component
    * of a record, and a private field without a getter are errors. So give a field that you add
-   * later a nullable type such as {@code Long}. An interface needs Jackson's {@code @JsonTypeInfo}.
+   * later a nullable type such as {@code Long}. A field may have a sealed type, but a payload that
+   * is itself read as an interface needs Jackson's {@code @JsonTypeInfo}. The rules are those of
+   * {@code JsonCodec.ofDefaults()}.
    *
    * @return the serializer; without Jackson it handles only {@code byte[]} and {@code String}
    */
   public static Serializer json() {
-    return DefaultJson.SERIALIZER;
+    return JSON;
+  }
+
+  static Serializer ofCodec(Supplier<Codec> codec) {
+    Formats formats = new Formats(codec);
+    return of(
+        value -> formats.of(Object.class).encode(value),
+        (bytes, type) -> requireNonNull(formats.of(type).decode(bytes), "the payload is null"));
   }
 
   /**
@@ -123,15 +141,27 @@ public final class Serializer {
     }
   }
 
-  /** Creates the mapper at its first use, because that takes some tenths of a second. */
-  private static final class DefaultJson {
-    static final Serializer SERIALIZER =
-        of(
-            value -> Chosen.JACKSON.writer.write(value),
-            (bytes, type) -> Chosen.JACKSON.reader.read(bytes, type));
-  }
+  /** Creates the codec at its first use, because that is slow and fails without Jackson. */
+  private static final class Formats {
+    private final Supplier<Codec> factory;
+    private final Map<Type, Format<Object>> byType = new ConcurrentHashMap<>();
 
-  private static final class Chosen {
-    static final Serializer JACKSON = Jackson.firstOf(List.of(Jackson::three, Jackson::two));
+    /** Guarded by this. */
+    private @Nullable Codec codec;
+
+    Formats(Supplier<Codec> factory) {
+      this.factory = factory;
+    }
+
+    Format<Object> of(Type type) {
+      return byType.computeIfAbsent(type, this::create);
+    }
+
+    private synchronized Format<Object> create(Type type) {
+      if (codec == null) {
+        codec = factory.get();
+      }
+      return codec.format(type);
+    }
   }
 }

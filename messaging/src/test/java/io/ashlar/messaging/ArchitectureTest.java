@@ -15,12 +15,12 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.resilience..",
         "io.ashlar.storage.log",
         "com.cronutils..",
-        "com.fasterxml.jackson..",
+        "io.ashlar.network.bytes",
+        "io.ashlar.network.codec",
         "io.lettuce.core..",
         "io.micrometer.core..",
         "io.micrometer.observation..",
-        "org.apache.kafka..",
-        "tools.jackson..");
+        "org.apache.kafka..");
   }
 
   /** Otherwise the test of workers with different clocks would prove nothing. */

@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ashlar.resilience.Outcome;
 import java.math.BigDecimal;
 import java.time.OffsetDateTime;
@@ -19,30 +16,27 @@ class SerializerTest {
 
   private static final Order ORDER = new Order("a", new BigDecimal("10.10"), List.of(), null);
 
+  private final Serializer serializer = Serializer.json();
+
   @Test
-  void bothVersionsOfJacksonReadEachOthersBytesAndThoseOfOtherReleases() {
+  void readsPayloadsOfOtherReleasesAndRejectsMalformedOnes() {
     byte[] otherRelease =
         "{\"id\":\"a\",\"total\":10.10,\"items\":[],\"unknown\":1}".getBytes(UTF_8);
-    List<Serializer> versions = List.of(Jackson.two(), Jackson.three(), Serializer.json());
 
-    for (Serializer reader : versions) {
-      assertThat(reader.deserialize(otherRelease, Order.class)).isEqualTo(ORDER);
-      versions.forEach(writer ->
-          assertThat(reader.deserialize(writer.serialize(ORDER), Order.class)).isEqualTo(ORDER));
-      for (String invalid : List.of("", "null", "{} {}", "[")) {
-        assertThatThrownBy(() -> reader.deserialize(invalid.getBytes(UTF_8), Order.class))
-            .isInstanceOf(InvalidMessageException.class);
-      }
+    assertThat(serializer.deserialize(otherRelease, Order.class)).isEqualTo(ORDER);
+
+    for (String invalid : List.of("", "null", "{} {}", "[")) {
+      assertThatThrownBy(() -> serializer.deserialize(invalid.getBytes(UTF_8), Order.class))
+          .isInstanceOf(InvalidMessageException.class);
     }
   }
 
   @Test
   void withoutJacksonOnlyStringsAndBytesPass() {
     Serializer serializer =
-        Jackson.firstOf(
-            List.of(() -> {
-              throw new NoClassDefFoundError();
-            }));
+        Serializer.ofCodec(() -> {
+          throw new IllegalStateException("add jackson-databind");
+        });
 
     assertThat(serializer.deserialize(serializer.serialize("ü"), String.class)).isEqualTo("ü");
     assertThat(serializer.deserialize(serializer.serialize(new byte[] {1}), byte[].class))
@@ -84,97 +78,35 @@ class SerializerTest {
     }
   }
 
-  static class HalfVisible {
-    public String id = "a";
-    private long cents = 4_999;
+  sealed interface Payment {}
 
-    long cents() {
-      return cents;
-    }
-  }
+  record Card(String number) implements Payment {}
 
-  @JsonIgnoreProperties(ignoreUnknown = true)
-  static final class Inherits extends HalfVisible {}
-
-  @JsonIgnoreProperties("cents")
-  static final class IgnoresByName extends HalfVisible {}
-
-  static final class IgnoresByGetter extends HalfVisible {
-    @JsonIgnore
-    public long getCents() {
-      return cents();
-    }
-  }
-
-  static final class Bean {
-    static int instances;
-    transient int hash;
-    @JsonIgnore int cached;
-
-    @JsonProperty("total")
-    private long cents;
-
-    private final String id;
-    private boolean isPaid;
-
-    Bean() {
-      this("");
-    }
-
-    Bean(String id) {
-      this.id = id;
-    }
-
-    public String getId() {
-      return id;
-    }
-
-    public boolean isPaid() {
-      return isPaid;
-    }
-
-    public void setPaid(boolean paid) {
-      isPaid = paid;
-    }
-  }
+  record Invoice(Payment payment) {}
 
   @Test
-  void fieldThatWouldBeLostIsRejectedUnlessThatIsIntended() {
-    Bean bean = new Bean("a");
-    bean.cents = 5;
-    bean.setPaid(true);
+  void readsTheSealedFieldThatItWrote() {
+    Invoice invoice = new Invoice(new Card("4111"));
 
-    for (Serializer serializer : List.of(Jackson.two(), Jackson.three())) {
-      for (Object lossy : List.of(new HalfVisible(), new Inherits(), List.of(new HalfVisible()))) {
-        assertThatThrownBy(() -> serializer.serialize(lossy))
-            .isInstanceOf(InvalidMessageException.class)
-            .hasMessageContainingAll("the fields [cents]", "add getters");
-      }
-      for (Object intended : List.of(new IgnoresByName(), new IgnoresByGetter())) {
-        assertThat(serializer.serialize(intended)).asString(UTF_8).isEqualTo("{\"id\":\"a\"}");
-      }
-      assertThat(serializer.deserialize(serializer.serialize(bean), Bean.class))
-          .usingRecursiveComparison()
-          .isEqualTo(bean);
-    }
+    assertThat(serializer.deserialize(serializer.serialize(invoice), Invoice.class))
+        .isEqualTo(invoice);
   }
 
   @Test
   void inventsNoValues() {
-    for (Serializer serializer : List.of(Jackson.two(), Jackson.three())) {
-      for (String json : List.of("{\"cents\": 49.99}", "{\"amountCents\": 4999}")) {
-        assertThatThrownBy(() -> serializer.deserialize(json.getBytes(UTF_8), Price.class), json)
-            .isInstanceOf(InvalidMessageException.class);
-      }
-      assertThat(serializer.deserialize("9999999999999999.99".getBytes(UTF_8), Object.class))
-          .hasToString("9999999999999999.99");
-      assertThatThrownBy(() -> serializer.deserialize("1".getBytes(UTF_8), Outcome.class))
+
+    for (String json : List.of("{\"cents\": 49.99}", "{\"amountCents\": 4999}")) {
+      assertThatThrownBy(() -> serializer.deserialize(json.getBytes(UTF_8), Price.class), json)
           .isInstanceOf(InvalidMessageException.class);
-      assertThatThrownBy(() -> serializer.serialize(new Hidden()))
-          .isInstanceOf(InvalidMessageException.class);
-      assertThat(serializer.deserialize(serializer.serialize(new Empty()), Empty.class))
-          .isEqualTo(new Empty());
     }
+    assertThat(serializer.deserialize("9999999999999999.99".getBytes(UTF_8), Object.class))
+        .hasToString("9999999999999999.99");
+    assertThatThrownBy(() -> serializer.deserialize("1".getBytes(UTF_8), Outcome.class))
+        .isInstanceOf(InvalidMessageException.class);
+    assertThatThrownBy(() -> serializer.serialize(new Hidden()))
+        .isInstanceOf(InvalidMessageException.class);
+    assertThat(serializer.deserialize(serializer.serialize(new Empty()), Empty.class))
+        .isEqualTo(new Empty());
     OffsetDateTime time = OffsetDateTime.parse("2026-01-01T00:30+02:00");
     assertThat(
             Serializer.json().deserialize(Serializer.json().serialize(time), OffsetDateTime.class))

@@ -15,6 +15,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "javax.security.auth.x500",
         "org.slf4j..",
         "io.netty..",
+        // For the codecs, which are imported too because they share the root package.
         "com.fasterxml.jackson..",
         "tools.jackson..",
         "io.ashlar.testkit.simulation..");

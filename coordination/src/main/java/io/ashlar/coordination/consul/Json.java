@@ -1,64 +1,45 @@
 package io.ashlar.coordination.consul;
 
 import io.ashlar.coordination.BackendUnavailableException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.codec.Format;
+import io.ashlar.network.codec.JsonCodec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A parsed JSON value. Absent parts read as empty, since versions of Consul omit different ones.
  */
 record Json(@Nullable Object value) {
-  private interface Mapper {
-    @Nullable Object read(byte[] json) throws IOException;
+  /** Created at its first use. Threads that race create equivalent formats. */
+  private static volatile @Nullable Format<Object> untyped;
 
-    byte[] write(Object value) throws IOException;
-  }
-
-  private static final @Nullable Mapper MAPPER = findMapper();
-
-  private static @Nullable Mapper findMapper() {
-    for (Supplier<Mapper> version :
-        List.<Supplier<Mapper>>of(() -> new Jackson2(), () -> new Jackson3())) {
-      try {
-        return version.get();
-      } catch (LinkageError absent) {
-        // Tries the next version.
-      }
+  private static Format<Object> untyped() {
+    Format<Object> format = untyped;
+    if (format == null) {
+      format = JsonCodec.ofDefaults().format(Object.class);
+      untyped = format;
     }
-    return null;
-  }
-
-  private static Mapper mapper() {
-    if (MAPPER == null) {
-      throw new IllegalStateException("Consul needs Jackson: add jackson-databind 2 or 3");
-    }
-    return MAPPER;
+    return format;
   }
 
   static void requireJackson() {
-    Mapper unused = mapper();
+    Format<Object> unused = untyped();
   }
 
   static Json parse(byte[] json) {
     try {
-      return new Json(mapper().read(json));
-    } catch (IOException | RuntimeException e) {
+      return new Json(untyped().decode(json));
+    } catch (CodecException e) {
       throw new BackendUnavailableException(
           "the response is not JSON; is this the address of Consul?", e);
     }
   }
 
   static byte[] format(Object value) {
-    try {
-      return mapper().write(value);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return untyped().encode(value);
   }
 
   Json get(String field) {
@@ -83,35 +64,5 @@ record Json(@Nullable Object value) {
 
   long number() {
     return value instanceof Number number ? number.longValue() : 0;
-  }
-
-  private static final class Jackson2 implements Mapper {
-    private final com.fasterxml.jackson.databind.ObjectMapper mapper =
-        new com.fasterxml.jackson.databind.ObjectMapper();
-
-    @Override
-    public @Nullable Object read(byte[] json) throws IOException {
-      return mapper.readValue(json, Object.class);
-    }
-
-    @Override
-    public byte[] write(Object value) throws IOException {
-      return mapper.writeValueAsBytes(value);
-    }
-  }
-
-  private static final class Jackson3 implements Mapper {
-    private final tools.jackson.databind.ObjectMapper mapper =
-        new tools.jackson.databind.ObjectMapper();
-
-    @Override
-    public @Nullable Object read(byte[] json) {
-      return mapper.readValue(json, Object.class);
-    }
-
-    @Override
-    public byte[] write(Object value) {
-      return mapper.writeValueAsBytes(value);
-    }
   }
 }

@@ -32,7 +32,7 @@ abstract class StructShape extends Shape {
     } catch (ReflectiveOperationException | InaccessibleObjectException e) {
       String hint =
           type.getModule().isNamed()
-              ? "; its module must open " + type.getPackageName() + " to io.ashlar.network"
+              ? "; its module must open " + type.getPackageName() + " to io.ashlar.network.codec"
               : "";
       throw new IllegalArgumentException(type.getName() + " cannot be accessed" + hint, e);
     }

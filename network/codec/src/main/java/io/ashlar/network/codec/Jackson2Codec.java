@@ -1,65 +1,69 @@
 package io.ashlar.network.codec;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.ValueInstantiators;
+import com.fasterxml.jackson.databind.deser.impl.PropertyValueBuffer;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.deser.std.StdValueInstantiator;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.type.ArrayType;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.databind.BeanDescription;
-import tools.jackson.databind.DeserializationConfig;
-import tools.jackson.databind.DeserializationContext;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.JavaType;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.ObjectReader;
-import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.SerializationConfig;
-import tools.jackson.databind.ValueDeserializer;
-import tools.jackson.databind.cfg.DateTimeFeature;
-import tools.jackson.databind.cfg.EnumFeature;
-import tools.jackson.databind.cfg.MapperConfig;
-import tools.jackson.databind.deser.SettableBeanProperty;
-import tools.jackson.databind.deser.ValueDeserializerModifier;
-import tools.jackson.databind.deser.ValueInstantiator;
-import tools.jackson.databind.deser.ValueInstantiators;
-import tools.jackson.databind.deser.bean.BeanDeserializerBase;
-import tools.jackson.databind.deser.bean.PropertyValueBuffer;
-import tools.jackson.databind.deser.std.DelegatingDeserializer;
-import tools.jackson.databind.deser.std.StdValueInstantiator;
-import tools.jackson.databind.introspect.Annotated;
-import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.module.SimpleModule;
-import tools.jackson.databind.ser.BeanPropertyWriter;
-import tools.jackson.databind.ser.ValueSerializerModifier;
-import tools.jackson.databind.type.ArrayType;
 
 /**
- * {@link JsonCodec} on Jackson 3. The two versions of Jackson share no type, so each has a class of
+ * {@link JsonCodec} on Jackson 2. The two versions of Jackson share no type, so each has a class of
  * its own, which is loaded only if that version is present.
  */
-final class Jackson3Codec implements JacksonCodec {
+final class Jackson2Codec implements JacksonCodec {
   private final ObjectMapper mapper;
 
-  private Jackson3Codec(ObjectMapper mapper) {
+  private Jackson2Codec(ObjectMapper mapper) {
     this.mapper = mapper;
   }
 
   static JacksonCodec ofDefaults() {
     JsonFactory factory =
         JsonFactory.builder()
+            .streamWriteConstraints(
+                StreamWriteConstraints.builder().maxNestingDepth(ByteOutput.MAX_DEPTH).build())
             .streamReadConstraints(
                 StreamReadConstraints.builder().maxNestingDepth(ByteOutput.MAX_DEPTH).build())
             .build();
@@ -68,17 +72,21 @@ final class Jackson3Codec implements JacksonCodec {
             .annotationIntrospector(new SealedTypes())
             .findAndAddModules()
             .addModule(new StrictValues())
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+            .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
-            .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+            .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .build());
   }
 
   static JacksonCodec of(Object mapper) {
-    return new Jackson3Codec((ObjectMapper) mapper);
+    return new Jackson2Codec((ObjectMapper) mapper);
   }
 
   @Override
@@ -134,14 +142,14 @@ final class Jackson3Codec implements JacksonCodec {
         throw new CodecException("JSON: further text follows the object");
       }
       return members;
-    } catch (JacksonException e) {
+    } catch (IOException e) {
       throw name == null
           ? failed(e)
           : new CodecException("JSON: parameter " + name + ": " + e.getMessage(), e);
     }
   }
 
-  private static CodecException failed(JacksonException cause) {
+  private static CodecException failed(IOException cause) {
     return new CodecException("JSON: " + cause.getMessage(), cause);
   }
 
@@ -149,7 +157,7 @@ final class Jackson3Codec implements JacksonCodec {
     try {
       byte[] bytes = writer.writeValueAsBytes(value);
       out.writeBytes(bytes, 0, bytes.length);
-    } catch (JacksonException e) {
+    } catch (IOException e) {
       throw failed(e);
     }
   }
@@ -167,7 +175,7 @@ final class Jackson3Codec implements JacksonCodec {
         Object value = reader.readValue(in.array(), in.position(), in.remaining());
         in.skip(in.remaining());
         return value;
-      } catch (JacksonException e) {
+      } catch (IOException e) {
         throw failed(e);
       }
     }
@@ -216,7 +224,7 @@ final class Jackson3Codec implements JacksonCodec {
                   .readValue("null");
         }
         return values;
-      } catch (JacksonException e) {
+      } catch (IOException e) {
         throw failed(e);
       }
     }
@@ -235,54 +243,52 @@ final class Jackson3Codec implements JacksonCodec {
 
     @Override
     public void setupModule(SetupContext context) {
-      context.addDeserializerModifier(
-          new ValueDeserializerModifier() {
+      context.addBeanDeserializerModifier(
+          new BeanDeserializerModifier() {
             private static final long serialVersionUID = 1L;
 
             @Override
-            public ValueDeserializer<?> modifyDeserializer(
-                DeserializationConfig config,
-                BeanDescription.Supplier bean,
-                ValueDeserializer<?> usual) {
+            public JsonDeserializer<?> modifyDeserializer(
+                DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> usual) {
               if (usual instanceof BeanDeserializerBase) {
-                JsonDefaults.checkNoFieldIsDropped(bean.getBeanClass(), propertiesOf(bean.get()));
+                DroppedFields.checkReadable(bean.getBeanClass(), propertiesOf(bean));
               }
               Predicate<String> accepted = JsonDefaults.scalarsOf(bean.getBeanClass());
               return accepted == null ? usual : new CheckedScalars(usual, accepted);
             }
 
             @Override
-            public ValueDeserializer<?> modifyArrayDeserializer(
+            public JsonDeserializer<?> modifyArrayDeserializer(
                 DeserializationConfig config,
                 ArrayType type,
-                BeanDescription.Supplier bean,
-                ValueDeserializer<?> usual) {
+                BeanDescription bean,
+                JsonDeserializer<?> usual) {
               Class<?> boxed = JsonDefaults.boxedFormOf(type.getRawClass());
               return boxed == null
                   ? usual
                   : new CheckedElements(usual, boxed, type.getContentType().getRawClass());
             }
           });
-      context.addSerializerModifier(
-          new ValueSerializerModifier() {
+      context.addBeanSerializerModifier(
+          new BeanSerializerModifier() {
             private static final long serialVersionUID = 1L;
 
             @Override
             public List<BeanPropertyWriter> changeProperties(
-                SerializationConfig config,
-                BeanDescription.Supplier bean,
-                List<BeanPropertyWriter> usual) {
-              JsonDefaults.checkNoFieldIsDropped(bean.getBeanClass(), propertiesOf(bean.get()));
+                SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> usual) {
+              DroppedFields.checkWritable(
+                  bean.getBeanClass(),
+                  bean.findProperties().stream()
+                      .filter(BeanPropertyDefinition::couldSerialize)
+                      .map(BeanPropertyDefinition::getInternalName));
               return usual;
             }
           });
       context.addValueInstantiators(
           new ValueInstantiators.Base() {
             @Override
-            public ValueInstantiator modifyValueInstantiator(
-                DeserializationConfig config,
-                BeanDescription.Supplier bean,
-                ValueInstantiator usual) {
+            public ValueInstantiator findValueInstantiator(
+                DeserializationConfig config, BeanDescription bean, ValueInstantiator usual) {
               return bean.getBeanClass().isRecord() && usual instanceof StdValueInstantiator plain
                   ? new RecordInstantiator(plain)
                   : usual;
@@ -292,6 +298,7 @@ final class Jackson3Codec implements JacksonCodec {
   }
 
   private static final class RecordInstantiator extends StdValueInstantiator {
+    private static final long serialVersionUID = 1L;
 
     RecordInstantiator(StdValueInstantiator usual) {
       super(usual);
@@ -301,7 +308,8 @@ final class Jackson3Codec implements JacksonCodec {
     public Object createFromObjectWith(
         DeserializationContext context,
         SettableBeanProperty[] properties,
-        PropertyValueBuffer buffer) {
+        PropertyValueBuffer buffer)
+        throws IOException {
       for (int i = 0; i < properties.length; i++) {
         SettableBeanProperty property = properties[i];
         if (!buffer.hasParameter(property)
@@ -319,46 +327,51 @@ final class Jackson3Codec implements JacksonCodec {
   }
 
   private static final class CheckedScalars extends DelegatingDeserializer {
-    private final Predicate<String> accepted;
+    private static final long serialVersionUID = 1L;
 
-    CheckedScalars(ValueDeserializer<?> usual, Predicate<String> accepted) {
+    private final transient Predicate<String> accepted;
+
+    CheckedScalars(JsonDeserializer<?> usual, Predicate<String> accepted) {
       super(usual);
       this.accepted = accepted;
     }
 
     @Override
-    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> usual) {
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> usual) {
       return new CheckedScalars(usual, accepted);
     }
 
     @Override
-    public Object deserialize(JsonParser parser, DeserializationContext context) {
-      if (parser.currentToken().isScalarValue() && !accepted.test(parser.getString())) {
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      if (parser.currentToken().isScalarValue() && !accepted.test(parser.getText())) {
         return context.reportInputMismatch(
-            this, "'%s' is no %s", parser.getString(), handledType().getSimpleName());
+            this, "'%s' is no %s", parser.getText(), handledType().getSimpleName());
       }
       return super.deserialize(parser, context);
     }
   }
 
   private static final class CheckedElements extends DelegatingDeserializer {
+    private static final long serialVersionUID = 1L;
 
     private final Class<?> boxed;
     private final Class<?> primitive;
 
-    CheckedElements(ValueDeserializer<?> usual, Class<?> boxed, Class<?> primitive) {
+    CheckedElements(JsonDeserializer<?> usual, Class<?> boxed, Class<?> primitive) {
       super(usual);
       this.boxed = boxed;
       this.primitive = primitive;
     }
 
     @Override
-    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> usual) {
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> usual) {
       return new CheckedElements(usual, boxed, primitive);
     }
 
     @Override
-    public Object deserialize(JsonParser parser, DeserializationContext context) {
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
       return parser.isExpectedStartArrayToken()
           ? JsonDefaults.unbox((Object[]) context.readValue(parser, boxed), primitive)
           : super.deserialize(parser, context);
@@ -374,6 +387,16 @@ final class Jackson3Codec implements JacksonCodec {
         MapperConfig<?> config, Annotated type) {
       JsonTypeInfo.Value declared = super.findPolymorphicTypeInfo(config, type);
       return declared != null ? declared : JsonDefaults.tagOf(type.getAnnotated());
+    }
+
+    @Override
+    public List<com.fasterxml.jackson.databind.jsontype.NamedType> findSubtypes(Annotated type) {
+      return Objects.requireNonNullElseGet(
+          super.findSubtypes(type),
+          () ->
+              JsonDefaults.variantsOf(type.getAnnotated()).stream()
+                  .map(com.fasterxml.jackson.databind.jsontype.NamedType::new)
+                  .toList());
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.network.codec;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.ashlar.network.bytes.CodecException;
 import java.lang.invoke.MethodType;
@@ -125,31 +124,6 @@ final class JsonDefaults {
       Array.set(array, i, elements[i]);
     }
     return array;
-  }
-
-  /**
-   * Rejects a class with fields that Jackson would skip. They are counted, because a property can
-   * have another name than its field.
-   *
-   * @param properties the number of properties that Jackson has found
-   */
-  static void checkNoFieldIsDropped(Class<?> bean, int properties) {
-    List<String> fields =
-        Stream.<Class<?>>iterate(
-                bean, type -> type != null && !Compilation.isOfTheJdk(type), Class::getSuperclass)
-            .flatMap(type -> Stream.of(type.getDeclaredFields()))
-            .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
-            .filter(field -> !field.isSynthetic() && !field.isAnnotationPresent(JsonIgnore.class))
-            .map(Field::getName)
-            .toList();
-    if (!bean.isRecord() && properties < fields.size()) {
-      throw new CodecException(
-          "JSON would drop some of the fields "
-              + fields
-              + " of "
-              + bean.getName()
-              + ": give each a getter, or mark it as transient or with @JsonIgnore");
-    }
   }
 
   /** Returns the default of a parameter or a field, or null if it has none. */

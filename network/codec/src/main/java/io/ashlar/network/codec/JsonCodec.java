@@ -32,7 +32,9 @@ public final class JsonCodec implements Codec {
    *
    * <p>An absent record component takes its {@link Default}. Without one it is null, or an error if
    * it is primitive. Numbers are never truncated, nor taken for enum constants, booleans or times.
-   * A sealed type names its variant in the member {@code "@type"}.
+   * A sealed type names its variant in the member {@code "@type"}. A fraction whose declared type
+   * is {@code Object} is read as a {@code BigDecimal}. A class with a field that Jackson would omit
+   * is rejected, and so is a value that is nested more than 64 levels deep.
    *
    * @return a new codec
    * @throws IllegalStateException if Jackson is missing

@@ -1,4 +1,4 @@
-package io.ashlar.messaging;
+package io.ashlar.network.codec;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import io.ashlar.network.bytes.CodecException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -13,47 +14,66 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Rejects a class with a field that Jackson would silently omit. Both versions share this rule. */
-final class HiddenFields {
+final class DroppedFields {
   /** The field {@code isPaid} belongs to the property {@code paid}. */
   private static final List<String> PREFIXES = List.of("", "is", "m", "_");
 
-  private HiddenFields() {}
+  private DroppedFields() {}
 
   /**
    * Checks a class once, when Jackson creates its serializer.
    *
    * @param properties the names in Java of the properties that Jackson writes
+   * @throws IllegalArgumentException if a field is not among them. Jackson reports it only when a
+   *     value is written, so a class that has only setters can still be read
    */
-  static void reject(Class<?> type, Stream<String> properties) {
+  static void checkWritable(Class<?> type, Stream<String> properties) {
     List<String> written =
         properties
             .flatMap(name -> PREFIXES.stream().map(prefix -> lowerCase(prefix + name)))
             .toList();
+    List<String> dropped =
+        fieldsOf(type).stream().filter(name -> !written.contains(lowerCase(name))).toList();
+    if (!dropped.isEmpty()) {
+      throw new IllegalArgumentException(describe(type, dropped));
+    }
+  }
+
+  /**
+   * Checks a class once, when Jackson creates its deserializer. The fields are only counted,
+   * because the parameters of a constructor can have other names.
+   *
+   * @param properties the number of properties that Jackson has found
+   */
+  static void checkReadable(Class<?> type, int properties) {
+    List<String> fields = fieldsOf(type);
+    if (properties < fields.size()) {
+      throw new CodecException(describe(type, fields));
+    }
+  }
+
+  private static String describe(Class<?> type, List<String> fields) {
+    return "JSON would drop some of the fields "
+        + fields
+        + " of "
+        + type.getName()
+        + ": give each a getter, or mark it as transient or with @JsonIgnore";
+  }
+
+  /** Returns the names of the fields for which no annotation decides whether they are included. */
+  private static List<String> fieldsOf(Class<?> type) {
     List<Class<?>> hierarchy =
         Stream.<Class<?>>iterate(
-                type,
-                each -> each != null && !each.getName().startsWith("java."),
-                Class::getSuperclass)
+                type, each -> each != null && !Compilation.isOfTheJdk(each), Class::getSuperclass)
             .toList();
-    if (type.isRecord() || hierarchy.stream().anyMatch(HiddenFields::selectsItsProperties)) {
-      return;
+    if (type.isRecord() || hierarchy.stream().anyMatch(DroppedFields::selectsItsProperties)) {
+      return List.of();
     }
-    List<String> hidden =
-        hierarchy.stream()
-            .flatMap(each -> Stream.of(each.getDeclaredFields()))
-            .filter(HiddenFields::isPlainState)
-            .map(Field::getName)
-            .filter(name -> !written.contains(lowerCase(name)))
-            .toList();
-    if (!hidden.isEmpty()) {
-      throw new IllegalArgumentException(
-          "the fields "
-              + hidden
-              + " of "
-              + type.getName()
-              + " would be lost: add getters or @JsonProperty, or mark them transient or"
-              + " @JsonIgnore");
-    }
+    return hierarchy.stream()
+        .flatMap(each -> Stream.of(each.getDeclaredFields()))
+        .filter(DroppedFields::isPlainState)
+        .map(Field::getName)
+        .toList();
   }
 
   private static boolean selectsItsProperties(Class<?> type) {
