@@ -86,8 +86,8 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <additionalOptions combine.children="append">
-            <!-- Exported only to another module, and no part of the API. -->
-            <additionalOption>-Xdoclint/package:-io.ashlar.resilience.call</additionalOption>
+            <!-- Exported only to other modules, and no part of the API. -->
+            <additionalOption>-Xdoclint/package:-io.ashlar.resilience.call,-io.ashlar.resilience.concurrent,-io.ashlar.resilience.meter</additionalOption>
           </additionalOptions>
         </configuration>
       </plugin>

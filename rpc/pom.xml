@@ -89,7 +89,7 @@
       <!-- The caller's context in callbacks. -->
       <groupId>io.micrometer</groupId>
       <artifactId>context-propagation</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <!-- The package auth. -->

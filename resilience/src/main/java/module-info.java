@@ -32,4 +32,13 @@ module io.ashlar.resilience {
   exports io.ashlar.resilience.timeout;
   exports io.ashlar.resilience.call to
       io.ashlar.loadbalancer;
+  exports io.ashlar.resilience.concurrent to
+      io.ashlar.coordination,
+      io.ashlar.kv,
+      io.ashlar.loadbalancer,
+      io.ashlar.loadbalancer.proxy,
+      io.ashlar.messaging,
+      io.ashlar.raft,
+      io.ashlar.rpc,
+      io.ashlar.sharding;
 }

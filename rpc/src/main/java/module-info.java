@@ -17,7 +17,6 @@ module io.ashlar.rpc {
   requires org.jctools.core;
   requires org.slf4j;
   requires static com.nimbusds.jose.jwt;
-  requires static context.propagation;
   requires static micrometer.core;
   requires static micrometer.observation;
   requires static org.jspecify;

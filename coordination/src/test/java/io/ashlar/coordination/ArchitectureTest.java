@@ -19,6 +19,8 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.raft",
         "io.ashlar.raft.map",
         "io.ashlar.resilience",
+        "io.ashlar.resilience.concurrent",
+        "io.ashlar.resilience.retry",
         "io.lettuce.core..",
         "io.micrometer.core..",
         "org.apache.curator..",

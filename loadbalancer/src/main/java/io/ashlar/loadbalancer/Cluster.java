@@ -9,10 +9,12 @@ import io.ashlar.loadbalancer.policy.PolicyFactory;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
 import io.ashlar.resilience.breaker.CircuitState;
+import io.ashlar.resilience.concurrent.Threads;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
@@ -90,7 +92,9 @@ final class Cluster implements Caretaker {
     ScheduledExecutorService scheduler =
         options.scheduler == null ? ownScheduler : options.scheduler;
     if (scheduler == null) {
-      scheduler = ProbeThread.start(options.name);
+      scheduler =
+          Executors.newSingleThreadScheduledExecutor(
+              Threads.daemonFactory("ashlar-probes-" + options.name));
       ownScheduler = scheduler;
     }
     return new ActiveProber(checks, scheduler, options.random, log, fleet, this::refresh);

@@ -13,6 +13,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.raft",
         "org.slf4j..",
         "io.ashlar.resilience",
+        "io.ashlar.resilience.concurrent",
         "io.micrometer.core..",
         "io.ashlar.network",
         "io.ashlar.network.bytes",

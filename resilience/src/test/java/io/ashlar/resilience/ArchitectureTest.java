@@ -20,10 +20,13 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.lettuce.core..");
   }
 
-  /** {@code call} implements the public types of the root package for all guards. */
+  /**
+   * {@code call} and {@code concurrent} implement the public types of the root package for all
+   * guards.
+   */
   @Override
   protected Set<String> cyclesWithRoot() {
-    return Set.of("call");
+    return Set.of("call", "concurrent");
   }
 
   @Test

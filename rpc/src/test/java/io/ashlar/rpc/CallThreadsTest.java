@@ -3,7 +3,7 @@ package io.ashlar.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ashlar.rpc.call.CallThreads;
+import io.ashlar.resilience.concurrent.ElasticExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class CallThreadsTest {
   @Test
   void moreTasksThanThreadsCanWaitForFutures() {
-    Executor threads = CallThreads.create("handler");
+    Executor threads = ElasticExecutor.create("handler");
     CompletableFuture<String> response = new CompletableFuture<>();
     AtomicInteger begun = new AtomicInteger();
     List<CompletableFuture<String>> tasks =

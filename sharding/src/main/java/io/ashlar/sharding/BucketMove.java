@@ -3,9 +3,10 @@ package io.ashlar.sharding;
 import static java.util.stream.Collectors.joining;
 
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Waits;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
-import io.ashlar.sharding.jdbc.Waits;
+import io.ashlar.sharding.jdbc.SqlWaits;
 import io.ashlar.sharding.plan.Catalog;
 import io.ashlar.sharding.plan.Table;
 import java.sql.Connection;
@@ -50,7 +51,7 @@ final class BucketMove {
     this.cluster = cluster;
     this.tables = catalog.tables().values().stream().filter(Table::isSharded).toList();
     this.maxPause = maxPause;
-    this.deadline = Waits.atMost(maxWait);
+    this.deadline = Waits.within(maxWait);
   }
 
   /** Writes a map to every shard that has an older one. */
@@ -71,7 +72,8 @@ final class BucketMove {
       }
       ShardMap copying = cluster.map().with(new ShardMap.Move(buckets, target, true));
       publish(cluster, copying);
-      Waits.sleep(Cluster.LEASE.plus(Cluster.LEASE.dividedBy(5))); // Clocks differ in their rates.
+      SqlWaits.sleep(
+          Cluster.LEASE.plus(Cluster.LEASE.dividedBy(5))); // Clocks differ in their rates.
       replicate(buckets, source, target, connectionInfo);
       rows = compare(buckets, source, target);
       paused(
@@ -147,7 +149,7 @@ final class BucketMove {
               "Shard " + target + " cannot apply the rows. Its log has the reason.", "55000");
         }
         requireTime("copying to " + target + "; check its log and max_logical_replication_workers");
-        Waits.sleep(SLOW_POLL);
+        SqlWaits.sleep(SLOW_POLL);
         // A table is ready only when the stream has passed the end of its copy.
         mark(source);
       }
@@ -230,7 +232,7 @@ final class BucketMove {
         longestPause = Collections.max(List.of(longestPause, maxPause.minusNanos(end.leftNanos())));
       }
       requireTime("waiting for long transactions on " + shard + " to end; raise maxPause");
-      Waits.sleep(maxPause);
+      SqlWaits.sleep(maxPause);
     }
   }
 
@@ -244,7 +246,7 @@ final class BucketMove {
       if (end.hasPassed()) {
         return false;
       }
-      Waits.sleep(POLL);
+      SqlWaits.sleep(POLL);
     }
     return true;
   }

@@ -2,9 +2,9 @@ package io.ashlar.sharding;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
-import io.ashlar.sharding.jdbc.Waits;
 import io.ashlar.sharding.plan.Catalog;
 import io.ashlar.sharding.plan.Planner;
 import java.sql.Connection;
@@ -93,7 +93,7 @@ final class Cluster {
                 requireNonNull(options.pools.get(first.home())),
                 connection -> Catalog.load(connection, trusted)));
     String threadName = "ashlar-sharding-" + name;
-    workers = Executors.newCachedThreadPool(task -> Waits.daemon(threadName, task));
+    workers = Executors.newCachedThreadPool(Threads.daemonFactory(threadName));
   }
 
   ShardMap map() {

@@ -1,6 +1,6 @@
 package io.ashlar.sharding;
 
-import io.ashlar.sharding.jdbc.Waits;
+import io.ashlar.sharding.jdbc.SqlWaits;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 
@@ -39,7 +39,7 @@ public final class RebalancerBuilder {
    * @return this builder
    */
   public RebalancerBuilder maxPause(Duration time) {
-    maxPause = Waits.positive("maxPause", time);
+    maxPause = SqlWaits.positive("maxPause", time);
     return this;
   }
 
@@ -50,7 +50,7 @@ public final class RebalancerBuilder {
    * @return this builder
    */
   public RebalancerBuilder maxWait(Duration time) {
-    maxWait = Waits.positive("maxWait", time);
+    maxWait = SqlWaits.positive("maxWait", time);
     return this;
   }
 

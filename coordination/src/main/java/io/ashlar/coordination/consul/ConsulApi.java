@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.coordination.UnknownUpdateOutcomeException;
 import io.ashlar.coordination.engine.Feed;
-import io.ashlar.coordination.engine.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -134,7 +134,7 @@ final class ConsulApi {
             this + " has not responded to " + MAX_SHORT_REQUESTS + " earlier requests", null);
       }
     } catch (InterruptedException e) {
-      throw Waits.abandoned(e);
+      throw Waits.interrupted("call Consul", e);
     }
     try {
       return send(path, builder, Math.max(1, nanos - (System.nanoTime() - begin)));
@@ -180,7 +180,7 @@ final class ConsulApi {
     try {
       return new Response(path, http.send(request, head -> bodyWithin(nanos)));
     } catch (InterruptedException e) {
-      throw Waits.abandoned(e);
+      throw Waits.interrupted("call Consul", e);
     } catch (IOException e) {
       String message = this + " has not responded to " + path + ": " + reason(e);
       boolean wasSent =

@@ -5,7 +5,7 @@ import io.ashlar.coordination.engine.LockBackend;
 import io.ashlar.coordination.engine.Names;
 import io.ashlar.coordination.engine.RenewedGrant;
 import io.ashlar.coordination.engine.Scope;
-import io.ashlar.coordination.engine.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.ashlar.coordination.engine;
 
 import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.coordination.CoordinationException;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,9 +42,9 @@ final class Acquisition {
   /** Returns null if another holder has the lock until the wait is over, or the deadline passes. */
   LockBackend.@Nullable Grant await(long maxWaitNanos) {
     if (Thread.currentThread().isInterrupted()) {
-      throw Waits.abandoned(new InterruptedException());
+      throw Waits.interrupted("acquire a lock", new InterruptedException());
     }
-    long waitNanos = Math.min(Waits.limit(maxWaitNanos), UNLIMITED);
+    long waitNanos = Math.min(Waits.withinDeadline(maxWaitNanos), UNLIMITED);
     return waitNanos == UNLIMITED ? requestHere() : requestInWorker(waitNanos);
   }
 
@@ -81,13 +82,13 @@ final class Acquisition {
         this, () -> result.completeExceptionally(new IllegalStateException(scope + " is closed")));
     Workers.Task requests = scope.workers().run(() -> request(waitNanos));
     try {
-      return result.get(Waits.limit(patienceNanos), TimeUnit.NANOSECONDS).orElse(null);
+      return result.get(Waits.withinDeadline(patienceNanos), TimeUnit.NANOSECONDS).orElse(null);
     } catch (InterruptedException e) {
       abandon(requests);
-      throw Waits.abandoned(e);
+      throw Waits.interrupted("acquire a lock", e);
     } catch (TimeoutException e) {
       abandon(requests);
-      if (Waits.limit(1) == 0) {
+      if (Waits.withinDeadline(1) == 0) {
         return null;
       }
       throw unavailable("no response within " + Duration.ofNanos(patienceNanos), null);
@@ -137,7 +138,7 @@ final class Acquisition {
         if (now - begin >= waitNanos || now - failingSince >= scope.options().timeout().toNanos()) {
           throw unavailable(e.getMessage(), e);
         }
-        Waits.sleep(Math.min(Waits.backoff(failures++), waitNanos - (now - begin)));
+        Waits.sleep(Math.min(Workers.backoffNanos(failures++), waitNanos - (now - begin)));
       }
     }
     return null;
@@ -174,7 +175,7 @@ final class Acquisition {
     long expiry = System.nanoTime() + 2 * scope.options().timeToLive().toNanos();
     for (int failures = 0; !scope.isClosing() && System.nanoTime() - expiry < 0; failures++) {
       try {
-        Waits.sleep(Waits.backoff(failures));
+        Waits.sleep(Workers.backoffNanos(failures));
         grant.release();
         return;
       } catch (RuntimeException e) {

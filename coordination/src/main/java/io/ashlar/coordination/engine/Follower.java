@@ -1,5 +1,6 @@
 package io.ashlar.coordination.engine;
 
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
@@ -52,18 +53,18 @@ final class Follower<T> {
         outage.record(e);
         attempted.countDown();
       }
-      LockSupport.parkNanos(Waits.backoff(failures));
+      LockSupport.parkNanos(Workers.backoffNanos(failures));
     }
   }
 
   /** Waits until the first attempt has succeeded or failed. */
   void awaitAttempt(Duration maxWait) {
-    boolean unused = Waits.await(attempted, maxWait);
+    boolean unused = Waits.await(attempted, maxWait, "read from the back end");
   }
 
   /** Waits for the first state, and returns whether it has arrived. */
   boolean awaitState(Duration maxWait) {
-    return Waits.await(received, maxWait);
+    return Waits.await(received, maxWait, "read from the back end");
   }
 
   @Nullable Throwable failure() {

@@ -5,6 +5,7 @@ import io.ashlar.coordination.IdOptions;
 import io.ashlar.coordination.IdUnavailableException;
 import io.ashlar.coordination.SnowflakeId;
 import io.ashlar.coordination.UnknownUpdateOutcomeException;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -87,7 +88,7 @@ final class Snowflake {
           "the clock is %d ms behind the last timestamp of worker %d, and maxWait is %s: retry when it has caught up, or open a new generator"
               .formatted(behind, lease.range().worker(), options.maxWait()));
     } else if (Thread.currentThread().isInterrupted() && behind > 0) {
-      throw Waits.abandoned(new InterruptedException());
+      throw Waits.interrupted("generate an id", new InterruptedException());
     }
     LockSupport.parkNanos(Waits.timeout(PAUSE_NANOS, "the generator of ids"));
   }

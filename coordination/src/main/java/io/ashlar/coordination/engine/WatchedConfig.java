@@ -5,6 +5,7 @@ import io.ashlar.coordination.ConfigOptions;
 import io.ashlar.coordination.ConfigSnapshot;
 import io.ashlar.coordination.ConfigStore;
 import io.ashlar.coordination.InvalidConfigException;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -223,7 +224,7 @@ final class WatchedConfig implements ConfigStore {
                 + " attempts",
             null);
       }
-      Waits.sleep(Waits.backoff(conflicts) / 10);
+      Waits.sleep(Workers.backoffNanos(conflicts) / 10);
     }
   }
 

@@ -3,6 +3,7 @@ package io.ashlar.coordination.engine;
 import io.ashlar.coordination.IdOptions;
 import io.ashlar.coordination.IdUnavailableException;
 import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
@@ -77,11 +78,11 @@ final class WorkerLease {
   /** Extends the range, or takes another number if this one was taken over. */
   void renew() {
     try {
-      if (!order.tryLock(Waits.limit(Long.MAX_VALUE), TimeUnit.NANOSECONDS)) {
+      if (!order.tryLock(Waits.withinDeadline(Long.MAX_VALUE), TimeUnit.NANOSECONDS)) {
         throw new DeadlineExceededException(prefix);
       }
     } catch (InterruptedException e) {
-      throw Waits.abandoned(e);
+      throw Waits.interrupted("lease a worker id", e);
     }
     try {
       if (!isReleased && (range.worker < 0 || !extend())) {

@@ -1,5 +1,7 @@
 package io.ashlar.coordination.engine;
 
+import io.ashlar.resilience.concurrent.Threads;
+import io.ashlar.resilience.retry.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,10 +12,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,22 +26,17 @@ import org.slf4j.LoggerFactory;
  */
 final class Workers {
   private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
+  private static final Backoff BACKOFF =
+      Backoff.equalJitter(Duration.ofMillis(10), Duration.ofSeconds(1));
 
   private final ScheduledThreadPoolExecutor timer;
   private final ExecutorService pool;
 
   Workers(String name) {
-    ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    Function<Runnable, Thread> threads =
-        task -> {
-          Thread thread = new Thread(null, task, "ashlar-coordination-" + name, 0, false);
-          thread.setDaemon(true);
-          thread.setContextClassLoader(loader);
-          return thread;
-        };
-    timer = new ScheduledThreadPoolExecutor(1, threads::apply);
+    ThreadFactory threads = Threads.daemonFactory("ashlar-coordination-" + name);
+    timer = new ScheduledThreadPoolExecutor(1, threads);
     timer.setRemoveOnCancelPolicy(true);
-    pool = Executors.newCachedThreadPool(threads::apply);
+    pool = Executors.newCachedThreadPool(threads);
   }
 
   /** Runs a task that may block, and logs whatever it throws. Does nothing after the end. */
@@ -132,5 +130,10 @@ final class Workers {
   void close() {
     timer.shutdownNow();
     pool.shutdown();
+  }
+
+  /** Returns the pause before a retry; retries are counted from 0. */
+  static long backoffNanos(int retry) {
+    return BACKOFF.nanos(retry + 1, 0, ThreadLocalRandom.current());
   }
 }

@@ -7,7 +7,7 @@ import io.ashlar.coordination.engine.LockBackend;
 import io.ashlar.coordination.engine.Locks;
 import io.ashlar.coordination.engine.RenewedGrant;
 import io.ashlar.coordination.engine.Scope;
-import io.ashlar.coordination.engine.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.SetArgs;
@@ -145,7 +145,7 @@ public final class RedisLocks {
       try {
         return reply.get(nanos, TimeUnit.NANOSECONDS);
       } catch (InterruptedException e) {
-        throw Waits.abandoned(e);
+        throw Waits.interrupted("call Redis", e);
       } catch (TimeoutException e) {
         throw new BackendUnavailableException(
             "Redis has not responded in " + Duration.ofNanos(nanos), e);

@@ -3,7 +3,7 @@ package io.ashlar.coordination.zookeeper;
 import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.coordination.engine.Registers;
 import io.ashlar.coordination.engine.Versioned;
-import io.ashlar.coordination.engine.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.curator.framework.CuratorFramework;
@@ -21,7 +21,7 @@ record Znodes(CuratorFramework curator) implements Registers {
     try {
       return request.call();
     } catch (InterruptedException e) {
-      throw Waits.abandoned(e);
+      throw Waits.interrupted("call ZooKeeper", e);
     } catch (KeeperException.NoAuthException e) {
       throw new IllegalStateException(
           "ZooKeeper denies access; check the ACL: " + e.getMessage(), e);

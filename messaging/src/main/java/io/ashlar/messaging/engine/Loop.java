@@ -1,10 +1,15 @@
 package io.ashlar.messaging.engine;
 
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.FailureLog;
+import io.ashlar.resilience.concurrent.Threads;
+import io.ashlar.resilience.concurrent.Waits;
+import io.ashlar.resilience.retry.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,10 +20,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class Loop {
   private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
+  private static final Backoff BACKOFF =
+      Backoff.equalJitter(Duration.ofMillis(50), Duration.ofSeconds(5));
   private static final Duration WAIT_AFTER_INTERRUPT = Duration.ofSeconds(5);
 
   private final Thread thread;
-  private final Trouble trouble;
+  private final FailureLog failureLog;
   private final Semaphore wakeUps = new Semaphore(0);
   private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -33,7 +40,7 @@ public final class Loop {
 
   public Loop(String name, Step step) {
     requireFluentLogging();
-    trouble = new Trouble(name);
+    failureLog = new FailureLog(LOG, name, Failures::describe);
     thread = newThread(name, () -> repeat(step));
   }
 
@@ -51,9 +58,7 @@ public final class Loop {
    * Creates a thread that inherits neither the thread-locals nor the daemon flag of its creator.
    */
   public static Thread newThread(String name, Runnable work) {
-    Thread created = new Thread(null, work, "ashlar " + name, 0, false);
-    created.setDaemon(false);
-    return created;
+    return Threads.nonDaemon("ashlar " + name, work);
   }
 
   public void start() {
@@ -64,13 +69,13 @@ public final class Loop {
     while (!isStopped()) {
       try {
         long pause = step.run();
-        trouble.succeeded();
+        failureLog.succeeded();
         if (pause > 0 && wakeUps.tryAcquire(pause, TimeUnit.NANOSECONDS)) {
           wakeUps.drainPermits();
         }
       } catch (Throwable e) {
         if (!isStopped()) {
-          pause(trouble.failed(e));
+          pause(backoffNanos(failureLog.failed(e)));
         }
       }
     }
@@ -98,8 +103,8 @@ public final class Loop {
     return stopped.getCount() == 0;
   }
 
-  public Trouble trouble() {
-    return trouble;
+  public FailureLog failureLog() {
+    return failureLog;
   }
 
   /** Stops loops, waits for their current steps, and interrupts those that take too long. */
@@ -136,5 +141,10 @@ public final class Loop {
       Thread.currentThread().interrupt();
     }
     return others.stream().noneMatch(Thread::isAlive);
+  }
+
+  /** Returns the pause after a number of consecutive failures. */
+  public static long backoffNanos(int failures) {
+    return BACKOFF.nanos(failures, 0, ThreadLocalRandom.current());
   }
 }

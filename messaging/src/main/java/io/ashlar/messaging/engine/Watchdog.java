@@ -1,6 +1,7 @@
 package io.ashlar.messaging.engine;
 
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Waits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.CloseActions;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
-import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
@@ -107,7 +107,7 @@ public final class Projection implements AutoCloseable {
         + "\n"
         + (status.state() == ProjectionStatus.State.SUPERSEDED
             ? "it has stopped, because a higher version has taken over. To go back, run its code under a still higher version"
-            : loop.trouble());
+            : loop.failureLog());
   }
 
   /** Stops the thread, and waits up to 30 seconds for its transaction. Idempotent. */

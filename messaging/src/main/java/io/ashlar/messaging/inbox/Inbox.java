@@ -230,7 +230,7 @@ public final class Inbox implements AutoCloseable {
     lines.add(Failures.orUnknown("unread on " + bus, () -> lag() + " messages"));
     members.forEach(member -> lines.add(member.describe()));
     handling.watchdog().describe().forEach(lines::add);
-    lines.add(retriers.get(0).trouble() + "; " + repairs.loop().trouble());
+    lines.add(retriers.get(0).failureLog() + "; " + repairs.loop().failureLog());
     lines.add(Failures.orUnknown("stored", this::describeStored));
     return lines.toString();
   }

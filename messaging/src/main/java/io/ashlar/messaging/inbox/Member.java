@@ -3,8 +3,8 @@ package io.ashlar.messaging.inbox;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.engine.Loop;
-import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -134,6 +134,6 @@ final class Member implements Loop.Step {
   }
 
   String describe() {
-    return loop.trouble() + "; " + Objects.toString(subscription, "not subscribed");
+    return loop.failureLog() + "; " + Objects.toString(subscription, "not subscribed");
   }
 }

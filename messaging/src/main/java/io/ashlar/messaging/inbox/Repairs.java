@@ -2,8 +2,8 @@ package io.ashlar.messaging.inbox;
 
 import io.ashlar.messaging.Gap;
 import io.ashlar.messaging.engine.Loop;
-import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;

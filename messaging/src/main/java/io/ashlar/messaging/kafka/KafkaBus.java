@@ -9,9 +9,10 @@ import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.Failures;
-import io.ashlar.messaging.engine.Waits;
+import io.ashlar.messaging.engine.Futures;
 import io.ashlar.messaging.format.Buckets;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -94,11 +95,12 @@ public final class KafkaBus implements Bus {
       for (Envelope envelope : envelopes) {
         Future<RecordMetadata> reply = client.send(record(topic, partitions, envelope));
         if (reply.isDone()) {
-          Waits.await(reply, deadline, action); // Otherwise each later record would time out, too.
+          Futures.await(
+              reply, deadline, action); // Otherwise each later record would time out, too.
         }
         replies.add(reply);
       }
-      replies.forEach(reply -> Waits.await(reply, deadline, action));
+      replies.forEach(reply -> Futures.await(reply, deadline, action));
     } catch (MessagingException e) {
       if (e.getCause() instanceof RecordTooLargeException) {
         topics.forgetLimit(topic);

@@ -7,7 +7,7 @@ import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.engine.Checks;
-import io.ashlar.messaging.engine.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,8 +3,9 @@ package io.ashlar.messaging.kafka;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.MessagingException;
-import io.ashlar.messaging.engine.Waits;
+import io.ashlar.messaging.engine.Futures;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ final class Topics {
   void create(String topic, int partitions) {
     NewTopic wanted = new NewTopic(topic, Optional.of(partitions), Optional.empty());
     try {
-      Waits.await(
+      Futures.await(
           admin.get().createTopics(List.of(wanted)).all(),
           Waits.within(CREATE_TIMEOUT),
           "create " + topic + " on " + bus);
@@ -68,7 +69,7 @@ final class Topics {
     try {
       Future<Integer> reply = askLimit(topic, bytes);
       if (known == null) {
-        Waits.await(reply, Waits.within(LIMIT_TIMEOUT), "read the limit of " + topic);
+        Futures.await(reply, Waits.within(LIMIT_TIMEOUT), "read the limit of " + topic);
       }
     } catch (MessagingException unknown) {
       // An outbox must accept messages while the broker is down or the topic does not exist yet.
@@ -103,7 +104,7 @@ final class Topics {
     List<TopicPartition> partitions;
     try {
       partitions =
-          Waits.await(client.describeTopics(List.of(topic)).allTopicNames(), deadline, action)
+          Futures.await(client.describeTopics(List.of(topic)).allTopicNames(), deadline, action)
               .values()
               .stream()
               .flatMap(description -> description.partitions().stream())
@@ -116,12 +117,12 @@ final class Topics {
       throw e;
     }
     Map<TopicPartition, OffsetAndMetadata> committed =
-        Waits.await(
+        Futures.await(
             client.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(),
             deadline,
             action);
-    var first = Waits.await(offsets(client, partitions, OffsetSpec.earliest()), deadline, action);
-    var end = Waits.await(offsets(client, partitions, OffsetSpec.latest()), deadline, action);
+    var first = Futures.await(offsets(client, partitions, OffsetSpec.earliest()), deadline, action);
+    var end = Futures.await(offsets(client, partitions, OffsetSpec.latest()), deadline, action);
     long lag = 0;
     for (TopicPartition partition : partitions) {
       OffsetAndMetadata commit = committed.get(partition);

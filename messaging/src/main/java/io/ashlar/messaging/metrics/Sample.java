@@ -1,9 +1,10 @@
 package io.ashlar.messaging.metrics;
 
-import io.ashlar.messaging.engine.Loop;
-import io.ashlar.messaging.engine.Waits;
+import io.ashlar.messaging.engine.Futures;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.ResilienceException;
+import io.ashlar.resilience.concurrent.Threads;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -43,15 +44,13 @@ final class Sample<T> {
       deadline = patience;
     }
     try {
-      return value.applyAsDouble(Waits.await(current, deadline, "read a gauge"));
+      return value.applyAsDouble(Futures.await(current, deadline, "read a gauge"));
     } catch (ResilienceException unavailable) {
       return Double.NaN;
     }
   }
 
   private static void startThread(Runnable work) {
-    Thread thread = Loop.newThread("messaging meters", work);
-    thread.setDaemon(true);
-    thread.start();
+    Threads.daemon("ashlar messaging meters", work).start();
   }
 }

@@ -2,10 +2,11 @@ package io.ashlar.messaging.outbox;
 
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.InvalidMessageException;
+import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
-import io.ashlar.messaging.engine.Trouble;
-import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.FailureLog;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,6 +20,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves committed rows from the outbox to the broker.
@@ -53,6 +56,7 @@ import java.util.stream.Stream;
  * PostgreSQL's {@code NOTIFY}, which takes a global lock during each writer's commit.
  */
 final class Relay {
+  private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
   private static final int SENDERS = 4;
   private static final Duration SHUTDOWN = Duration.ofSeconds(10);
   private static final Duration PURGE_INTERVAL = Duration.ofMinutes(1);
@@ -85,16 +89,16 @@ final class Relay {
   /** The state of a topic. The poller sets {@code isTaken}, and the sender clears it. */
   private static final class Topic {
     final String name;
-    final Trouble trouble;
+    final FailureLog failureLog;
     volatile boolean isTaken;
     volatile Deadline backoff = Waits.passed();
 
     /** Why a bucket cannot be sent, by bucket. */
-    final Map<Integer, Trouble> blocked = new ConcurrentHashMap<>();
+    final Map<Integer, FailureLog> blocked = new ConcurrentHashMap<>();
 
     Topic(String name, String relay) {
       this.name = name;
-      this.trouble = new Trouble(relay + " for topic " + name);
+      this.failureLog = new FailureLog(LOG, relay + " for topic " + name, Failures::describe);
     }
   }
 
@@ -153,7 +157,7 @@ final class Relay {
       hasSent = round(topic);
     } catch (Throwable e) {
       failures.increment();
-      topic.backoff = Waits.after(Duration.ofNanos(topic.trouble.failed(e)));
+      topic.backoff = Waits.after(Duration.ofNanos(Loop.backoffNanos(topic.failureLog.failed(e))));
     }
     topic.isTaken = false;
     if (hasSent) {
@@ -173,7 +177,7 @@ final class Relay {
     routes.require(topic.name).send(topic.name, envelopes);
     sent.add(envelopes.size());
     tables.acknowledge(batches);
-    topic.trouble.succeeded();
+    topic.failureLog.succeeded();
     return true;
   }
 
@@ -190,7 +194,10 @@ final class Relay {
     } catch (InvalidMessageException e) {
       failures.increment();
       String job = name + " for topic " + topic.name + ", bucket " + bucket + ",";
-      topic.blocked.computeIfAbsent(bucket, absent -> new Trouble(job)).failed(e);
+      topic
+          .blocked
+          .computeIfAbsent(bucket, absent -> new FailureLog(LOG, job, Failures::describe))
+          .failed(e);
       return true;
     }
   }
@@ -203,16 +210,16 @@ final class Relay {
     if (!isStarted) {
       return "this instance has no relay";
     }
-    StringJoiner lines = new StringJoiner("\n").add(poller.trouble().toString());
+    StringJoiner lines = new StringJoiner("\n").add(poller.failureLog().toString());
     for (Topic topic : new TreeMap<>(topics).values()) {
       if (!routes.has(topic.name)) {
         lines.add("topic " + topic.name + " has no route in this instance");
-      } else if (topic.trouble.isFailing()) {
-        lines.add(topic.trouble.toString());
+      } else if (topic.failureLog.isFailing()) {
+        lines.add(topic.failureLog.toString());
       } else if (topic.isTaken) {
         lines.add("topic " + topic.name + " is being sent");
       }
-      topic.blocked.values().forEach(trouble -> lines.add(trouble.toString()));
+      topic.blocked.values().forEach(failureLog -> lines.add(failureLog.toString()));
     }
     return lines.toString();
   }

@@ -1,8 +1,8 @@
 package io.ashlar.messaging.task;
 
 import io.ashlar.messaging.Envelope;
-import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

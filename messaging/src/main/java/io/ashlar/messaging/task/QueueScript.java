@@ -3,8 +3,9 @@ package io.ashlar.messaging.task;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.engine.Futures;
 import io.ashlar.messaging.engine.Resources;
-import io.ashlar.messaging.engine.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisNoScriptException;
 import io.lettuce.core.ScriptOutputType;
@@ -86,7 +87,7 @@ final class QueueScript {
     try {
       Future<List<byte[]>> reply = command.get();
       try {
-        return new Reply(Waits.await(reply, Waits.within(MAX_WAIT), action).iterator());
+        return new Reply(Futures.await(reply, Waits.within(MAX_WAIT), action).iterator());
       } finally {
         reply.cancel(false); // Otherwise Lettuce would send it when it has reconnected.
       }

@@ -1,8 +1,8 @@
 package io.ashlar.messaging.task;
 
 import io.ashlar.messaging.engine.Loop;
-import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -140,7 +140,7 @@ final class Scheduler {
   }
 
   String describe() {
-    StringJoiner lines = new StringJoiner("\n").add(loop.trouble().toString());
+    StringJoiner lines = new StringJoiner("\n").add(loop.failureLog().toString());
     new TreeMap<>(entries)
         .forEach((name, entry) ->
             lines.add("schedule " + name + ", " + entry.cron + ", " + describe(entry)));

@@ -10,8 +10,8 @@ import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.engine.RetryPolicy;
 import io.ashlar.messaging.engine.TraceParent;
-import io.ashlar.messaging.engine.Waits;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -410,7 +410,7 @@ final class Workers<T> {
   String describe() {
     return handler == null
         ? "this instance has no workers"
-        : dispatcher.trouble()
+        : dispatcher.failureLog()
             + "; "
             + threads.size()
             + " workers have "

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.messaging.Fixture;
 import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.concurrent.Waits;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -72,10 +73,10 @@ class EngineTest {
   void waitEndsAtItsLimitOrAnInterrupt() {
     Future<String> never = new CompletableFuture<>();
 
-    assertThatThrownBy(() -> Waits.await(never, Waits.within(Duration.ZERO), "x"))
+    assertThatThrownBy(() -> Futures.await(never, Waits.within(Duration.ZERO), "x"))
         .hasMessage("cannot x: no response in time");
     Thread.currentThread().interrupt();
-    assertThatThrownBy(() -> Waits.await(never, Waits.within(Duration.ofDays(1)), "x"))
+    assertThatThrownBy(() -> Futures.await(never, Waits.within(Duration.ofDays(1)), "x"))
         .isInstanceOf(CallAbandonedException.class);
     assertThat(Thread.interrupted()).isTrue();
   }

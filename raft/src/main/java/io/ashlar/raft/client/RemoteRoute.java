@@ -14,6 +14,7 @@ import io.ashlar.raft.wire.MessageFormat;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.Response;
+import io.ashlar.resilience.concurrent.CallbackExecutor;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -49,7 +50,7 @@ public final class RemoteRoute implements Route {
   private static final long CLOSE_MILLIS = 2_000;
 
   private final Peers peers;
-  private final Callbacks callbacks;
+  private final CallbackExecutor callbacks;
   private final Caller caller;
   private final Channel channel;
   private final Future<?> checks;
@@ -80,7 +81,7 @@ public final class RemoteRoute implements Route {
       Peers peers, LongSupplier ticker, @Nullable Executor executor, long timeoutNanos) {
     String name = "the client of " + peers.cluster().name();
     this.peers = peers;
-    this.callbacks = new Callbacks(peers.cluster().name() + "-client", executor);
+    this.callbacks = new CallbackExecutor(peers.cluster().name() + "-client", executor);
     this.caller =
         new Caller(
             new Caller.Settings(
@@ -93,7 +94,10 @@ public final class RemoteRoute implements Route {
         peers
             .executor()
             .scheduleWithFixedDelay(
-                this::check, Callbacks.CHECK_MILLIS, Callbacks.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                this::check,
+                CallbackExecutor.CHECK_MILLIS,
+                CallbackExecutor.CHECK_MILLIS,
+                TimeUnit.MILLISECONDS);
   }
 
   /** Returns the caller that uses this route. */

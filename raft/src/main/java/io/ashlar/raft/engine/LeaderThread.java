@@ -1,7 +1,7 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.LeaderTask;
-import io.ashlar.raft.client.Callbacks;
+import io.ashlar.resilience.concurrent.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -39,7 +39,7 @@ final class LeaderThread {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
             work -> {
-              Thread thread = Callbacks.daemon(work, name + "-leader");
+              Thread thread = Threads.daemon(name + "-leader", work);
               worker = thread;
               return thread;
             }) {

@@ -6,11 +6,11 @@ import io.ashlar.network.peer.PeersBuilder;
 import io.ashlar.raft.Leadership;
 import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.ProposalResult;
-import io.ashlar.raft.client.Callbacks;
 import io.ashlar.raft.client.Caller;
 import io.ashlar.raft.wire.MemberReport;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.resilience.concurrent.Threads;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -176,7 +176,7 @@ public final class NodeRuntime {
         engine
             .failure()
             .thenAcceptAsync(
-                listener, task -> Callbacks.daemon(task, settings.label() + "-failure").start())
+                listener, task -> Threads.daemon(settings.label() + "-failure", task).start())
             .exceptionally(e -> {
               LOG.atError()
                   .addKeyValue("name", settings.label())

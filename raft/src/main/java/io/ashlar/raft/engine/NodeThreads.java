@@ -1,6 +1,7 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.client.Callbacks;
+import io.ashlar.resilience.concurrent.CallbackExecutor;
+import io.ashlar.resilience.concurrent.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,17 +21,17 @@ final class NodeThreads {
 
   private final String name;
   private final @Nullable Function<String, Executor> given;
-  private final Callbacks callbacks;
+  private final CallbackExecutor callbacks;
   private final List<OwnThread> own = new ArrayList<>();
 
   NodeThreads(String name, @Nullable Function<String, Executor> given) {
     this.name = name;
     this.given = given;
-    this.callbacks = new Callbacks(name, given == null ? null : given.apply("callbacks"));
+    this.callbacks = new CallbackExecutor(name, given == null ? null : given.apply("callbacks"));
   }
 
   /** Returns the executor for timeouts and for the futures of the member's client. */
-  Callbacks callbacks() {
+  CallbackExecutor callbacks() {
     return callbacks;
   }
 
@@ -62,7 +63,7 @@ final class NodeThreads {
       super(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
       this.isInterruptible = isInterruptible;
       setThreadFactory(work -> {
-        Thread created = Callbacks.daemon(work, name);
+        Thread created = Threads.daemon(name, work);
         thread = created;
         return created;
       });

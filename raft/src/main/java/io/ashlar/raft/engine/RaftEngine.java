@@ -3,7 +3,6 @@ package io.ashlar.raft.engine;
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.ProposalResult;
-import io.ashlar.raft.client.Callbacks;
 import io.ashlar.raft.client.Caller;
 import io.ashlar.raft.client.Route;
 import io.ashlar.raft.client.Timeouts;
@@ -24,6 +23,7 @@ import io.ashlar.raft.wire.EngineMessage;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.Response;
+import io.ashlar.resilience.concurrent.CallbackExecutor;
 import io.ashlar.storage.log.StorageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +77,7 @@ final class RaftEngine implements Network.Inputs {
   private final String name;
   private final ScheduledExecutorService loop;
   private final EngineObserver observer;
-  private final Callbacks callbacks;
+  private final CallbackExecutor callbacks;
   private final RaftCore core;
   private final ReplicatedState state;
   private final Applier applier;
@@ -239,7 +239,7 @@ final class RaftEngine implements Network.Inputs {
       repeat(this::tick, settings.tickNanos());
       repeat(this::check, TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
       if (settings.executors() == null) {
-        repeat(callbacks::check, TimeUnit.MILLISECONDS.toNanos(Callbacks.CHECK_MILLIS));
+        repeat(callbacks::check, TimeUnit.MILLISECONDS.toNanos(CallbackExecutor.CHECK_MILLIS));
       }
     });
     turn();

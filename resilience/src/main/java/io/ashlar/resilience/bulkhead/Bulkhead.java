@@ -8,7 +8,7 @@ import io.ashlar.resilience.call.Permits;
 import io.ashlar.resilience.call.QueuedFuture;
 import io.ashlar.resilience.call.Relay;
 import io.ashlar.resilience.call.SharedThreads;
-import io.ashlar.resilience.call.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package io.ashlar.resilience.bulkhead;
 
-import io.ashlar.resilience.call.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.LongSupplier;

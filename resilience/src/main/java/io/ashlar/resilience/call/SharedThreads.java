@@ -1,5 +1,6 @@
 package io.ashlar.resilience.call;
 
+import io.ashlar.resilience.concurrent.Threads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
@@ -10,6 +11,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The threads of guards that were given none: daemons that are created on demand and end after a
@@ -18,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class SharedThreads {
   private static final long IDLE_SECONDS = 60;
+  private static final @Nullable ThreadFactory VIRTUAL =
+      Threads.virtualFactory("ashlar-virtual-call");
 
   /** Runs calls that may take long or hang. */
   public static final ExecutorService WORKERS =
@@ -32,7 +36,12 @@ public final class SharedThreads {
   /** Runs the call of a virtual thread in another virtual thread, and other calls in a worker. */
   public static final Executor LIKE_THE_CALLER =
       task -> {
-        if (!VirtualThreads.startIfCallerIsVirtual(task)) {
+        Thread caller = Thread.currentThread();
+        if (VIRTUAL != null && Threads.isVirtual(caller)) {
+          Thread thread = VIRTUAL.newThread(task);
+          thread.setContextClassLoader(caller.getContextClassLoader());
+          thread.start();
+        } else {
           WORKERS.execute(task);
         }
       };
@@ -81,8 +90,7 @@ public final class SharedThreads {
   public static ThreadFactory daemons(String prefix) {
     AtomicInteger number = new AtomicInteger();
     return body -> {
-      Thread thread = new Thread(null, body, prefix + number.incrementAndGet(), 0, false);
-      thread.setDaemon(true);
+      Thread thread = Threads.daemon(prefix + number.incrementAndGet(), body);
       thread.setContextClassLoader(SharedThreads.class.getClassLoader());
       return thread;
     };

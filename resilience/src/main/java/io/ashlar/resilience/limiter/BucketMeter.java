@@ -1,6 +1,6 @@
 package io.ashlar.resilience.limiter;
 
-import io.ashlar.resilience.call.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 
 /**
  * A token bucket or leaky bucket alongside other limits: the arithmetic of {@link Bucket} with a

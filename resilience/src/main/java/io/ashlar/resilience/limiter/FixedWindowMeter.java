@@ -1,6 +1,6 @@
 package io.ashlar.resilience.limiter;
 
-import io.ashlar.resilience.call.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 
 /** A count that starts again with each period. */
 final class FixedWindowMeter extends Meter {

@@ -1,6 +1,6 @@
 package io.ashlar.resilience.limiter;
 
-import io.ashlar.resilience.call.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 
 /**
  * The permits taken from one {@link Limit}. Plain fields, guarded by the lock of the {@link

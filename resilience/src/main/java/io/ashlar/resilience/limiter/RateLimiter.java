@@ -1,7 +1,7 @@
 package io.ashlar.resilience.limiter;
 
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.call.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,6 @@
 package io.ashlar.resilience.limiter;
 
-import io.ashlar.resilience.call.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 
 /**
  * The part that one caller has of a {@link FairLimiter}. Plain fields, guarded by the lock of its

@@ -1,6 +1,6 @@
 package io.ashlar.resilience.limiter;
 
-import io.ashlar.resilience.call.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 import java.util.Arrays;
 
 /**

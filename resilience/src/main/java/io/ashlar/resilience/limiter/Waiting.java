@@ -6,7 +6,7 @@ import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.QueuedFuture;
 import io.ashlar.resilience.call.Relay;
 import io.ashlar.resilience.call.SharedThreads;
-import io.ashlar.resilience.call.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledFuture;

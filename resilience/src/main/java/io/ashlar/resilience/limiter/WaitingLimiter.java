@@ -3,7 +3,7 @@ package io.ashlar.resilience.limiter;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.GuardedFuture;
-import io.ashlar.resilience.call.Waits;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,6 @@
 package io.ashlar.rpc.auth;
 
+import io.ashlar.resilience.concurrent.Threads;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -74,9 +75,7 @@ final class Refresher<T> {
     if (running == null) {
       CompletableFuture<Loaded<T>> result = new CompletableFuture<>();
       long delay = nextStartNanos - ticker.getAsLong();
-      Thread thread = new Thread(null, () -> run(delay, result), "rpc-auth-refresh", 0, false);
-      thread.setDaemon(true);
-      thread.start();
+      Threads.daemon("rpc-auth-refresh", () -> run(delay, result)).start();
       running = result;
     }
     return running;

@@ -1,5 +1,6 @@
 package io.ashlar.rpc.call;
 
+import io.ashlar.resilience.concurrent.ElasticExecutor;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -9,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HandOff implements Executor {
   private final Executor executor;
-  private final @Nullable CallThreads threads;
+  private final @Nullable ElasticExecutor threads;
 
   public HandOff(Executor executor) {
     this.executor = executor;
-    this.threads = executor instanceof CallThreads own ? own : null;
+    this.threads = executor instanceof ElasticExecutor own ? own : null;
   }
 
   /** Adds a task. The same thread must call {@link #flush} before it waits for anything. */

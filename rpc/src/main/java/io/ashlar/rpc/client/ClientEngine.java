@@ -6,6 +6,8 @@ import io.ashlar.network.TcpTransportBuilder;
 import io.ashlar.network.Transport;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.ElasticExecutor;
+import io.ashlar.resilience.concurrent.ThreadContext;
 import io.ashlar.resilience.hedge.Hedge;
 import io.ashlar.resilience.hedge.HedgeBuilder;
 import io.ashlar.resilience.retry.Backoff;
@@ -17,8 +19,6 @@ import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.CallStats;
-import io.ashlar.rpc.call.CallThreads;
-import io.ashlar.rpc.call.CallerContext;
 import io.ashlar.rpc.call.MetadataScope;
 import io.ashlar.rpc.call.MethodSignature;
 import io.ashlar.rpc.call.StreamType;
@@ -74,7 +74,8 @@ public final class ClientEngine {
     this.callbacks =
         settings.nonBlocking()
             ? null
-            : Objects.requireNonNullElseGet(settings.executor(), () -> CallThreads.create(name));
+            : Objects.requireNonNullElseGet(
+                settings.executor(), () -> ElasticExecutor.create(name));
     try {
       Retry retry = newRetry(name);
       Hedge hedge = newHedge(name);
@@ -237,7 +238,7 @@ public final class ClientEngine {
               source,
               metadata,
               parent,
-              CallerContext.capture());
+              ThreadContext.captureIfPresent());
       if (isPublisher) {
         return publisherOf(invocation);
       }
@@ -324,7 +325,7 @@ public final class ClientEngine {
     if (settings.transport() == null) {
       transport.close();
     }
-    if (settings.executor() == null && callbacks instanceof CallThreads threads) {
+    if (settings.executor() == null && callbacks instanceof ElasticExecutor threads) {
       threads.close();
     }
   }

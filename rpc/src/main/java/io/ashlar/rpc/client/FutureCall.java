@@ -2,10 +2,10 @@ package io.ashlar.rpc.client;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.resilience.concurrent.ThreadContext;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.call.CallScope;
-import io.ashlar.rpc.call.CallerContext;
 import io.ashlar.rpc.call.Failure;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class FutureCall extends ClientCall implements Runnable {
   private final Attempts attempts;
   private final CallFuture future = new CallFuture(this);
-  private final CallerContext context;
+  private final ThreadContext context;
 
   private @Nullable ByteInput result;
   private @Nullable Failure failure;
@@ -39,7 +39,7 @@ final class FutureCall extends ClientCall implements Runnable {
       long deadlineNanos) {
     super(router, method, message, metadata, startNanos, deadlineNanos, CallScope.current());
     this.attempts = attempts;
-    this.context = CallerContext.capture();
+    this.context = ThreadContext.captureIfPresent();
   }
 
   /** Creates an attempt for a retry or a hedge. */
@@ -51,7 +51,7 @@ final class FutureCall extends ClientCall implements Runnable {
       long startNanos) {
     super(first, intercepted, tried, startNanos);
     this.attempts = attempts;
-    this.context = first instanceof FutureCall call ? call.context : CallerContext.NONE;
+    this.context = first instanceof FutureCall call ? call.context : ThreadContext.NONE;
   }
 
   CompletableFuture<@Nullable Object> future() {

@@ -5,12 +5,12 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.Format;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.ThreadContext;
 import io.ashlar.rpc.CloseableIterator;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.CallScope;
-import io.ashlar.rpc.call.CallerContext;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.stream.Duplex;
 import io.ashlar.rpc.stream.Inbound;
@@ -53,7 +53,7 @@ final class StreamCall extends ClientCall implements Inbound.Receiver {
       @Nullable Object source,
       Metadata metadata,
       @Nullable CallScope parent,
-      CallerContext context) {}
+      ThreadContext context) {}
 
   StreamCall(
       Router router,
@@ -73,7 +73,7 @@ final class StreamCall extends ClientCall implements Inbound.Receiver {
         invocation.parent);
     this.transport = transport;
     CallScope handler = invocation.parent;
-    CallerContext context = invocation.context;
+    ThreadContext context = invocation.context;
     this.tasks =
         task ->
             executor.execute(

@@ -3,9 +3,9 @@ package io.ashlar.rpc.server;
 import io.ashlar.loadbalancer.policy.LoadMeter;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.network.Transport;
+import io.ashlar.resilience.concurrent.ElasticExecutor;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.ServerInterceptor;
-import io.ashlar.rpc.call.CallThreads;
 import io.ashlar.rpc.call.HandOff;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -51,7 +51,7 @@ final class Handlers {
         settings.nonBlocking()
             ? null
             : Objects.requireNonNullElseGet(
-                settings.executor(), () -> CallThreads.create("rpc-handler"));
+                settings.executor(), () -> ElasticExecutor.create("rpc-handler"));
     this.handOff = executor == null ? null : new HandOff(executor);
     this.meter = new LoadMeter(settings.ticker());
   }
@@ -142,7 +142,7 @@ final class Handlers {
 
   /** Ends the threads, unless they belong to the application. */
   void close() {
-    if (settings.executor() == null && executor instanceof CallThreads threads) {
+    if (settings.executor() == null && executor instanceof ElasticExecutor threads) {
       threads.close();
     }
   }

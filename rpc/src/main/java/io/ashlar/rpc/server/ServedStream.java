@@ -2,9 +2,9 @@ package io.ashlar.rpc.server;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.codec.Decoder;
+import io.ashlar.resilience.concurrent.ThreadContext;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.StatusCode;
-import io.ashlar.rpc.call.CallerContext;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.MethodSignature;
 import io.ashlar.rpc.call.StreamType;
@@ -45,7 +45,7 @@ final class ServedStream extends ServedCall implements Inbound.Receiver {
   private final Decoder<Object> messages;
 
   /** That of the handler, within the interceptors. */
-  private volatile CallerContext context = CallerContext.NONE;
+  private volatile ThreadContext context = ThreadContext.NONE;
 
   /** Why a message of the caller was rejected, or null. */
   private volatile @Nullable Failure malformedMessage;
@@ -139,7 +139,7 @@ final class ServedStream extends ServedCall implements Inbound.Receiver {
 
   @Override
   @Nullable Object invoke(@Nullable Object[] values) throws Exception {
-    context = CallerContext.capture();
+    context = ThreadContext.captureIfPresent();
     if (parameter == null || requests == null) {
       return super.invoke(values);
     }

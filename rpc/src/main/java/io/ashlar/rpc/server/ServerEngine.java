@@ -8,6 +8,7 @@ import io.ashlar.network.Listener;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.TcpTransportBuilder;
 import io.ashlar.network.Transport;
+import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.CallStats;
 import io.ashlar.rpc.wire.Preface;
@@ -79,10 +80,8 @@ public final class ServerEngine {
       throw e;
     }
     if (transport instanceof TcpTransport) {
-      Thread guard =
-          new Thread(this::awaitDrained, "rpc-server-" + listener.address().getPort() + "-open");
-      guard.setDaemon(false);
-      guard.start();
+      Threads.nonDaemon("rpc-server-" + listener.address().getPort() + "-open", this::awaitDrained)
+          .start();
     }
   }
 

@@ -3,7 +3,7 @@ package io.ashlar.sharding.replica;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.sharding.jdbc.Errors;
-import io.ashlar.sharding.jdbc.Waits;
+import io.ashlar.sharding.jdbc.SqlWaits;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -54,7 +54,7 @@ public final class ReplicatedDataSourceBuilder {
    * @return this builder
    */
   public ReplicatedDataSourceBuilder checkInterval(Duration interval) {
-    checkInterval = Waits.positive("checkInterval", interval);
+    checkInterval = SqlWaits.positive("checkInterval", interval);
     return this;
   }
 
@@ -66,7 +66,7 @@ public final class ReplicatedDataSourceBuilder {
    * @return this builder
    */
   public ReplicatedDataSourceBuilder maxLag(Duration lag) {
-    maxLag = Waits.positive("maxLag", lag);
+    maxLag = SqlWaits.positive("maxLag", lag);
     return this;
   }
 
@@ -78,7 +78,7 @@ public final class ReplicatedDataSourceBuilder {
    * @return this builder
    */
   public ReplicatedDataSourceBuilder maxWait(Duration time) {
-    maxWait = Waits.positive("maxWait", time);
+    maxWait = SqlWaits.positive("maxWait", time);
     return this;
   }
 

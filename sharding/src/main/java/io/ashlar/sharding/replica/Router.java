@@ -11,9 +11,10 @@ import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Action;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.concurrent.Waits;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
-import io.ashlar.sharding.jdbc.Waits;
+import io.ashlar.sharding.jdbc.SqlWaits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -143,7 +144,7 @@ final class Router {
 
   /** Returns a connection to the primary, and waits for one during a failover. */
   Loan primary(WalPosition position) throws SQLException {
-    Deadline deadline = Waits.atMost(maxWait);
+    Deadline deadline = Waits.within(maxWait);
     while (true) {
       Topology.Primary known = topology.newest();
       if (known != null
@@ -160,7 +161,7 @@ final class Router {
                 .formatted(Math.max(topology.timeline(), position.timeline()), topology.nodes()),
             known == null ? null : known.node().lastFailure);
       }
-      Waits.sleep(POLL);
+      SqlWaits.sleep(POLL);
     }
   }
 
@@ -201,11 +202,11 @@ final class Router {
   private void acquire(int permits, String problem) throws SQLException {
     boolean wasInterrupted = Thread.interrupted(); // The driver ignores an earlier interrupt, too.
     try {
-      if (!writers.tryAcquire(permits, Waits.atMost(maxWait).leftNanos(), TimeUnit.NANOSECONDS)) {
+      if (!writers.tryAcquire(permits, Waits.within(maxWait).leftNanos(), TimeUnit.NANOSECONDS)) {
         throw Errors.unavailable(problem + "=" + maxWait, null);
       }
     } catch (InterruptedException e) {
-      throw Waits.interrupted(e);
+      throw SqlWaits.interrupted(e);
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();
@@ -226,14 +227,14 @@ final class Router {
       action.run();
       giveBack(primary(new WalPosition(topology.system(), old.status().timeline() + 1, 0)));
     } catch (InterruptedException e) {
-      throw Waits.interrupted(e);
+      throw SqlWaits.interrupted(e);
     } finally {
       writers.release(ALL_WRITERS);
     }
   }
 
   private void awaitReplay(WalPosition position) throws SQLException {
-    Deadline deadline = Waits.atMost(maxWait);
+    Deadline deadline = Waits.within(maxWait);
     while (true) {
       List<Node> replicas =
           topology.nodes().stream()
@@ -248,7 +249,7 @@ final class Router {
         throw Errors.unavailable(
             "No switchover: not all replicas have caught up: " + topology.nodes(), null);
       }
-      Waits.sleep(POLL);
+      SqlWaits.sleep(POLL);
     }
   }
 

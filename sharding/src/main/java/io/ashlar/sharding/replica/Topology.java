@@ -1,8 +1,9 @@
 package io.ashlar.sharding.replica;
 
+import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
-import io.ashlar.sharding.jdbc.Waits;
+import io.ashlar.sharding.jdbc.SqlWaits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -70,7 +71,8 @@ final class Topology {
   /** Waits until each node has responded or failed once, so that an old primary is not chosen. */
   void start(Duration maxWait) throws SQLException {
     for (Node node : nodes) {
-      monitors.add(Waits.daemon("ashlar-replicas-" + name + "-" + node.name, () -> monitor(node)));
+      monitors.add(
+          Threads.daemon("ashlar-replicas-" + name + "-" + node.name, () -> monitor(node)));
     }
     monitors.forEach(Thread::start);
     try {
@@ -80,7 +82,7 @@ final class Topology {
             .log("{} starts without knowing all nodes: {}", name, nodes);
       }
     } catch (InterruptedException e) {
-      throw Waits.interrupted(e);
+      throw SqlWaits.interrupted(e);
     }
   }
 
@@ -242,6 +244,6 @@ final class Topology {
   void close() {
     closed = true;
     monitors.forEach(Thread::interrupt);
-    monitors.forEach(Waits::join);
+    monitors.forEach(SqlWaits::join);
   }
 }

@@ -1,7 +1,9 @@
 package io.ashlar.sharding.transaction;
 
+import io.ashlar.resilience.concurrent.FailureLog;
+import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.sharding.jdbc.LifeCycle;
-import io.ashlar.sharding.jdbc.Waits;
+import io.ashlar.sharding.jdbc.SqlWaits;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -24,28 +26,22 @@ final class Recovery {
     if (interval == null) {
       return;
     }
-    Thread thread = Waits.daemon("ashlar-recovery-" + name, () -> repeat(name, interval, pass));
+    Thread thread = Threads.daemon("ashlar-recovery-" + name, () -> repeat(name, interval, pass));
     thread.start();
     lifeCycle.onClose(() -> {
       LockSupport.unpark(thread);
-      Waits.join(thread);
+      SqlWaits.join(thread);
     });
   }
 
   private void repeat(String name, Duration interval, Pass pass) {
-    boolean failing = false;
+    FailureLog failures = new FailureLog(LOG, "The recovery of " + name, Throwable::toString);
     while (!lifeCycle.isClosed()) {
       try {
         pass.run();
-        failing = false;
+        failures.succeeded();
       } catch (SQLException | RuntimeException | Error e) {
-        if (!failing) {
-          LOG.atWarn()
-              .addKeyValue("name", name)
-              .setCause(e)
-              .log("The recovery of {} has failed, and is retried", name);
-        }
-        failing = true;
+        failures.failed(e);
       }
       Thread.interrupted(); // A step may have left the flag set.
       if (!lifeCycle.isClosed()) {

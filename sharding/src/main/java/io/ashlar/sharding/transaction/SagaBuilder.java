@@ -6,7 +6,7 @@ import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.sharding.jdbc.Errors;
-import io.ashlar.sharding.jdbc.Waits;
+import io.ashlar.sharding.jdbc.SqlWaits;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
@@ -91,7 +91,10 @@ public final class SagaBuilder {
   public SagaBuilder waitingStep(
       String step, Duration interval, WaitingAction action, RemoteAction compensation) {
     return add(
-        step, requireNonNull(action, "action"), compensation, Waits.positive("interval", interval));
+        step,
+        requireNonNull(action, "action"),
+        compensation,
+        SqlWaits.positive("interval", interval));
   }
 
   private SagaBuilder add(
@@ -189,7 +192,7 @@ public final class SagaBuilder {
    * @return this builder
    */
   public SagaBuilder lease(Duration time) {
-    lease = Waits.positive("lease", time);
+    lease = SqlWaits.positive("lease", time);
     return this;
   }
 
@@ -200,7 +203,7 @@ public final class SagaBuilder {
    * @return this builder
    */
   public SagaBuilder retention(Duration time) {
-    retention = Waits.positive("retention", time);
+    retention = SqlWaits.positive("retention", time);
     return this;
   }
 

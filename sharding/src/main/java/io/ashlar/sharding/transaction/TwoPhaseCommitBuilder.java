@@ -2,7 +2,7 @@ package io.ashlar.sharding.transaction;
 
 import static java.util.Objects.requireNonNull;
 
-import io.ashlar.sharding.jdbc.Waits;
+import io.ashlar.sharding.jdbc.SqlWaits;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -55,7 +55,7 @@ public final class TwoPhaseCommitBuilder {
    * @return this builder
    */
   public TwoPhaseCommitBuilder timeout(Duration time) {
-    timeout = Waits.positive("timeout", time);
+    timeout = SqlWaits.positive("timeout", time);
     return this;
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer.proxy;
 
+import io.ashlar.resilience.concurrent.Threads;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
@@ -41,15 +42,14 @@ final class ConfigWatch {
   /** Starts a thread that checks the file every second. */
   void start() {
     Thread thread =
-        new Thread(
+        Threads.daemon(
+            "ashlar-proxy-config",
             () -> {
               while (proxy.isOpen()) {
                 LockSupport.parkNanos(PAUSE_NANOS);
                 check(false);
               }
-            },
-            "ashlar-proxy-config");
-    thread.setDaemon(true);
+            });
     thread.start();
   }
 

@@ -3,6 +3,7 @@ package io.ashlar.loadbalancer.proxy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ashlar.resilience.concurrent.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,11 +20,7 @@ final class Demonstration implements AutoCloseable {
 
   private final List<HttpServer> servers = new ArrayList<>();
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "ashlar-proxy-demonstration");
-        thread.setDaemon(true);
-        return thread;
-      });
+      Executors.newCachedThreadPool(Threads.daemonFactory("ashlar-proxy-demonstration"));
 
   Demonstration() throws IOException {
     for (int millis : MILLIS) {

@@ -6,6 +6,7 @@ import io.ashlar.loadbalancer.proxy.config.Settings;
 import io.ashlar.loadbalancer.proxy.config.Transport;
 import io.ashlar.loadbalancer.proxy.log.AccessLog;
 import io.ashlar.loadbalancer.proxy.relay.Engine;
+import io.ashlar.resilience.concurrent.Threads;
 import io.netty.channel.EventLoopGroup;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -104,16 +105,15 @@ final class WarmUp {
 
   private static Thread start(String name, Task task) {
     Thread thread =
-        new Thread(
+        Threads.daemon(
+            "ashlar-warm-up-" + name,
             () -> {
               try {
                 task.run();
               } catch (IOException e) {
                 LOG.debug("the warm-up has ended", e);
               }
-            },
-            "ashlar-warm-up-" + name);
-    thread.setDaemon(true);
+            });
     thread.start();
     return thread;
   }

@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer.proxy.log;
 
+import io.ashlar.resilience.concurrent.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -53,8 +54,7 @@ public final class AccessLog implements AutoCloseable {
     if (out == null) {
       writer = null;
     } else {
-      writer = new Thread(() -> write(out), "ashlar-proxy-access-log");
-      writer.setDaemon(true);
+      writer = Threads.daemon("ashlar-proxy-access-log", () -> write(out));
       writer.start();
     }
   }

@@ -1,4 +1,4 @@
-package io.ashlar.raft.client;
+package io.ashlar.resilience.concurrent;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the application's callbacks, usually one after the other. If a callback blocks, another
  * thread takes over the queue, so one caller cannot stall the others. Thread-safe.
  */
-public final class Callbacks implements Executor {
+public final class CallbackExecutor implements Executor {
   /** The interval at which the owner calls {@link #check}. */
   public static final long CHECK_MILLIS = 50;
 
@@ -35,7 +35,7 @@ public final class Callbacks implements Executor {
    *
    * @param given runs one task at a time; null for daemon threads that end when they are idle
    */
-  public Callbacks(String name, @Nullable Executor given) {
+  public CallbackExecutor(String name, @Nullable Executor given) {
     isElastic = given == null;
     threads =
         given != null
@@ -46,14 +46,7 @@ public final class Callbacks implements Executor {
                 1,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                work -> daemon(work, name + "-callbacks"));
-  }
-
-  /** Returns a daemon thread that inherits no thread-locals. */
-  public static Thread daemon(Runnable work, String name) {
-    Thread thread = new Thread(null, work, name, 0, false);
-    thread.setDaemon(true);
-    return thread;
+                Threads.daemonFactory(name + "-callbacks"));
   }
 
   @Override
@@ -81,6 +74,10 @@ public final class Callbacks implements Executor {
       Runnable next = queue.poll();
       if (next != null) {
         next.run();
+        if (isElastic) {
+          // The thread is ours, so an interrupt was meant only for that callback.
+          boolean unused = Thread.interrupted();
+        }
       } else if (worker.compareAndSet(token, null) && !queue.isEmpty()) {
         worker.compareAndSet(null, token);
       }

@@ -1,4 +1,4 @@
-package io.ashlar.rpc.call;
+package io.ashlar.resilience.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** The pool that JDK 17 uses, on any JDK. */
 @Timeout(60)
-class PlatformThreadsTest {
-  private final CallThreads pool = new CallThreads("test", null);
+class ElasticExecutorTest {
+  private final ElasticExecutor pool = new ElasticExecutor("test", null);
 
   @AfterEach
   void close() {
@@ -78,5 +78,33 @@ class PlatformThreadsTest {
 
     thread.join();
     assertThatThrownBy(this::runOne).isInstanceOf(RejectedExecutionException.class);
+  }
+
+  @Test
+  void oneDispatchRunsAWholeBatch() throws InterruptedException {
+    CountDownLatch remaining = new CountDownLatch(1_000);
+    try (ElasticExecutor executor = ElasticExecutor.create("batch")) {
+      for (int i = 0; i < 1_000; i++) {
+        executor.add(remaining::countDown);
+      }
+      assertThat(remaining.getCount()).isEqualTo(1_000);
+
+      assertThat(executor.dispatch()).isTrue();
+
+      remaining.await();
+    }
+  }
+
+  @Test
+  void taskIsRejectedIfNoThreadCanBeStarted() {
+    try (ElasticExecutor exhausted =
+        new ElasticExecutor(
+            "exhausted",
+            task -> {
+              throw new OutOfMemoryError();
+            })) {
+      assertThatThrownBy(() -> exhausted.execute(() -> {}))
+          .isInstanceOf(RejectedExecutionException.class);
+    }
   }
 }

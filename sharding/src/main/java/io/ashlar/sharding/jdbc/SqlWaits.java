@@ -1,15 +1,14 @@
 package io.ashlar.sharding.jdbc;
 
-import io.ashlar.resilience.Deadline;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Waiting, threads, and the checks of options about time. */
-public final class Waits {
+/** Waiting that reports an interrupt as JDBC does, and the checks of options about time. */
+public final class SqlWaits {
   private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
-  private Waits() {}
+  private SqlWaits() {}
 
   /** Sleeps. An interrupt ends the operation, and its flag stays set. */
   public static void sleep(Duration time) throws SQLException {
@@ -24,18 +23,6 @@ public final class Waits {
   public static SQLException interrupted(InterruptedException cause) {
     Thread.currentThread().interrupt();
     return new SQLException("Interrupted while waiting", "57014", cause);
-  }
-
-  /** Returns the end of a wait, which is no later than the caller's deadline. */
-  public static Deadline atMost(Duration time) {
-    return Deadline.after(time).orEarlier(Deadline.current());
-  }
-
-  /** Returns an unstarted daemon thread that inherits no thread-locals. */
-  public static Thread daemon(String name, Runnable task) {
-    Thread thread = new Thread(null, task, name, 0, false);
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Waits some seconds for a thread to end. */

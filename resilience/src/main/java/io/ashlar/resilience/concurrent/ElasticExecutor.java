@@ -1,4 +1,4 @@
-package io.ashlar.rpc.call;
+package io.ashlar.resilience.concurrent;
 
 import java.util.Deque;
 import java.util.Queue;
@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * The default threads for handlers and callbacks, which may block: virtual threads on JDK 21 and
- * later, and otherwise a pool that grows on demand.
+ * An executor for handlers and callbacks, which may block: virtual threads on JDK 21 and later, and
+ * otherwise a pool that grows on demand.
  *
  * <p><b>Batches.</b> Waking a thread costs more than a short handler. So a connection {@linkplain
  * #add adds} all calls that it has read and {@linkplain #dispatch dispatches} them once, and a
@@ -26,15 +26,15 @@ import org.slf4j.MDC;
  *
  * <p><b>No task waits for another one.</b> While tasks are queued, one thread is always on its way
  * to them: a thread summons the next one before it runs a task. So short tasks share a few threads,
- * and each task that blocks gets its own. The server's limits on calls bound their number.
+ * and each task that blocks gets its own. The owner must limit the number of tasks.
  *
  * <p><b>Isolation.</b> Threads inherit no thread-locals. Each task begins without an interrupt,
  * with an empty MDC, and with the context class loader of the thread that created the pool.
  *
  * <p>Thread-safe.
  */
-public final class CallThreads implements Executor, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(CallThreads.class);
+public final class ElasticExecutor implements Executor, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ElasticExecutor.class);
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** Virtual threads are not preempted, so one that always finds work must yield its carrier. */
@@ -60,26 +60,14 @@ public final class CallThreads implements Executor, AutoCloseable {
   private final AtomicInteger started = new AtomicInteger();
   private volatile boolean closed;
 
-  CallThreads(String name, @Nullable ThreadFactory virtualThreads) {
+  ElasticExecutor(String name, @Nullable ThreadFactory virtualThreads) {
     this.name = name;
     this.virtualThreads = virtualThreads;
   }
 
   /** Returns an executor whose threads have names that begin with the given one. */
-  public static CallThreads create(String name) {
-    return new CallThreads(name, virtualThreads(name));
-  }
-
-  private static @Nullable ThreadFactory virtualThreads(String name) {
-    try {
-      Class<?> type = Class.forName("java.lang.Thread$Builder");
-      Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
-      type.getMethod("inheritInheritableThreadLocals", boolean.class).invoke(builder, false);
-      type.getMethod("name", String.class).invoke(builder, name + "-virtual");
-      return (ThreadFactory) type.getMethod("factory").invoke(builder);
-    } catch (ReflectiveOperationException absentOrPreview) {
-      return null;
-    }
+  public static ElasticExecutor create(String name) {
+    return new ElasticExecutor(name, Threads.virtualFactory(name + "-virtual"));
   }
 
   @Override
@@ -91,7 +79,7 @@ public final class CallThreads implements Executor, AutoCloseable {
   }
 
   /** Queues a task, which may not run before the next {@link #dispatch}. */
-  void add(Runnable task) {
+  public void add(Runnable task) {
     if (closed) {
       throw new RejectedExecutionException(name + " is closed");
     }
@@ -102,7 +90,7 @@ public final class CallThreads implements Executor, AutoCloseable {
    * Ensures that a thread is on its way to the queued tasks. Returns false if none can be started;
    * the tasks then wait for the running threads or the next dispatch.
    */
-  boolean dispatch() {
+  public boolean dispatch() {
     if (isThreadComing.get() || tasks.isEmpty() || !isThreadComing.compareAndSet(false, true)) {
       return true;
     }
@@ -125,9 +113,7 @@ public final class CallThreads implements Executor, AutoCloseable {
     if (virtualThreads != null) {
       return virtualThreads.newThread(this::runTasks);
     }
-    Thread thread = new Thread(null, this::work, name + "-" + started.incrementAndGet(), 0, false);
-    thread.setDaemon(true);
-    return thread;
+    return Threads.daemon(name + "-" + started.incrementAndGet(), this::work);
   }
 
   private void work() {
