@@ -697,7 +697,7 @@
               <!-- Applications and the starter, which are no modules. -->
               <skippedModules>ashlar-benchmarks,ashlar-spring-boot-starter,ashlar-examples-.*</skippedModules>
               <!-- Exported to other modules of Ashlar alone. -->
-              <excludePackageNames>io.ashlar.cache.task,io.ashlar.messaging.engine,io.ashlar.messaging.format,io.ashlar.resilience.call,io.ashlar.resilience.concurrent,io.ashlar.sharding.jdbc,io.ashlar.sharding.plan,io.ashlar.sharding.sql,io.ashlar.storage.log.file,io.ashlar.storage.log.record</excludePackageNames>
+              <excludePackageNames>io.ashlar.cache.task,io.ashlar.messaging.engine,io.ashlar.messaging.format,io.ashlar.resilience.call,io.ashlar.resilience.concurrent,io.ashlar.resilience.meter,io.ashlar.sharding.jdbc,io.ashlar.sharding.plan,io.ashlar.sharding.sql,io.ashlar.storage.log.file,io.ashlar.storage.log.record</excludePackageNames>
             </configuration>
           </execution>
         </executions>

@@ -41,4 +41,11 @@ module io.ashlar.resilience {
       io.ashlar.raft,
       io.ashlar.rpc,
       io.ashlar.sharding;
+  exports io.ashlar.resilience.meter to
+      io.ashlar.coordination,
+      io.ashlar.kv,
+      io.ashlar.messaging,
+      io.ashlar.raft,
+      io.ashlar.rpc,
+      io.ashlar.sharding;
 }

@@ -7,6 +7,7 @@
   </appender>
   <!-- Its tests break callbacks by the thousand. -->
   <logger name="io.ashlar.resilience" level="OFF"/>
+  <logger name="io.ashlar.resilience.meter" level="WARN"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

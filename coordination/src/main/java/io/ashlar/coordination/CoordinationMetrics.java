@@ -1,11 +1,11 @@
 package io.ashlar.coordination;
 
+import io.ashlar.resilience.meter.MeterSet;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
@@ -17,6 +17,7 @@ public final class CoordinationMetrics implements MeterBinder {
   private static final String PREFIX = "ashlar.coordination.";
 
   private final LockProvider source;
+  private final Tags tags;
 
   /**
    * Creates a binder.
@@ -25,36 +26,35 @@ public final class CoordinationMetrics implements MeterBinder {
    */
   public CoordinationMetrics(LockProvider source) {
     this.source = Objects.requireNonNull(source, "source");
+    this.tags = Tags.of("name", source.name());
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    if (registry.find(PREFIX + "outages").tag("name", source.name()).meter() != null) {
-      throw new IllegalArgumentException(
-          "name=" + source.name() + " is measured already: use CoordinationOptions.withName");
-    }
-    List<Meter> meters =
-        List.of(
-            gauge(registry, "outages", CoordinationStats::outages),
-            gauge(registry, "locks.held", CoordinationStats::locksHeld),
-            counter(registry, "failures", CoordinationStats::failures),
-            counter(registry, "locks.acquired", CoordinationStats::locksAcquired),
-            counter(registry, "locks.lost", CoordinationStats::locksLost),
-            counter(registry, "configs.rejected", CoordinationStats::configsRejected));
-    source.onClose(() -> meters.forEach(registry::remove));
+    MeterSet meters = new MeterSet(registry);
+    gauge(meters, "outages", CoordinationStats::outages);
+    gauge(meters, "locks.held", CoordinationStats::locksHeld);
+    counter(meters, "failures", CoordinationStats::failures);
+    counter(meters, "locks.acquired", CoordinationStats::locksAcquired);
+    counter(meters, "locks.lost", CoordinationStats::locksLost);
+    counter(meters, "configs.rejected", CoordinationStats::configsRejected);
+    source.onClose(meters::remove);
   }
 
-  private Meter gauge(
-      MeterRegistry registry, String name, ToDoubleFunction<CoordinationStats> value) {
-    return Gauge.builder(PREFIX + name, source, open -> value.applyAsDouble(open.stats()))
-        .tag("name", source.name())
-        .register(registry);
+  private void gauge(MeterSet meters, String name, ToDoubleFunction<CoordinationStats> value) {
+    meters.add(
+        PREFIX + name,
+        tags,
+        Gauge.builder(PREFIX + name, source, open -> value.applyAsDouble(open.stats())).tags(tags)
+            ::register);
   }
 
-  private Meter counter(
-      MeterRegistry registry, String name, ToDoubleFunction<CoordinationStats> value) {
-    return FunctionCounter.builder(PREFIX + name, source, open -> value.applyAsDouble(open.stats()))
-        .tag("name", source.name())
-        .register(registry);
+  private void counter(MeterSet meters, String name, ToDoubleFunction<CoordinationStats> value) {
+    meters.add(
+        PREFIX + name,
+        tags,
+        FunctionCounter.builder(PREFIX + name, source, open -> value.applyAsDouble(open.stats()))
+                .tags(tags)
+            ::register);
   }
 }

@@ -20,6 +20,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.raft.map",
         "io.ashlar.resilience",
         "io.ashlar.resilience.concurrent",
+        "io.ashlar.resilience.meter",
         "io.ashlar.resilience.retry",
         "io.lettuce.core..",
         "io.micrometer.core..",

@@ -280,8 +280,7 @@ class EverydayTroubleTest {
                 .functionCounter()
                 .count())
         .isZero();
-    assertThatThrownBy(() -> new CoordinationMetrics(other).bindTo(meters))
-        .hasMessageContaining("withName");
+
     coordinator.close();
     other.close();
     assertThat(meters.getMeters()).isEmpty();

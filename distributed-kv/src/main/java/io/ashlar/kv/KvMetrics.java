@@ -4,13 +4,13 @@ import io.ashlar.kv.coordinator.KvStats;
 import io.ashlar.kv.coordinator.OperationKind;
 import io.ashlar.kv.node.KvRuntime;
 import io.ashlar.network.Cluster;
+import io.ashlar.resilience.meter.MeterSet;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.micrometer.core.instrument.search.Search;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -52,50 +52,50 @@ public final class KvMetrics implements MeterBinder {
   public void bindTo(MeterRegistry registry) {
     Cluster cluster = runtime.settings.cluster();
     Tags tags = freeTags(registry, cluster);
-    runtime.onClose(() -> remove(registry, tags));
+    MeterSet meters = new MeterSet(registry);
+    runtime.onClose(meters::remove);
     for (OperationKind kind : OperationKind.values()) {
-      bindCalls(registry, tags.and("call", lowerCase(kind)), kind);
+      bindCalls(meters, tags.and("call", lowerCase(kind)), kind);
     }
+    gauge(meters, tags, "inflight", "Calls in progress", r -> r.coordinator().admission.inFlight());
+    gauge(meters, tags, "connected", "Other nodes with a connection", KvRuntime::connected);
+    gauge(meters, tags, "members", "Nodes of the cluster", r -> r.topology().members().size());
     gauge(
-        registry, tags, "inflight", "Calls in progress", r -> r.coordinator().admission.inFlight());
-    gauge(registry, tags, "connected", "Other nodes with a connection", KvRuntime::connected);
-    gauge(registry, tags, "members", "Nodes of the cluster", r -> r.topology().members().size());
-    gauge(
-        registry,
+        meters,
         tags,
         "moving",
         "Whether partitions are moving",
         r -> r.topology().isMoving() ? 1 : 0);
-    gauge(registry, tags, "memory.used", "Bytes of the memory budget in use", r -> r.budget.used());
-    gauge(registry, tags, "memory.limit", "Bytes of the memory budget", r -> r.budget.limit());
-    counter(registry, tags, "repairs", "Repairs by reads", r -> r.coordinator().stats.repairs());
+    gauge(meters, tags, "memory.used", "Bytes of the memory budget in use", r -> r.budget.used());
+    gauge(meters, tags, "memory.limit", "Bytes of the memory budget", r -> r.budget.limit());
+    counter(meters, tags, "repairs", "Repairs by reads", r -> r.coordinator().stats.repairs());
     if (!cluster.isClient()) {
       gauge(
-          registry,
+          meters,
           tags,
           "readable",
           "Whether the node serves",
           r -> r.state() == NodeState.SERVING ? 1 : 0);
       gauge(
-          registry,
+          meters,
           tags,
           "tombstones",
           "Tombstones that are not purged yet",
           r -> r.server().tombstones());
       gauge(
-          registry,
+          meters,
           tags,
           "diverged",
           "Shards that differ from another replica beyond repair",
           r -> r.server().divergedShards());
       counter(
-          registry,
+          meters,
           tags,
           "antientropy.bytes",
           "Bytes exchanged to compare and copy",
           r -> r.server().stats.repairBytes.sum());
       counter(
-          registry,
+          meters,
           tags,
           "antientropy.cells",
           "Cells taken from other replicas",
@@ -116,58 +116,57 @@ public final class KvMetrics implements MeterBinder {
   }
 
   private void gauge(
-      MeterRegistry registry,
+      MeterSet meters,
       Tags tags,
       String name,
       String description,
       ToDoubleFunction<KvRuntime> value) {
-    Gauge.builder(PREFIX + name, runtime, value)
-        .tags(tags)
-        .description(description)
-        .register(registry);
+    meters.add(
+        PREFIX + name,
+        tags,
+        Gauge.builder(PREFIX + name, runtime, value).tags(tags).description(description)::register);
   }
 
   private void counter(
-      MeterRegistry registry,
+      MeterSet meters,
       Tags tags,
       String name,
       String description,
       ToDoubleFunction<KvRuntime> value) {
-    FunctionCounter.builder(PREFIX + name, runtime, value)
-        .tags(tags)
-        .description(description)
-        .register(registry);
-  }
-
-  /** A registry ignores a second meter of the same name, such as that of a restarted node. */
-  private static void remove(MeterRegistry registry, Tags tags) {
-    Search.in(registry)
-        .name(name -> name.startsWith(PREFIX))
-        .tags(tags)
-        .meters()
-        .forEach(registry::remove);
+    meters.add(
+        PREFIX + name,
+        tags,
+        FunctionCounter.builder(PREFIX + name, runtime, value).tags(tags).description(description)
+            ::register);
   }
 
   private static String lowerCase(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
-  private void bindCalls(MeterRegistry registry, Tags tags, OperationKind kind) {
+  private void bindCalls(MeterSet meters, Tags tags, OperationKind kind) {
     KvStats stats = runtime.coordinator().stats;
     for (KvStats.Outcome outcome : KvStats.Outcome.values()) {
-      FunctionCounter.builder(PREFIX + "calls", stats, s -> s.count(kind, outcome))
-          .tags(tags.and("outcome", lowerCase(outcome)))
-          .description("Calls that have ended")
-          .register(registry);
+      Tags all = tags.and("outcome", lowerCase(outcome));
+      meters.add(
+          PREFIX + "calls",
+          all,
+          FunctionCounter.builder(PREFIX + "calls", stats, s -> s.count(kind, outcome))
+                  .tags(all)
+                  .description("Calls that have ended")
+              ::register);
     }
     Timer duration =
-        Timer.builder(PREFIX + "duration")
-            .tags(tags)
-            .description("Calls that have ended")
-            .serviceLevelObjectives(BUCKETS)
-            .register(registry);
+        meters.add(
+            PREFIX + "duration",
+            tags,
+            Timer.builder(PREFIX + "duration")
+                    .tags(tags)
+                    .description("Calls that have ended")
+                    .serviceLevelObjectives(BUCKETS)
+                ::register);
     stats.addTimer((ended, nanos) -> {
-      if (ended == kind) {
+      if (ended == kind && duration != null) {
         duration.record(nanos, TimeUnit.NANOSECONDS);
       }
     });

@@ -18,6 +18,8 @@ import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the counts of a balancer as Micrometer meters. Each meter has the tag {@code name}, and
@@ -46,10 +48,13 @@ import java.util.function.ToDoubleFunction;
  * <p>Meters read existing counts when they are scraped, so they cost a call nothing. They follow
  * the endpoints that join and leave. Closing the balancer removes them, and so does binding another
  * balancer with the same name to the same registry: the meters always show the latest one.
+ * Replacing those of an open balancer logs a warning.
  *
  * <p>Requires {@code io.micrometer:micrometer-core}, an optional dependency. Thread-safe.
  */
 public final class LoadBalancerMetrics implements MeterBinder {
+  private static final Logger LOG = LoggerFactory.getLogger(LoadBalancerMetrics.class);
+
   private static final String PREFIX = "ashlar.loadbalancer.";
 
   /** The current meters by registry and by tags. Guarded by its own monitor. */
@@ -86,6 +91,12 @@ public final class LoadBalancerMetrics implements MeterBinder {
           BINDINGS.computeIfAbsent(registry, any -> new HashMap<>()).put(tags, binding);
       if (former != null) {
         former.remove();
+        LOG.atWarn()
+            .addKeyValue("name", balancer.name())
+            .log(
+                "{} replaces the meters of a balancer that is still open; to measure both,"
+                    + " give each a name of its own",
+                balancer.name());
       }
     }
     binding.add(balancer, registry);

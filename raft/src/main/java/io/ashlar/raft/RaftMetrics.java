@@ -2,18 +2,18 @@ package io.ashlar.raft;
 
 import io.ashlar.raft.engine.NodeRuntime;
 import io.ashlar.raft.wire.MemberReport;
+import io.ashlar.resilience.meter.MeterSet;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a member as Micrometer meters.
@@ -63,42 +63,49 @@ public final class RaftMetrics implements MeterBinder {
   public void bindTo(MeterRegistry registry) {
     NodeRuntime runtime = node.runtime();
     Tags tags = Tags.of("name", node.name(), "cluster", runtime.settings().cluster().name());
-    List<Meter> meters =
-        List.of(
-            gauge(registry, "leader", tags, n -> n.status().isLeader() ? 1 : 0),
-            gauge(registry, "leader.known", tags, n -> n.status().leader().isPresent() ? 1 : 0),
-            gauge(registry, "members.reached", tags, NodeRuntime::membersReached),
-            gauge(registry, "voter", tags, n -> n.status().isVoter() ? 1 : 0),
-            gauge(registry, "failed", tags, n -> n.failure() == null ? 0 : 1),
-            gauge(registry, "term", tags, n -> n.status().term()),
-            gauge(registry, "index", tags.and("of", "last"), n -> n.status().lastIndex()),
-            gauge(registry, "index", tags.and("of", "committed"), n -> n.status().commitIndex()),
-            gauge(registry, "index", tags.and("of", "applied"), n -> n.status().appliedIndex()),
-            FunctionCounter.builder(PREFIX + "candidacies", runtime, NodeRuntime::candidacies)
+    MeterSet meters = new MeterSet(registry);
+    gauge(meters, "leader", tags, n -> n.status().isLeader() ? 1 : 0);
+    gauge(meters, "leader.known", tags, n -> n.status().leader().isPresent() ? 1 : 0);
+    gauge(meters, "members.reached", tags, NodeRuntime::membersReached);
+    gauge(meters, "voter", tags, n -> n.status().isVoter() ? 1 : 0);
+    gauge(meters, "failed", tags, n -> n.failure() == null ? 0 : 1);
+    gauge(meters, "term", tags, n -> n.status().term());
+    gauge(meters, "index", tags.and("of", "last"), n -> n.status().lastIndex());
+    gauge(meters, "index", tags.and("of", "committed"), n -> n.status().commitIndex());
+    gauge(meters, "index", tags.and("of", "applied"), n -> n.status().appliedIndex());
+    meters.add(
+        PREFIX + "candidacies",
+        tags,
+        FunctionCounter.builder(PREFIX + "candidacies", runtime, NodeRuntime::candidacies)
                 .tags(tags)
                 .description("Elections in which this member was a candidate")
-                .register(registry),
-            FunctionCounter.builder(PREFIX + "commands", runtime, NodeRuntime::commandsApplied)
+            ::register);
+    meters.add(
+        PREFIX + "commands",
+        tags,
+        FunctionCounter.builder(PREFIX + "commands", runtime, NodeRuntime::commandsApplied)
                 .tags(tags)
                 .description("Commands that the state machine has applied")
-                .register(registry));
+            ::register);
     Map<String, Meter> lags = new ConcurrentHashMap<>();
     runtime.onMembers(names -> {
+      if (meters.isReplaced()) {
+        return;
+      }
       lags.entrySet()
-          .removeIf(lag -> !names.contains(lag.getKey()) && remove(registry, lag.getValue()));
+          .removeIf(lag -> !names.contains(lag.getKey()) && remove(meters, lag.getValue()));
       for (String name : names) {
         lags.computeIfAbsent(
             name,
             member ->
-                gauge(registry, "follower.lag", tags.and("member", member), n -> lag(n, member)));
+                gauge(meters, "follower.lag", tags.and("member", member), n -> lag(n, member)));
       }
     });
-    runtime.onClose(
-        () -> Stream.concat(meters.stream(), lags.values().stream()).forEach(registry::remove));
+    runtime.onClose(meters::remove);
   }
 
-  private static boolean remove(MeterRegistry registry, Meter meter) {
-    registry.remove(meter);
+  private static boolean remove(MeterSet meters, Meter meter) {
+    meters.remove(meter);
     return true;
   }
 
@@ -110,8 +117,11 @@ public final class RaftMetrics implements MeterBinder {
         .orElse(0);
   }
 
-  private Meter gauge(
-      MeterRegistry registry, String name, Tags tags, ToDoubleFunction<NodeRuntime> value) {
-    return Gauge.builder(PREFIX + name, node.runtime(), value).tags(tags).register(registry);
+  private @Nullable Meter gauge(
+      MeterSet meters, String name, Tags tags, ToDoubleFunction<NodeRuntime> value) {
+    return meters.add(
+        PREFIX + name,
+        tags,
+        Gauge.builder(PREFIX + name, node.runtime(), value).tags(tags)::register);
   }
 }

@@ -14,6 +14,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "org.slf4j..",
         "io.ashlar.resilience",
         "io.ashlar.resilience.concurrent",
+        "io.ashlar.resilience.meter",
         "io.micrometer.core..",
         "io.ashlar.network",
         "io.ashlar.network.bytes",

@@ -1,5 +1,6 @@
 package io.ashlar.rpc;
 
+import io.ashlar.resilience.meter.MeterSet;
 import io.ashlar.rpc.call.CallStats;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -110,17 +111,17 @@ public final class RpcMetrics implements MeterBinder {
   public void bindTo(MeterRegistry registry) {
     MeterSet meters = new MeterSet(registry);
     if (client != null) {
-      client.engine().follow(new Binding(registry, meters, "ashlar.rpc.client.", tags)::add);
+      client.engine().follow(new Binding(meters, "ashlar.rpc.client.", tags)::add);
       client.onClose(meters::remove);
     }
     if (server != null) {
-      server.engine().follow(new Binding(registry, meters, "ashlar.rpc.server.", tags)::add);
+      server.engine().follow(new Binding(meters, "ashlar.rpc.server.", tags)::add);
       server.onClose(meters::remove);
     }
   }
 
   /** Registers the meters of the methods of one client or server. */
-  private record Binding(MeterRegistry registry, MeterSet meters, String prefix, Tags common) {
+  private record Binding(MeterSet meters, String prefix, Tags common) {
     void add(String method, CallStats stats) {
       Tags tags = common.and("method", method);
       count("calls", tags.and("code", "ok"), ENDED, stats, s -> s.count(null));
@@ -135,7 +136,7 @@ public final class RpcMetrics implements MeterBinder {
               .tags(tags)
               .description(ENDED)
               .serviceLevelObjectives(BUCKETS);
-      Timer duration = meters.add(prefix + "duration", tags, () -> histogram.register(registry));
+      Timer duration = meters.add(prefix + "duration", tags, histogram::register);
       if (duration == null) {
         return;
       }
@@ -170,8 +171,7 @@ public final class RpcMetrics implements MeterBinder {
         ToDoubleFunction<CallStats> value) {
       FunctionCounter.Builder<CallStats> meter =
           FunctionCounter.builder(prefix + name, stats, value);
-      meters.add(
-          prefix + name, tags, () -> meter.tags(tags).description(description).register(registry));
+      meters.add(prefix + name, tags, meter.tags(tags).description(description)::register);
     }
   }
 }

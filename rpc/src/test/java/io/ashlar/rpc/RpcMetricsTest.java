@@ -11,6 +11,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.network.TcpTransport;
+import io.ashlar.resilience.meter.MeterSet;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Timer;

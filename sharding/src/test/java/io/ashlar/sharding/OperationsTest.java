@@ -201,7 +201,6 @@ class OperationsTest extends AccountsFixture {
     assertThat(registry.getMeters())
         .hasSize(4)
         .allMatch(meter -> meter.measure().iterator().next().getValue() >= 0);
-    assertThatThrownBy(() -> metrics.bindTo(registry)).hasMessageContaining("another name");
     assertThat(older.unwrap(ShardedDataSource.class).getLoginTimeout()).isZero();
     assertThatThrownBy(() -> older.unwrap(String.class)).isInstanceOf(SQLException.class);
     assertRejected(() -> older.getConnection("a", "b"), "pools");

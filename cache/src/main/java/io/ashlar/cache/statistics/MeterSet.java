@@ -7,11 +7,16 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The meters of one object in one registry. Thread-safe. */
 public final class MeterSet {
+  private static final Logger LOG = LoggerFactory.getLogger(MeterSet.class);
+
   private final MeterRegistry registry;
   private final Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
+  private boolean hasWarned;
 
   public MeterSet(MeterRegistry registry) {
     this.registry = registry;
@@ -19,7 +24,17 @@ public final class MeterSet {
 
   /** Registers a meter in place of its predecessor, which Micrometer would otherwise keep. */
   public synchronized void add(String name, Tags tags, Supplier<Meter> registration) {
-    registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
+    Meter predecessor =
+        registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
+    if (predecessor != null && !hasWarned) {
+      hasWarned = true;
+      LOG.atWarn()
+          .addKeyValue("meter", predecessor.getId())
+          .log(
+              "{} replaces the meter of an object that is still open; to measure both,"
+                  + " give each a name of its own",
+              predecessor.getId());
+    }
     own.add(registration.get());
   }
 

@@ -8,6 +8,7 @@ import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.outbox.OutboxBacklog;
 import io.ashlar.messaging.task.TaskBacklog;
 import io.ashlar.messaging.task.TaskQueue;
+import io.ashlar.resilience.meter.MeterSet;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -142,24 +143,13 @@ public final class MessagingMetrics implements MeterBinder {
     return new MessagingMetrics(Tags.of(additional).and(tags), onClose, definitions);
   }
 
-  /**
-   * {@inheritDoc}
-   *
-   * @throws IllegalStateException if the registry has the meters of an open object with this name
-   *     and these tags
-   */
   @Override
   public void bindTo(MeterRegistry registry) {
-    if (registry.find(PREFIX + definitions.get(0).name()).tags(tags).meters().stream()
-        .anyMatch(meter -> meter.getId().getTags().size() == tags.stream().count())) {
-      throw new IllegalStateException(
-          "the registry already has meters with the tags "
-              + tags
-              + ": choose another name, or add tags");
+    MeterSet meters = new MeterSet(registry);
+    for (Definition definition : definitions) {
+      meters.add(PREFIX + definition.name(), tags, target -> register(target, definition));
     }
-    List<Meter> meters =
-        definitions.stream().map(definition -> register(registry, definition)).toList();
-    onClose.accept(() -> meters.forEach(registry::remove));
+    onClose.accept(meters::remove);
   }
 
   /** The function captures the definition, which the registry alone would hold only weakly. */

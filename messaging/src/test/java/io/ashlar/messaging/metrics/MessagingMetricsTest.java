@@ -2,7 +2,6 @@ package io.ashlar.messaging.metrics;
 
 import static io.ashlar.messaging.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.messaging.Fixture;
@@ -84,8 +83,7 @@ class MessagingMetricsTest {
           assertThat(page).contains("`" + meter.getId().getName() + "`");
           eventually(() -> assertThat(meter.measure().iterator().next().getValue()).isZero());
         });
-    assertThatIllegalStateException()
-        .isThrownBy(() -> MessagingMetrics.of(outbox).bindTo(registry));
+
     MessagingMetrics.of(outbox).withTags(Tags.of("shard", "2")).bindTo(registry);
     outbox.close();
     inbox.close();

@@ -14,6 +14,7 @@ import io.ashlar.resilience.hedge.Hedge;
 import io.ashlar.resilience.keyed.KeyedLimiter;
 import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.resilience.limiter.RateLimiter;
+import io.ashlar.resilience.meter.MeterSet;
 import io.ashlar.resilience.pipeline.CallRejected;
 import io.ashlar.resilience.redis.RedisLimiter;
 import io.ashlar.resilience.registry.Registry;
@@ -27,7 +28,6 @@ import io.ashlar.resilience.shedding.ShedReason;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
@@ -89,14 +89,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Meters read existing counts when they are scraped, so they cost a call nothing. They do not
  * keep a guard alive.
  *
- * <p>Two guards of one kind need different names: binding a second one with the same name fails. A
- * guard that a {@code Registry} creates again replaces the old one. Requires {@code
- * io.micrometer:micrometer-core}, an optional dependency. Thread-safe.
+ * <p>Two guards of one kind need different names: binding a second one with the same name replaces
+ * the meters of the first, and logs a warning. A guard that a {@code Registry} creates again
+ * replaces the old one. Requires {@code io.micrometer:micrometer-core}, an optional dependency.
+ * Thread-safe.
  */
 public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   private static final String PREFIX = "ashlar.resilience.";
 
-  private final List<Consumer<? super MeterRegistry>> bindings = new CopyOnWriteArrayList<>();
+  private final List<Consumer<MeterSet>> bindings = new CopyOnWriteArrayList<>();
 
   /** By the name of the guard that rejected, and by the class of the exception. */
   private final Registry<Registry<Rejections>> rejections =
@@ -132,15 +133,12 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
     }
   }
 
-  private void own(MeterRegistry registry, Meter meter) {
-    removals.add(() -> registry.remove(meter));
-  }
-
   @Override
   public void bindTo(MeterRegistry registry) {
-    Objects.requireNonNull(registry, "registry");
-    bindRejections(registry);
-    bindings.forEach(binding -> binding.accept(registry));
+    MeterSet set = new MeterSet(Objects.requireNonNull(registry, "registry"));
+    removals.add(set::remove);
+    bindRejections(set);
+    bindings.forEach(binding -> binding.accept(set));
   }
 
   /**
@@ -151,7 +149,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics breaker(CircuitBreaker breaker) {
     Objects.requireNonNull(breaker, "breaker");
-    bindings.add(registry -> bind(breaker.name(), breaker, b -> b, registry));
+    bindings.add(set -> bind(breaker.name(), breaker, b -> b, set));
     return this;
   }
 
@@ -163,7 +161,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics breakers(Registry<CircuitBreaker> breakers) {
     Objects.requireNonNull(breakers, "breakers");
-    bindings.add(registry -> {
+    bindings.add(set -> {
       Map<String, Current> byName = new ConcurrentHashMap<>();
       breakers.forEach(breaker ->
           byName
@@ -171,7 +169,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
                   breaker.name(),
                   name -> {
                     Current current = new Current();
-                    bind(name, current, Current::breaker, registry);
+                    bind(name, current, Current::breaker, set);
                     return current;
                   })
               .set(breaker));
@@ -211,12 +209,9 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   }
 
   private <S> void bind(
-      String name,
-      S source,
-      Function<S, @Nullable CircuitBreaker> breakerOf,
-      MeterRegistry registry) {
+      String name, S source, Function<S, @Nullable CircuitBreaker> breakerOf, MeterSet set) {
     BreakerMeters<S> meters =
-        new BreakerMeters<>(new Meters<>("circuitbreaker.", name, source, registry), breakerOf);
+        new BreakerMeters<>(new Meters<>("circuitbreaker.", name, source, set), breakerOf);
     for (CircuitState state : CircuitState.values()) {
       meters.gauge(
           "state",
@@ -261,17 +256,17 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
 
   /** Prometheus sees no increase in a counter that is born with its first rejection. */
   private void expectRejections(String name, Class<?> exception) {
-    bindings.add(registry -> {
+    bindings.add(set -> {
       if (countsRejections) {
         Rejections unused = rejections.get(name).get(exception.getSimpleName());
       }
     });
   }
 
-  private void bindRejections(MeterRegistry registry) {
+  private void bindRejections(MeterSet set) {
     rejections.forEach(byException ->
         byException.forEach(rejected ->
-            new Meters<>("", rejected.name, rejected.count, registry)
+            new Meters<>("", rejected.name, rejected.count, set)
                 .counter(
                     "rejected",
                     Tags.of("exception", rejected.exception),
@@ -296,17 +291,18 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   public ResilienceMetrics rateLimiter(RateLimiter limiter) {
     Objects.requireNonNull(limiter, "limiter");
     expectRejections(limiter.name(), RateLimitedException.class);
-    bindings.add(registry ->
-        own(
-            registry,
+    bindings.add(set ->
+        set.add(
+            PREFIX + "ratelimiter.wait",
+            commonTags.and("name", limiter.name()),
             TimeGauge.builder(
-                    PREFIX + "ratelimiter.wait",
-                    limiter,
-                    TimeUnit.NANOSECONDS,
-                    l -> l.estimate(1, l.now()))
-                .tags(commonTags.and("name", limiter.name()))
-                .description("Time until one permit is free")
-                .register(registry)));
+                        PREFIX + "ratelimiter.wait",
+                        limiter,
+                        TimeUnit.NANOSECONDS,
+                        l -> l.estimate(1, l.now()))
+                    .tags(commonTags.and("name", limiter.name()))
+                    .description("Time until one permit is free")
+                ::register));
     return this;
   }
 
@@ -318,9 +314,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics keyedLimiter(KeyedLimiter limiter) {
     Objects.requireNonNull(limiter, "limiter");
-    bindings.add(registry -> {
-      Meters<KeyedLimiter> meters =
-          new Meters<>("keyedlimiter.", limiter.name(), limiter, registry);
+    bindings.add(set -> {
+      Meters<KeyedLimiter> meters = new Meters<>("keyedlimiter.", limiter.name(), limiter, set);
       meters.counter("rejected", Tags.empty(), "Requests rejected", KeyedLimiter::rejected);
       meters.counter(
           "crowded",
@@ -339,9 +334,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics redisLimiter(RedisLimiter limiter) {
     Objects.requireNonNull(limiter, "limiter");
-    bindings.add(registry -> {
-      Meters<RedisLimiter> meters =
-          new Meters<>("redislimiter.", limiter.name(), limiter, registry);
+    bindings.add(set -> {
+      Meters<RedisLimiter> meters = new Meters<>("redislimiter.", limiter.name(), limiter, set);
       meters.counter("rejected", Tags.empty(), "Requests rejected", RedisLimiter::rejected);
       meters.counter(
           "local", Tags.empty(), "Requests decided without Redis", RedisLimiter::decidedLocally);
@@ -427,8 +421,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
       ToDoubleFunction<M> inFlight,
       @Nullable ToDoubleFunction<M> limit,
       @Nullable ToDoubleFunction<M> waiting) {
-    bindings.add(registry -> {
-      Meters<M> meters = new Meters<>(kind, name, mechanism, registry);
+    bindings.add(set -> {
+      Meters<M> meters = new Meters<>(kind, name, mechanism, set);
       meters.gauge("inflight", Tags.empty(), "Calls in flight", inFlight);
       if (limit != null) {
         meters.gauge("limit", Tags.empty(), "How many may be in flight", limit);
@@ -454,8 +448,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
         LoadShedder::inFlight,
         LoadShedder::limit,
         LoadShedder::waiting);
-    bindings.add(registry -> {
-      Meters<LoadShedder> meters = new Meters<>("shedder.", shedder.name(), shedder, registry);
+    bindings.add(set -> {
+      Meters<LoadShedder> meters = new Meters<>("shedder.", shedder.name(), shedder, set);
       meters.gauge(
           "overloaded",
           Tags.empty(),
@@ -486,8 +480,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics throttle(ClientThrottle throttle) {
     Objects.requireNonNull(throttle, "throttle");
-    bindings.add(registry ->
-        new Meters<>("throttle.", throttle.name(), throttle, registry)
+    bindings.add(set ->
+        new Meters<>("throttle.", throttle.name(), throttle, set)
             .gauge(
                 "rejection.probability",
                 Tags.empty(),
@@ -504,8 +498,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics hedge(Hedge hedge) {
     Objects.requireNonNull(hedge, "hedge");
-    bindings.add(registry -> {
-      Meters<Hedge> meters = new Meters<>("hedge.", hedge.name(), hedge, registry);
+    bindings.add(set -> {
+      Meters<Hedge> meters = new Meters<>("hedge.", hedge.name(), hedge, set);
       String became = "What became of extra attempts";
       meters.counter("attempts", outcome("made"), became, Hedge::extraAttempts);
       meters.counter("attempts", outcome("won"), became, Hedge::wonByExtra);
@@ -522,8 +516,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics retry(Retry retry) {
     Objects.requireNonNull(retry, "retry");
-    bindings.add(registry -> {
-      Meters<Retry> meters = new Meters<>("retry.", retry.name(), retry, registry);
+    bindings.add(set -> {
+      Meters<Retry> meters = new Meters<>("retry.", retry.name(), retry, set);
       meters.counter(
           "attempts", Tags.empty(), "Attempts after a first one", count(RetryStats::retries));
       String became = "What became of calls that failed at first";
@@ -548,8 +542,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   public ResilienceMetrics retryBudget(String name, RetryBudget budget) {
     Objects.requireNonNull(name, "name");
     Objects.requireNonNull(budget, "budget");
-    bindings.add(registry ->
-        new Meters<>("retry.", name, budget, registry)
+    bindings.add(set ->
+        new Meters<>("retry.", name, budget, set)
             .gauge("budget", Tags.empty(), "Retries that can be paid", RetryBudget::balance));
     return this;
   }
@@ -562,8 +556,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics timeLimiter(TimeLimiter limiter) {
     Objects.requireNonNull(limiter, "limiter");
-    bindings.add(registry ->
-        new Meters<>("timelimiter.", limiter.name(), limiter, registry)
+    bindings.add(set ->
+        new Meters<>("timelimiter.", limiter.name(), limiter, set)
             .counter("exceeded", Tags.empty(), "Calls that took too long", TimeLimiter::exceeded));
     return this;
   }
@@ -578,8 +572,8 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   public ResilienceMetrics fallback(String name, Fallback<? extends @Nullable Object> fallback) {
     Objects.requireNonNull(name, "name");
     Objects.requireNonNull(fallback, "fallback");
-    bindings.add(registry ->
-        new Meters<Fallback<?>>("fallback.", name, fallback, registry)
+    bindings.add(set ->
+        new Meters<Fallback<?>>("fallback.", name, fallback, set)
             .counter("degraded", Tags.empty(), "Calls served by a fallback", Fallback::degraded));
     return this;
   }
@@ -589,41 +583,33 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
     private final String kind;
     private final String name;
     private final M mechanism;
-    private final MeterRegistry registry;
+    private final MeterSet set;
 
-    Meters(String kind, String name, M mechanism, MeterRegistry registry) {
+    Meters(String kind, String name, M mechanism, MeterSet set) {
       this.kind = kind;
       this.name = name;
       this.mechanism = mechanism;
-      this.registry = registry;
-    }
-
-    /** Micrometer would ignore a second meter with the same name and tags silently. */
-    private Tags unused(String what, Tags tags) {
-      Tags all = commonTags.and(tags).and("name", name);
-      if (registry.find(PREFIX + kind + what).tags(all).meter() != null) {
-        throw new IllegalStateException(
-            "meter " + PREFIX + kind + what + " with " + all + " exists: choose another name");
-      }
-      return all;
+      this.set = set;
     }
 
     void gauge(String what, Tags tags, String description, ToDoubleFunction<M> value) {
-      own(
-          registry,
-          Gauge.builder(PREFIX + kind + what, mechanism, value)
-              .tags(unused(what, tags))
-              .description(description)
-              .register(registry));
+      Tags all = commonTags.and(tags).and("name", name);
+      set.add(
+          PREFIX + kind + what,
+          all,
+          Gauge.builder(PREFIX + kind + what, mechanism, value).tags(all).description(description)
+              ::register);
     }
 
     void counter(String what, Tags tags, String description, ToDoubleFunction<M> value) {
-      own(
-          registry,
+      Tags all = commonTags.and(tags).and("name", name);
+      set.add(
+          PREFIX + kind + what,
+          all,
           FunctionCounter.builder(PREFIX + kind + what, mechanism, value)
-              .tags(unused(what, tags))
-              .description(description)
-              .register(registry));
+                  .tags(all)
+                  .description(description)
+              ::register);
     }
   }
 }

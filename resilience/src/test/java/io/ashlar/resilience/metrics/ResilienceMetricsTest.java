@@ -281,13 +281,12 @@ class ResilienceMetricsTest {
 
   /** Red when a second guard of a name has no meters, and no one notices. */
   @Test
-  void rejectsTwoGuardsOfOneName() {
-    ResilienceMetrics metrics =
-        new ResilienceMetrics()
-            .breaker(CircuitBreaker.ofDefaults("stock"))
-            .breaker(CircuitBreaker.ofDefaults("stock"));
+  void showsTheLaterOfTwoGuardsOfOneName() {
+    Bulkhead later = Bulkhead.builder(7).build();
 
-    assertThatThrownBy(() -> metrics.bindTo(meters)).hasMessageContaining("stock");
+    new ResilienceMetrics().bulkhead(Bulkhead.builder(3).build()).bulkhead(later).bindTo(meters);
+
+    assertThat(meter("bulkhead.limit").gauge().value()).isEqualTo(later.limit());
   }
 
   @Test

@@ -1,17 +1,15 @@
 package io.ashlar.sharding.metrics;
 
+import io.ashlar.resilience.meter.MeterSet;
 import io.ashlar.sharding.ShardedDataSource;
 import io.ashlar.sharding.replica.ReplicatedDataSource;
 import io.ashlar.sharding.transaction.Saga;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -101,29 +99,22 @@ public final class ShardingMetrics implements MeterBinder {
     return new ShardingMetrics(tags.and(further), onClose, counters, gauges);
   }
 
-  /**
-   * Registers the meters.
-   *
-   * @param registry the registry
-   * @throws IllegalStateException if it has these meters already
-   */
   @Override
   public void bindTo(MeterRegistry registry) {
-    String any = PREFIX + counters.keySet().iterator().next();
-    if (registry.find(any).meters().stream()
-        .anyMatch(meter -> Tags.of(meter.getId().getTags()).equals(tags))) {
-      throw new IllegalStateException(
-          any + " exists with " + tags + ": choose another name, or add tags");
-    }
-    List<Meter> meters = new ArrayList<>();
+    MeterSet meters = new MeterSet(registry);
     // The functions capture the suppliers, which the registry alone would hold only weakly.
     counters.forEach((name, value) ->
         meters.add(
+            PREFIX + name,
+            tags,
             FunctionCounter.builder(PREFIX + name, value, unused -> (double) value.getAsLong())
-                .tags(tags)
-                .register(registry)));
+                    .tags(tags)
+                ::register));
     gauges.forEach((name, value) ->
-        meters.add(Gauge.builder(PREFIX + name, value::getAsLong).tags(tags).register(registry)));
-    onClose.accept(() -> meters.forEach(registry::remove));
+        meters.add(
+            PREFIX + name,
+            tags,
+            Gauge.builder(PREFIX + name, value::getAsLong).tags(tags)::register));
+    onClose.accept(meters::remove);
   }
 }

@@ -4,8 +4,11 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.search.Search;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Objects;
@@ -50,6 +53,13 @@ public final class LoggingMetrics implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
+    Collection<Meter> predecessors =
+        Search.in(registry).name(name -> name.startsWith("ashlar.logging.")).meters();
+    if (!predecessors.isEmpty()) {
+      predecessors.forEach(registry::remove);
+      LoggerFactory.getLogger(LoggingMetrics.class)
+          .warn("LoggingMetrics replaces the meters of an earlier binding; bind it only once");
+    }
     for (Severity severity : Severity.values()) {
       FunctionCounter.builder(
               "ashlar.logging.lost",

@@ -12,6 +12,8 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Publishes a store's {@link BTreeStats} as Micrometer meters named {@code ashlar.btree.*}, each
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * io.micrometer:micrometer-core}, which is not a transitive dependency of this module.
  */
 public final class BTreeMetrics implements MeterBinder {
+  private static final Logger LOG = LoggerFactory.getLogger(BTreeMetrics.class);
+
   private final BTreeStore store;
   private final Tags tags;
 
@@ -69,6 +73,7 @@ public final class BTreeMetrics implements MeterBinder {
   private final class Meters {
     final MeterRegistry registry;
     final Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
+    private boolean hasWarned;
 
     Meters(MeterRegistry registry) {
       this.registry = registry;
@@ -98,7 +103,17 @@ public final class BTreeMetrics implements MeterBinder {
     /** Removes a predecessor's meter, which Micrometer would otherwise keep. */
     private String claim(String noun) {
       String name = "ashlar.btree." + noun;
-      registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
+      Meter predecessor =
+          registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
+      if (predecessor != null && !hasWarned) {
+        hasWarned = true;
+        LOG.atWarn()
+            .addKeyValue("meter", predecessor.getId())
+            .log(
+                "{} replaces the meter of an object that is still open; to measure both,"
+                    + " give each a name of its own",
+                predecessor.getId());
+      }
       return name;
     }
   }

@@ -8,6 +8,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "javax.tools..",
         "ch.qos.logback..",
         "com.tngtech.archunit..",
+        "io.micrometer.core..",
         "io.netty..",
         "org.awaitility..",
         "org.junit..",
