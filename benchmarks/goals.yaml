@@ -345,15 +345,6 @@ btree-map:
   count-range:
     time:
       - {kind: ratio, peer: treemap, floor: 1000, target: 10000}
-  mix-90-10-2-threads:
-    time:
-      - {kind: ratio, peer: skiplist, floor: 2, target: 3.5}
-  mix-50-50-2-threads:
-    time:
-      - {kind: ratio, peer: skiplist, floor: 2, target: 3.5}
-  concurrent-scan:
-    time:
-      - {kind: ratio, peer: skiplist, floor: 8, target: 20}
   point-query:
     time:
       - {kind: ratio, peer: linear, floor: 2000, target: 8000}
@@ -361,13 +352,6 @@ btree-map:
   bytes:
     bytes-per-entry:
       - {kind: absolute, floor: 13.5, target: 10.2}
-  long-get:
-    time:
-      - {kind: ratio, peer: fastutil, floor: 1.5, target: 2.2}
-  # Fastutil's tree needs 40 B; a key and a value are 16 B.
-  long-bytes:
-    bytes-per-entry:
-      - {kind: absolute, floor: 23, target: 17}
 spring:
   # Spring's interceptor takes most of the time on both sides.
   cacheable-hit:
@@ -475,14 +459,6 @@ lsm:
       - {kind: ratio, peer: rocksdb, floor: 1, target: 1.25}
     space-amplification:
       - {kind: ratio, peer: rocksdb, floor: 1}
-  # At most 0.6 of what leveling writes, and reads of absent keys at most 1.2 times as long.
-  amplification-lazy:
-    write-amplification:
-      - {kind: ratio, peer: ashlar-leveled, floor: 1.67, target: 2.22}
-    space-amplification:
-      - {kind: absolute, floor: 1.3}
-    get-absent:
-      - {kind: ratio, peer: ashlar-leveled, floor: 0.83}
   jar:
     size:
       - {kind: absolute, floor: 1000}
@@ -541,11 +517,6 @@ loadbalancer:
   maglev:
     time:
       - {kind: absolute, floor: 5}
-    allocation:
-      - {kind: absolute, floor: 0, target: 0}
-  jump:
-    time:
-      - {kind: ratio, peer: guava, floor: 1.15, target: 1.4}
     allocation:
       - {kind: absolute, floor: 0, target: 0}
   # 3 ms and 5 ms.

@@ -28,7 +28,6 @@
     <!-- Libraries that only this module uses. peers.txt refers to these versions, too. -->
     <jmh.version>1.37</jmh.version>
     <cache2k.version>2.6.1.Final</cache2k.version>
-    <fastutil.version>8.5.19</fastutil.version>
     <artemis.version>2.40.0</artemis.version>
     <leveldb.version>0.12</leveldb.version>
     <h2.version>2.3.232</h2.version>
@@ -237,12 +236,6 @@
       <groupId>com.bucket4j</groupId>
       <artifactId>bucket4j_jdk17-lettuce</artifactId>
       <version>${bucket4j.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>it.unimi.dsi</groupId>
-      <artifactId>fastutil</artifactId>
-      <version>${fastutil.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -8,7 +8,6 @@
 module io.ashlar.resilience {
   requires org.slf4j;
   requires static context.propagation;
-  requires static jdk.jfr;
   requires static lettuce.core;
   requires static micrometer.core;
   requires static org.jspecify;
@@ -17,7 +16,6 @@ module io.ashlar.resilience {
   exports io.ashlar.resilience.adaptive;
   exports io.ashlar.resilience.breaker;
   exports io.ashlar.resilience.bulkhead;
-  exports io.ashlar.resilience.collapse;
   exports io.ashlar.resilience.event;
   exports io.ashlar.resilience.fallback;
   exports io.ashlar.resilience.hedge;

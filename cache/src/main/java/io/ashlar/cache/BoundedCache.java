@@ -8,14 +8,12 @@ import io.ashlar.cache.load.LocalAsyncCache;
 import io.ashlar.cache.load.Refreshes;
 import io.ashlar.cache.load.Updates;
 import io.ashlar.cache.statistics.RequestCounts;
-import io.ashlar.cache.statistics.RequestObserver;
 import io.ashlar.cache.store.EntryReader;
 import io.ashlar.cache.store.EntryStore;
 import io.ashlar.cache.store.Lifetime;
 import io.ashlar.cache.table.Entry;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,9 +58,6 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
   /** Null if the cache was built without one. */
   private final @Nullable CacheLoader<? super K, ? extends V> loader;
 
-  /** Null unless requests are observed. */
-  private final @Nullable RequestObserver observer;
-
   BoundedCache(CacheBuilder<K, V> options, @Nullable CacheLoader<? super K, ? extends V> loader) {
     this.loader = loader;
     name = options.name;
@@ -72,7 +67,6 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
     flights = new Flights<>(store);
     loads = new Loads<>(store, flights, weigher, options.ticker, requests);
     executor = options.executor;
-    observer = options.observer(() -> requests.hits() + requests.misses());
   }
 
   private BulkLoads<K, V> bulkLoads() {
@@ -92,7 +86,6 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
   @Override
   public @Nullable V getIfPresent(K key) {
     Objects.requireNonNull(key, "key");
-    observe(key);
     V value = reader.present(key);
     if (value == null) {
       requests.miss();
@@ -129,7 +122,6 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
       boolean refreshesStale) {
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(loader, "loader");
-    observe(key);
     int hash = store.hash(key);
     long now = store.now();
     V value = reader.present(key, hash, now);
@@ -154,7 +146,7 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
 
   @Override
   public AsyncCache<K, V> async() {
-    return new LocalAsyncCache<>(store, loads, refreshes(), requests, observer);
+    return new LocalAsyncCache<>(store, loads, refreshes(), requests);
   }
 
   @Override
@@ -162,18 +154,10 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
       Collection<? extends K> keys, BulkLoader<? super K, ? extends V> loader) {
     Objects.requireNonNull(keys, "keys");
     Objects.requireNonNull(loader, "loader");
-    if (observer != null) {
-      new LinkedHashSet<>(keys).forEach(this::observe);
-    }
+
     Map<K, @NonNull V> found = bulkLoads().getAll(keys, loader);
     refreshes().refreshAllStale(found.keySet(), loader);
     return found;
-  }
-
-  private void observe(K key) {
-    if (observer != null) {
-      observer.request(key);
-    }
   }
 
   @Override
@@ -435,9 +419,7 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
     } finally {
       store.lock.unlock();
     }
-    if (observer != null && observer.miniatures() != null) {
-      observer.miniatures().resize(maximum);
-    }
+
     store.report();
   }
 
@@ -462,13 +444,6 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
     } finally {
       store.lock.unlock();
     }
-  }
-
-  @Override
-  public SizeAdvice advice() {
-    return observer == null || observer.miniatures() == null
-        ? new SizeAdvice(maximum(), 0, List.of())
-        : observer.miniatures().advice();
   }
 
   @Override

@@ -2,10 +2,7 @@ package io.ashlar.cache;
 
 import io.ashlar.cache.expiry.Durations;
 import io.ashlar.cache.expiry.Jitter;
-import io.ashlar.cache.policy.AdaptiveTinyLfu;
 import io.ashlar.cache.policy.PolicyFactory;
-import io.ashlar.cache.statistics.MiniatureCaches;
-import io.ashlar.cache.statistics.RequestObserver;
 import io.ashlar.cache.store.Departures;
 import io.ashlar.cache.store.EvictionNotices;
 import io.ashlar.cache.store.Lifetimes;
@@ -60,8 +57,6 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   private @Nullable TimeToLive<? super K, ? super @NonNull V> timeToLive;
   private @Nullable TimeToLive<? super K, ? super @NonNull V> timeToRefresh;
   private boolean weakKeys;
-  private boolean sizeAdvice;
-  private @Nullable TraceRecorder recorder;
   private @Nullable Long seed;
   private double jitter;
 
@@ -360,32 +355,6 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   }
 
   /**
-   * Enables {@link LocalCache#advice}, which estimates the hit ratio of other cache sizes. The
-   * estimate comes from miniature caches that see the requests for about a thousand sampled keys,
-   * or for all keys if the cache is no larger. They take about half a megabyte, and each request
-   * for a sampled key takes up to half a microsecond longer. In a cache of 100,000 entries, where
-   * one key in a hundred is sampled, that is little; in one of a few thousand entries it is as much
-   * as the request itself.
-   *
-   * @return this builder
-   */
-  public CacheBuilder<K, V> sizeAdvice() {
-    sizeAdvice = true;
-    return this;
-  }
-
-  /**
-   * Records every request, hit or miss, in a trace that the simulator can replay.
-   *
-   * @param recorder receives the key of each request; the cache does not close it
-   * @return this builder
-   */
-  public CacheBuilder<K, V> recorder(TraceRecorder recorder) {
-    this.recorder = Objects.requireNonNull(recorder, "recorder");
-    return this;
-  }
-
-  /**
    * Sets the time source used to time loads and to expire entries. Default: {@link
    * System#nanoTime}. If entries expire, it is read in every operation; otherwise only to time
    * loads and tasks of the {@link #executor}, and never on a hit. It is never read while the cache
@@ -406,8 +375,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * @param <V1> type of the values
    * @return a new cache
    * @throws IllegalStateException if no bound is set or both are; if only one of weigher and
-   *     maximum weight is set; if options about time contradict each other; if size advice is
-   *     combined with a maximum weight; or if weak keys are combined with size advice or a recorder
+   *     maximum weight is set; or if options about time contradict each other
    */
   public <K1 extends K, V1 extends V> LocalCache<K1, V1> build() {
     return buildWith(null);
@@ -445,15 +413,6 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
       throw new IllegalStateException(
           "a weigher needs maximumWeight, not maximumSize=" + maximumSize);
     }
-    if (sizeAdvice && maximumWeight != UNSET) {
-      throw new IllegalStateException(
-          "sizeAdvice needs maximumSize, not maximumWeight=" + maximumWeight);
-    }
-    if (weakKeys && (sizeAdvice || recorder != null)) {
-      throw new IllegalStateException(
-          (sizeAdvice ? "sizeAdvice" : "a recorder")
-              + " compares keys by equals, but weakKeys compares by identity");
-    }
     requireOneRuleOfTime();
     return new BoundedCache<>(this.<K1, V1>narrowed(), loader);
   }
@@ -482,15 +441,6 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
           "refreshAfterWrite=%s, must be less than expireAfterWrite=%s"
               .formatted(refreshAfterWrite, expireAfterWrite));
     }
-  }
-
-  /** Returns the observer of requests, or null if none is needed. */
-  @Nullable RequestObserver observer(LongSupplier allRequests) {
-    if (!sizeAdvice) {
-      return recorder == null ? null : new RequestObserver(null, recorder);
-    }
-    PolicyFactory rule = policy == null ? AdaptiveTinyLfu::new : policy;
-    return new RequestObserver(new MiniatureCaches(rule, maximumSize, allRequests), recorder);
   }
 
   /** Returns the options of a new cache's entries. */

@@ -3,7 +3,6 @@ package io.ashlar.cache;
 import io.ashlar.cache.protection.GuardStats;
 import io.ashlar.cache.protection.GuardedCache;
 import io.ashlar.cache.statistics.MeterSet;
-import io.ashlar.cache.statistics.MiniatureCaches;
 import io.ashlar.cache.tier.TierStats;
 import io.ashlar.cache.tier.TieredCache;
 import io.ashlar.cache.update.WriteBehindCache;
@@ -41,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  * entries</td></tr>
  * <tr><td>{@code cache.load}</td><td>{@code result=success|failure}</td><td>loads</td></tr>
  * <tr><td>{@code cache.load.duration}</td><td></td><td>total time spent loading</td></tr>
- * <tr><td>{@code cache.advice.hit.ratio}</td><td>{@code
- * factor=0.25|0.5|1.0|2.0|4.0}</td><td>estimated hit ratio of a cache of that many times the size;
- * only with {@link CacheBuilder#sizeAdvice}</td></tr>
  * </table>
  *
  * <table>
@@ -165,16 +161,6 @@ public final class CacheMetrics implements MeterBinder {
     counts.add("cache.load", "Loads", CacheStats::loadFailures, "result", "failure");
     meters.time(
         "cache.load.duration", "Total time of all loads", local, c -> c.stats().totalLoadNanos());
-    for (int i = 0; i < local.advice().curve().size(); i++) {
-      int at = i;
-      meters.gauge(
-          "cache.advice.hit.ratio",
-          "Estimated hit ratio of a cache of that many times the size",
-          local,
-          c -> c.advice().curve().get(at).hitRate(),
-          "factor",
-          Double.toString(MiniatureCaches.FACTORS.get(i)));
-    }
   }
 
   private static void bind(GuardedCache<?, ?> guarded, Meters meters) {

@@ -322,14 +322,6 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
   CacheStats stats();
 
   /**
-   * Returns an estimate of the hit ratio that a larger or a smaller cache would have had lately;
-   * see {@link CacheBuilder#sizeAdvice}.
-   *
-   * @return the current estimate; its curve is empty unless {@link CacheBuilder#sizeAdvice} was set
-   */
-  SizeAdvice advice();
-
-  /**
    * Returns a view for inspecting the eviction order and the expiration times of entries.
    *
    * @return a view; each call may return another object

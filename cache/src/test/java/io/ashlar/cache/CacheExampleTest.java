@@ -8,15 +8,12 @@ import io.ashlar.cache.policy.Arc;
 import io.ashlar.cache.policy.Lru;
 import io.ashlar.cache.policy.PolicySimulator;
 import java.io.FileNotFoundException;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What the README promises, one example a promise. Begin reading here. */
 @Tag("jdk")
@@ -134,30 +131,17 @@ class CacheExampleTest {
   }
 
   @Test
-  void estimatesTheHitRatioOfAnotherSize(@TempDir Path folder) throws Exception {
-    Users repository = new Users();
-    Path file = folder.resolve("users.trace.gz");
-
-    SizeAdvice advice;
-    // snippet: advice
-    try (TraceRecorder recorder = TraceRecorder.to(file)) {
-      LocalCache<Long, User> users =
-          Cache.builder()
-              .policy(Lru::new)
-              .maximumSize(1_000)
-              .sizeAdvice()
-              .recorder(recorder)
-              .build();
-      for (long id = 0; id < 90_000; id++) {
-        users.get(id % 1_500, repository::find); // round and round: LRU's worst case
-      }
-      advice = users.advice(); // size=1000: 0 %; 250: 0 %, 500: 0 %, 2000: 98 %, 4000: 98 %
+  void estimatesTheHitRatioOfAnotherSize() {
+    // snippet: sizes
+    PolicySimulator current = new PolicySimulator(Lru::new, 1_000);
+    PolicySimulator larger = new PolicySimulator(Lru::new, 2_000);
+    for (long id = 0; id < 90_000; id++) {
+      current.request(id % 1_500); // a loop is LRU's worst case: no hits
+      larger.request(id % 1_500); // 98 % hits
     }
     // end
 
-    assertThat(advice).hasToString("size=1000: 0 %; 250: 0 %, 500: 0 %, 2000: 98 %, 4000: 98 %");
-    PolicySimulator larger = new PolicySimulator(Lru::new, 2_000);
-    Arrays.stream(RecordedTrace.read(file)).forEach(larger::request);
+    assertThat(current.hitRate()).isZero();
     assertThat(larger.hitRate()).isCloseTo(0.98, within(0.01));
   }
 

@@ -8,7 +8,6 @@ import io.ashlar.cache.table.WeakKey;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Keys that the cache does not hold. Where a test says so, one is collected immediately. */
 class WeakKeysTest {
@@ -189,15 +187,7 @@ class WeakKeysTest {
   }
 
   @Test
-  void rejectsWhatComparesKeysByEquals(@TempDir Path folder) throws IOException {
-    assertThatThrownBy(() -> Cache.builder().maximumSize(1).weakKeys().sizeAdvice().build())
-        .isInstanceOf(IllegalStateException.class)
-        .hasMessage("sizeAdvice compares keys by equals, but weakKeys compares by identity");
-    try (TraceRecorder recorder = TraceRecorder.to(folder.resolve("trace"))) {
-      assertThatThrownBy(() -> Cache.builder().maximumSize(1).weakKeys().recorder(recorder).build())
-          .isInstanceOf(IllegalStateException.class)
-          .hasMessage("a recorder compares keys by equals, but weakKeys compares by identity");
-    }
+  void rejectsWhatComparesKeysByEquals() {
     assertThatThrownBy(() ->
             CacheSnapshot.of(new Codec()).restore(cache, new ByteArrayInputStream(new byte[0])))
         .isInstanceOf(IllegalArgumentException.class)

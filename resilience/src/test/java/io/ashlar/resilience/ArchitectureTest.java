@@ -13,7 +13,6 @@ class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
     super(
         "io.ashlar.resilience",
-        "jdk.jfr..",
         "org.slf4j..",
         "io.micrometer.core..",
         "io.micrometer.context..",

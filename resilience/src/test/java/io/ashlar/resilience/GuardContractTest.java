@@ -6,18 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.resilience.bulkhead.PartitionedBulkhead;
 import io.ashlar.resilience.bulkhead.PoolBulkhead;
 import io.ashlar.resilience.hedge.Hedge;
 import io.ashlar.resilience.keyed.KeyedLimiter;
-import io.ashlar.resilience.limiter.FairLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.pipeline.Pipeline;
 import io.ashlar.resilience.redis.RedisLimiter;
 import io.ashlar.resilience.retry.Retry;
-import io.ashlar.resilience.shedding.ClientThrottle;
 import io.ashlar.resilience.shedding.Criticality;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.resilience.timeout.TimeLimiter;
@@ -83,7 +80,6 @@ class GuardContractTest {
   private static Stream<Subject> guards() {
     Bulkhead bulkhead = Bulkhead.builder(4).build();
     PoolBulkhead pool = PoolBulkhead.builder(4).build();
-    PartitionedBulkhead shares = PartitionedBulkhead.builder(4).partition("live", 1).build();
     AdaptiveBulkhead adaptive = AdaptiveBulkhead.ofDefaults("adaptive");
     LoadShedder shedder = LoadShedder.builder(4).build();
     Bulkhead innermost = Bulkhead.builder(4).build();
@@ -96,14 +92,11 @@ class GuardContractTest {
         new Subject("time limiter here", TimeLimiter.builder(LONG).inCallerThread().build()),
         new Subject("bulkhead", bulkhead, bulkhead::inFlight),
         new Subject("pool", pool, pool::inFlight),
-        new Subject("partition", shares.forPartition("live"), shares::inFlight),
         new Subject("adaptive bulkhead", adaptive, adaptive::inFlight),
         new Subject("load shedder", shedder, shedder::inFlight),
         new Subject("criticality", shedder.forCriticality(Criticality.CRITICAL), shedder::inFlight),
-        new Subject("client throttle", ClientThrottle.ofDefaults("stock")),
         new Subject("rate limiter", RateLimiter.of(LIMIT)),
         new Subject("rate limiter with two limits", RateLimiter.of(LIMIT, LIMIT)),
-        new Subject("share", FairLimiter.builder(LIMIT).build().share("a", 1, 100)),
         new Subject("key", KeyedLimiter.builder(LIMIT).build().forKey("a")),
         new Subject(
             "key in redis", RedisLimiter.builder(redis, "contract", LIMIT).build().forKey("a")),

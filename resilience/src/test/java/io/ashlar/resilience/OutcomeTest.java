@@ -15,7 +15,6 @@ import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.pipeline.Pipeline;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Retry;
-import io.ashlar.resilience.shedding.ClientThrottle;
 import io.ashlar.resilience.timeout.TimeLimitExceededException;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import java.io.IOException;
@@ -191,11 +190,7 @@ class OutcomeTest {
   }
 
   private static Stream<ConcurrencyLimit> limits() {
-    return Stream.of(
-        ConcurrencyLimit.aimd().build(),
-        ConcurrencyLimit.vegas().build(),
-        ConcurrencyLimit.gradient2().build(),
-        ConcurrencyLimit.shortQueue());
+    return Stream.of(ConcurrencyLimit.aimd().build(), ConcurrencyLimit.shortQueue());
   }
 
   /** Red when the bulkhead inside of a time limiter does not see that a call timed out. */
@@ -244,21 +239,6 @@ class OutcomeTest {
     }
 
     assertThat(bulkhead.limit()).isLessThan(before);
-  }
-
-  /** A further situation: the client throttle inside of a time limiter learns about time-outs. */
-  @Test
-  void tellsAClientThrottleAboutTimeOuts() {
-    ClientThrottle throttle =
-        ClientThrottle.builder().minimumRequests(1).failureIf(any -> true).build();
-    Guard guard = TimeLimiter.of(Duration.ofMillis(2)).around(throttle);
-
-    for (int i = 0; i < 2_000 && throttle.rejectionProbability() == 0; i++) {
-      assertThatThrownBy(() -> guard.call(() -> new CompletableFuture<Integer>().get()))
-          .isInstanceOf(ResilienceException.class);
-    }
-
-    assertThat(throttle.rejectionProbability()).isPositive();
   }
 
   /** A further situation: a breaker inside of a time limiter whose calls are in another thread. */

@@ -4,7 +4,6 @@ import io.ashlar.cache.AsyncCache;
 import io.ashlar.cache.AsyncLoader;
 import io.ashlar.cache.RecursiveLoadException;
 import io.ashlar.cache.statistics.RequestCounts;
-import io.ashlar.cache.statistics.RequestObserver;
 import io.ashlar.cache.store.EntryReader;
 import io.ashlar.cache.store.EntryStore;
 import java.util.Collection;
@@ -26,30 +25,23 @@ public final class LocalAsyncCache<K, V extends @Nullable Object> implements Asy
   private final Refreshes<K, V> refreshes;
   private final RequestCounts requests;
 
-  /** Null unless requests are observed. */
-  private final @Nullable RequestObserver observer;
-
   public LocalAsyncCache(
       EntryStore<K, @NonNull V> store,
       Loads<K, V> loads,
       Refreshes<K, V> refreshes,
-      RequestCounts requests,
-      @Nullable RequestObserver observer) {
+      RequestCounts requests) {
     this.reader = store.reader();
     this.store = store;
     this.loads = loads;
     this.refreshes = refreshes;
     this.requests = requests;
-    this.observer = observer;
   }
 
   @Override
   public CompletableFuture<V> get(K key, AsyncLoader<? super K, ? extends V> loader) {
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(loader, "loader");
-    if (observer != null) {
-      observer.request(key);
-    }
+
     int hash = store.hash(key);
     long now = store.now();
     V value = reader.present(key, hash, now);

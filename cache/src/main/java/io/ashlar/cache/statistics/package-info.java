@@ -1,6 +1,4 @@
-/**
- * Request counts, meters and the sampled caches behind the size advice. Internal to this module.
- */
+/** Request counts and meters. Internal to this module. */
 @NullMarked
 package io.ashlar.cache.statistics;
 

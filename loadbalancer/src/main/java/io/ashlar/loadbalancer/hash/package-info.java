@@ -18,13 +18,6 @@
  *       C. Ravishankar, <i>Using name-based mappings to increase hit rates</i>, IEEE/ACM
  *       Transactions on Networking 6 (1998); weights after J. Schindelhauer and G. Schomaker,
  *       <i>Weighted distributed hash tables</i>, SPAA 2005.
- *   <li>{@link io.ashlar.loadbalancer.hash.AnchorTable}: equal shares, and no other keys move. All
- *       balancers must see the same changes in the same order. G. Mendelson and others,
- *       <i>AnchorHash: a scalable consistent hash</i>, IEEE/ACM Transactions on Networking 29
- *       (2021).
- *   <li>{@link io.ashlar.loadbalancer.hash.JumpHash}: numbered buckets without a table. Only the
- *       last one can be removed. J. Lamping and E. Veach, <i>A fast, minimal memory, consistent
- *       hash algorithm</i>, arXiv 1406.2294 (2014).
  * </ul>
  *
  * <p>{@link io.ashlar.loadbalancer.hash.BoundedLoad} limits the load of the owner of a hot key.

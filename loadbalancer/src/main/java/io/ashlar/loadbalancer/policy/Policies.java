@@ -45,9 +45,7 @@ public final class Policies {
           entry("bounded-ring", BoundedRingPolicy::new),
           entry("ketama", context -> new PlacementPolicy(KeyTables::ketama, Ketama::hash, context)),
           entry("maglev", context -> placement(KeyTables::maglev, context)),
-          entry("rendezvous", context -> placement(Rendezvous::of, context)),
-          entry("jump", context -> placement(new JumpTables(), context)),
-          entry("anchor", context -> placement(new AnchorTables(), context)));
+          entry("rendezvous", context -> placement(Rendezvous::of, context)));
 
   private static final Map<String, Function<PolicyFactory, PolicyFactory>> LAYERS =
       Map.of("zone-aware", Policies::zoneAware, "subset", inner -> subset(DEFAULT_SUBSET, inner));
@@ -240,28 +238,6 @@ public final class Policies {
    */
   public static PolicyFactory rendezvous() {
     return named("rendezvous");
-  }
-
-  /**
-   * The owner of the call's key by jump hashing gets the call. Shares are equal, and weights are
-   * ignored. Owners depend on the order in which endpoints left: a restarted client may disagree
-   * with the others.
-   *
-   * @return the policy
-   */
-  public static PolicyFactory jump() {
-    return named("jump");
-  }
-
-  /**
-   * The owner of the call's key in an anchor table gets the call. Shares are equal, and when any
-   * endpoint joins or leaves, no other key moves. Weights are ignored. Owners depend on the order
-   * in which endpoints joined and left: a restarted client may disagree with the others.
-   *
-   * @return the policy
-   */
-  public static PolicyFactory anchor() {
-    return named("anchor");
   }
 
   /**

@@ -35,8 +35,7 @@ class PlacementPolicyTest {
 
   /** Red when tables are built from those that are available. */
   @ParameterizedTest
-  @ValueSource(
-      strings = {"ring", "bounded-ring", "ketama", "maglev", "rendezvous", "jump", "anchor"})
+  @ValueSource(strings = {"ring", "bounded-ring", "ketama", "maglev", "rendezvous"})
   void movesOnlyTheKeysOfAnUnhealthyEndpoint(String policy) {
     LoadBalancer balancer = balancer(policy, new EndpointFeed(endpoints(10)));
     List<String> before = owners(balancer);
@@ -55,19 +54,9 @@ class PlacementPolicyTest {
     assertThat(balancer.explain(1).reason()).contains("key");
   }
 
-  /**
-   * The share of keys that move when the fourth of ten leaves for good. Red when the jump hash's
-   * buckets are numbered again.
-   */
+  /** The share of keys that move when the fourth of ten leaves for good. */
   @ParameterizedTest
-  @CsvSource({
-    "ring, 0.10",
-    "maglev, 0.10",
-    "rendezvous, 0.10",
-    "jump, 0.20",
-    "anchor, 0.10",
-    "ketama, 0.10"
-  })
+  @CsvSource({"ring, 0.10", "maglev, 0.10", "rendezvous, 0.10", "ketama, 0.10"})
   void movesFewKeysWhenAnEndpointLeavesInTheMiddle(String policy, double share) {
     List<Endpoint> endpoints = endpoints(10);
     EndpointFeed feed = new EndpointFeed(endpoints);
@@ -120,14 +109,7 @@ class PlacementPolicyTest {
    * the tables have or had. Red if the size of a table depends on the fleet.
    */
   @ParameterizedTest
-  @CsvSource({
-    "ring, 0",
-    "bounded-ring, 0",
-    "rendezvous, 0",
-    "anchor, 0",
-    "maglev, 0.04",
-    "ketama, 0.06"
-  })
+  @CsvSource({"ring, 0", "bounded-ring, 0", "rendezvous, 0", "maglev, 0.04", "ketama, 0.06"})
   @Tag("ci")
   void movesNoKeysBetweenOtherEndpoints(String policy, double tolerated) {
     SplittableRandom random = new SplittableRandom(11);
@@ -154,7 +136,7 @@ class PlacementPolicyTest {
     }
   }
 
-  /** Caches depend on it. The policies jump and anchor cannot promise it, and say so. */
+  /** Caches depend on it. */
   @ParameterizedTest
   @ValueSource(strings = {"ring", "bounded-ring", "ketama", "maglev", "rendezvous"})
   void agreesWithARestartedClient(String policy) {
@@ -270,7 +252,7 @@ class PlacementPolicyTest {
 
   /** A new endpoint gets a sixteenth of its keys first, and loses none while its share grows. */
   @ParameterizedTest
-  @ValueSource(strings = {"ring", "ketama", "maglev", "rendezvous", "jump", "anchor"})
+  @ValueSource(strings = {"ring", "ketama", "maglev", "rendezvous"})
   void handsKeysOverGradually(String policy) {
     VirtualTime time = new VirtualTime();
     EndpointFeed feed = new EndpointFeed(endpoints(4));

@@ -10,6 +10,7 @@ import io.ashlar.resilience.call.GuardedFuture;
 import io.ashlar.resilience.call.Leftover;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -127,14 +128,18 @@ public final class AdaptiveBulkhead implements Guard {
   }
 
   /**
-   * {@return a bulkhead with default options: {@link ConcurrencyLimit#vegas}, from 1 to 1,000
-   * permits, starting with 20}
+   * {@return a bulkhead with default options: {@link ConcurrencyLimit#shortQueue}, starting with 20
+   * permits, with windows of at least 200 ms and 50 calls}
    *
    * @param name the name of the service, for metrics and messages
    * @throws IllegalArgumentException if the name is blank
    */
   public static AdaptiveBulkhead ofDefaults(String name) {
-    return builder(ConcurrencyLimit.vegas().build()).name(name).build();
+    return builder(ConcurrencyLimit.shortQueue())
+        .window(Duration.ofMillis(200), Duration.ofSeconds(1))
+        .minimumSamples(50)
+        .name(name)
+        .build();
   }
 
   /**

@@ -26,11 +26,4 @@ final class Bounds {
               + maximum);
     }
   }
-
-  static double share(String what, double share, double lowest) {
-    if (!(share >= lowest && share <= 1)) {
-      throw new IllegalArgumentException(what + "=" + share + ", must be from " + lowest + " to 1");
-    }
-    return share;
-  }
 }

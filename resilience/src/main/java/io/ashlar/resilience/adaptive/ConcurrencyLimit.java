@@ -34,30 +34,9 @@ public interface ConcurrencyLimit {
   }
 
   /**
-   * Returns a builder of an algorithm that estimates how many calls are queued in the service, and
-   * keeps them at a few. The default of an {@link AdaptiveBulkhead}.
-   *
-   * @return a builder with the defaults of Netflix's concurrency-limits
-   */
-  static VegasLimitBuilder vegas() {
-    return new VegasLimitBuilder();
-  }
-
-  /**
-   * Returns a builder of an algorithm that compares the current latency with that of the last
-   * minutes. During a long overload, the high latency becomes normal and the limit rises to its
-   * maximum, so choose that carefully.
-   *
-   * @return a builder with the defaults of Netflix's concurrency-limits
-   */
-  static Gradient2LimitBuilder gradient2() {
-    return new Gradient2LimitBuilder();
-  }
-
-  /**
    * Returns an algorithm that measures the capacity of the service and keeps a queue of about five
-   * calls in front of it. It waits less than {@link #vegas} and follows a service that has become
-   * slower. It needs windows of at least 200 ms and fifty calls.
+   * calls in front of it. It is the default of an {@link AdaptiveBulkhead}, and follows a service
+   * that has become slower. It needs windows of at least 200 ms and fifty calls.
    *
    * @return a new algorithm; it starts with a limit of 20
    */

@@ -27,12 +27,8 @@ package io.ashlar.resilience.adaptive;
  * shrinks by a tenth each time, and the next drain follows soon. BBR (Cardwell et al., ACM Queue
  * 2016) probes the path of a network for the same reason.
  *
- * <h2>Comparison</h2>
- *
- * Compared with {@link VegasLimit} on windows of a second, calls wait less and the limit is
- * bounded. It follows a service that has become slower, where Vegas considers all calls queued. If
- * the demand is slightly above the capacity, a higher limit serves one or two calls in a hundred
- * more.
+ * <p>If the demand is slightly above the capacity, a higher limit serves one or two calls in a
+ * hundred more.
  */
 final class ShortQueueLimit implements ConcurrencyLimit {
   private static final double FIRST_LIMIT = 20;

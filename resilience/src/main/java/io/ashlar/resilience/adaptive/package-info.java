@@ -16,30 +16,26 @@
  *   <li>{@link io.ashlar.resilience.adaptive.ConcurrencyLimit#aimd}: up by one while all is well,
  *       down by a share after a time-out (Jacobson, Congestion Avoidance and Control, SIGCOMM
  *       1988). Notices a queue only when calls time out.
- *   <li>{@link io.ashlar.resilience.adaptive.ConcurrencyLimit#vegas}: estimates the queue from how
- *       much longer calls take than without load (Brakmo, O'Malley, Peterson, TCP Vegas, SIGCOMM
- *       1994).
- *   <li>{@link io.ashlar.resilience.adaptive.ConcurrencyLimit#gradient2}: compares the latency with
- *       that of the last minutes.
  *   <li>{@link io.ashlar.resilience.adaptive.ConcurrencyLimit#shortQueue}: measures throughput and,
  *       in short pauses, the latency without a queue.
  * </ul>
  *
- * <p>The first three behave like their namesakes in Netflix's concurrency-limits 0.5.4, except that
- * a time-out never raises a limit.
+ * <p>AIMD behaves like its namesake in Netflix's concurrency-limits 0.5.4, except that a time-out
+ * never raises a limit.
  *
  * <h2>Known problems</h2>
  *
  * <ul>
- *   <li><b>Single calls are noise.</b> Vegas on single calls takes the fastest one for the latency
- *       without load, concludes that all others are queued, and starves the service. So the
- *       algorithms learn from windows of 100 ms to a second, by their mean or median.
+ *   <li><b>Single calls are noise.</b> An algorithm that learns from single calls takes the fastest
+ *       one for the latency without load, concludes that all others are queued, and starves the
+ *       service. So the algorithms learn from windows of 100 ms to a second, by their mean or
+ *       median.
  *   <li><b>A quiet service shows nothing.</b> With few running calls, fast responses do not prove
  *       that there is capacity for more. All algorithms ignore windows in which less than half of
  *       the limit was used.
  *   <li><b>Drift.</b> A limit that is too high raises the latency, the algorithm takes the higher
- *       latency for normal, and the limit rises further. Hence the maximum of each algorithm, and
- *       the pauses of the last one.
+ *       latency for normal, and the limit rises further. Hence the maximum of AIMD, and the pauses
+ *       of the short queue.
  * </ul>
  */
 @NullMarked

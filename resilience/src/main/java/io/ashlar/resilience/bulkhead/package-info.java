@@ -10,8 +10,6 @@
  *       choice; costs a few nanoseconds.
  *   <li>{@link io.ashlar.resilience.bulkhead.PoolBulkhead}: its own threads, for calls that may
  *       hang.
- *   <li>{@link io.ashlar.resilience.bulkhead.PartitionedBulkhead}: one limit that tenants or kinds
- *       of requests share; a partition may borrow permits that others do not use.
  * </ul>
  *
  * <p>The package {@code adaptive} has a bulkhead that finds its limit itself, the package {@code

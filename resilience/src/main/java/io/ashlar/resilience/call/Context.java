@@ -22,23 +22,10 @@ public final class Context {
 
   /** Captures the context of the current thread. */
   public Context() {
-    this(Deadline.current(), Attempt.current(), Tried.notes(), ThreadContext.capture());
-  }
-
-  private Context(
-      @Nullable Deadline deadline,
-      @Nullable Attempt attempt,
-      AtomicReference<@Nullable Object> tried,
-      ThreadContext threadLocals) {
-    this.deadline = deadline;
-    this.attempt = attempt;
-    this.tried = tried;
-    this.threadLocals = threadLocals;
-  }
-
-  /** Returns the context of no caller, for work that several callers share. */
-  public static Context none() {
-    return new Context(null, null, new AtomicReference<>(), ThreadContext.cleared());
+    deadline = Deadline.current();
+    attempt = Attempt.current();
+    tried = Tried.notes();
+    threadLocals = ThreadContext.capture();
   }
 
   /** Makes a call in this context, and restores that of the thread afterwards. */

@@ -46,11 +46,6 @@ public final class ThreadContext {
     return logging.isEmpty() && snapshot == null ? NONE : new ThreadContext(logging, snapshot);
   }
 
-  /** Returns a context that clears all values. */
-  public static ThreadContext cleared() {
-    return new ThreadContext(Map.of(), HAS_LIBRARY ? Registered.FACTORY.captureFrom() : null);
-  }
-
   /** Runs a task in this context, and restores that of the thread afterwards. */
   public void run(Runnable task) {
     Runnable restore = attach();

@@ -31,9 +31,8 @@ final class Line {
     return waiters.isEmpty() ? null : waiters.firstEntry().getValue();
   }
 
-  /** Returns whether a caller that came earlier waits here. */
-  boolean hasEarlier(Waiter waiter) {
-    return !waiters.isEmpty() && waiters.firstKey() < waiter.number;
+  boolean contains(Waiter waiter) {
+    return waiters.containsKey(waiter.number);
   }
 
   /** Adds a caller. Returns whether it was not there. */

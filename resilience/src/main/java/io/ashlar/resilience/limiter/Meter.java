@@ -4,7 +4,7 @@ import io.ashlar.resilience.concurrent.Waits;
 
 /**
  * The permits taken from one {@link Limit}. Plain fields, guarded by the lock of the {@link
- * HierarchicalLimiter}, which also ensures that time does not go back.
+ * CompositeLimiter}, which also ensures that time does not go back.
  */
 abstract sealed class Meter permits BucketMeter, FixedWindowMeter, LogMeter, SliceMeter {
   /** Returns a new meter that counts permits for a limit. */

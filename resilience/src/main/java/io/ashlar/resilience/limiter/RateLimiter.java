@@ -13,9 +13,8 @@ import java.time.Duration;
  * }</pre>
  *
  * <p><b>Limits.</b> A limiter keeps one or several limits, for example "20 a second and 1,000 an
- * hour". {@link Limit} explains the kinds. Limits within limits, such as a tenant and its users,
- * are a {@link HierarchicalLimiter}; a limit that several callers share by weight is a {@link
- * FairLimiter}; separate limits for millions of keys are a {@code KeyedLimiter}.
+ * hour". {@link Limit} explains the kinds. Separate limits for millions of keys are a {@code
+ * KeyedLimiter}.
  *
  * <p><b>Waiting.</b> With {@link RateLimiterBuilder#maxWait}, callers wait for permits in the order
  * in which they came. While a caller waits, no other caller can take its permits, so requests for

@@ -100,17 +100,11 @@ public final class RateLimiterBuilder {
     }
     return limits.size() == 1 && limits.get(0).isBucket()
         ? new SingleLimiter(name, limits.get(0), new Waiting(ticker, park), longestWait())
-        : buildHierarchical();
+        : buildComposite();
   }
 
-  /**
-   * Builds a limiter that can have children. Without limits of its own, it only connects them.
-   *
-   * @return a new limiter
-   * @throws IllegalArgumentException if a bucket cannot be counted, see {@link Limit#tokenBucket}
-   */
-  public HierarchicalLimiter buildHierarchical() {
-    Gate gate = new Gate(new Waiting(ticker, park));
-    return new HierarchicalLimiter(name, gate, null, null, limits, longestWait());
+  /** Builds the limiter that supports every combination of limits. */
+  CompositeLimiter buildComposite() {
+    return new CompositeLimiter(name, limits, new Waiting(ticker, park), longestWait());
   }
 }

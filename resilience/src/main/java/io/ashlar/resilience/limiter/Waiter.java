@@ -1,7 +1,5 @@
 package io.ashlar.resilience.limiter;
 
-import org.jspecify.annotations.Nullable;
-
 /** A caller that waits for permits. */
 abstract class Waiter {
   /** The limiter at which the caller came. */
@@ -23,9 +21,6 @@ abstract class Waiter {
 
   /** Whether permits were taken for the caller, which does not know it yet. Guarded likewise. */
   boolean granted;
-
-  /** The level of a tree at which the caller stands in line, or null. Guarded likewise. */
-  Waiting.@Nullable Limiter level;
 
   /**
    * How long the caller sleeps unless it is woken, or {@link Waiting#LINE_FULL}. Written by its own

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The waiting that both kinds of limiters have in common. */
 abstract sealed class WaitingLimiter implements RateLimiter, Waiting.Limiter
-    permits HierarchicalLimiter, SingleLimiter {
+    permits CompositeLimiter, SingleLimiter {
   final String name;
   final Waiting waiting;
 

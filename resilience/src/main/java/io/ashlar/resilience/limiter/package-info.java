@@ -2,8 +2,7 @@
  * Rate limiters: {@link io.ashlar.resilience.limiter.RateLimiter} limits how often calls are made.
  *
  * <p>A {@link io.ashlar.resilience.limiter.Limit} says how many permits there are and how they are
- * counted. {@link io.ashlar.resilience.limiter.HierarchicalLimiter} nests limits, {@link
- * io.ashlar.resilience.limiter.FairLimiter} divides one among several callers.
+ * counted.
  */
 @NullMarked
 package io.ashlar.resilience.limiter;

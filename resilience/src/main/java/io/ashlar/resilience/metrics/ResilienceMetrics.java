@@ -7,7 +7,6 @@ import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.breaker.CircuitStats;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
-import io.ashlar.resilience.bulkhead.PartitionedBulkhead;
 import io.ashlar.resilience.bulkhead.PoolBulkhead;
 import io.ashlar.resilience.fallback.Fallback;
 import io.ashlar.resilience.hedge.Hedge;
@@ -21,7 +20,6 @@ import io.ashlar.resilience.registry.Registry;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBudget;
 import io.ashlar.resilience.retry.RetryStats;
-import io.ashlar.resilience.shedding.ClientThrottle;
 import io.ashlar.resilience.shedding.Criticality;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.resilience.shedding.ShedReason;
@@ -76,7 +74,6 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>{@code shedder.inflight}, {@code shedder.limit}, {@code shedder.queue}</td><td></td><td>the same for a load shedder</td></tr>
  *   <tr><td>{@code shedder.overloaded}</td><td></td><td>1 while the newest requests go first, otherwise 0</td></tr>
  *   <tr><td>{@code shedder.shed}</td><td>{@code criticality}, {@code reason}</td><td>rejected requests</td></tr>
- *   <tr><td>{@code throttle.rejection.probability}</td><td></td><td>share of requests that a client does not send</td></tr>
  *   <tr><td>{@code hedge.attempts}</td><td>{@code outcome=made|won|unaffordable}</td><td>extra attempts, those that were faster, and those that
  *   the budget prevented</td></tr>
  *   <tr><td>{@code retry.attempts}</td><td></td><td>attempts after a first one</td></tr>
@@ -378,23 +375,6 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   }
 
   /**
-   * Adds the meters of a partitioned bulkhead, for all partitions together.
-   *
-   * @param bulkhead the bulkhead
-   * @return this
-   */
-  public ResilienceMetrics bulkhead(PartitionedBulkhead bulkhead) {
-    expectRejections(bulkhead.name(), BulkheadFullException.class);
-    return permits(
-        "bulkhead.",
-        bulkhead.name(),
-        bulkhead,
-        PartitionedBulkhead::inFlight,
-        PartitionedBulkhead::limit,
-        null);
-  }
-
-  /**
    * Adds the meters of a bulkhead with its own threads.
    *
    * @param bulkhead the bulkhead
@@ -470,24 +450,6 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
 
   private static String lowerCase(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT);
-  }
-
-  /**
-   * Adds the meter of a client throttle.
-   *
-   * @param throttle the throttle
-   * @return this
-   */
-  public ResilienceMetrics throttle(ClientThrottle throttle) {
-    Objects.requireNonNull(throttle, "throttle");
-    bindings.add(set ->
-        new Meters<>("throttle.", throttle.name(), throttle, set)
-            .gauge(
-                "rejection.probability",
-                Tags.empty(),
-                "Share of requests that the client keeps to itself",
-                ClientThrottle::rejectionProbability));
-    return this;
   }
 
   /**

@@ -3,9 +3,7 @@
  * time.
  *
  * <p>{@link io.ashlar.resilience.shedding.LoadShedder} protects a service: it limits the running
- * requests and keeps the queue in front of them short. {@link
- * io.ashlar.resilience.shedding.ClientThrottle} protects it from the client's side: a client whose
- * requests are mostly rejected stops sending most of them.
+ * requests and keeps the queue in front of them short.
  *
  * <h2>Why a plain queue does not help</h2>
  *

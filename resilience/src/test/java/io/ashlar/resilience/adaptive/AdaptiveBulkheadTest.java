@@ -474,9 +474,9 @@ class AdaptiveBulkheadTest {
     assertThatThrownBy(() -> bulkhead.call(null)).hasMessage("call");
     assertThatThrownBy(() -> bulkhead.call(null)).hasMessage("call");
     assertThatThrownBy(() -> bulkhead.callAsync(null)).hasMessage("call");
-    assertThat(builder(ConcurrencyLimit.vegas().build()).window(MILLI, MILLI).build())
+    assertThat(builder(ConcurrencyLimit.aimd().build()).window(MILLI, MILLI).build())
         .hasToString(
             "AdaptiveBulkhead[name=stock, limit=20, inFlight=0,"
-                + " algorithm=VegasLimit[limit=20, noLoadNanos=0]]");
+                + " algorithm=AimdLimit[limit=20]]");
   }
 }

@@ -162,34 +162,6 @@ class LimitPhasesTest {
     }
   }
 
-  private static ConcurrencyLimit vegas(long seed) {
-    return ConcurrencyLimit.vegas().random(SeededRandom.of(seed).fork("probes")).build();
-  }
-
-  private static Run run(
-      String name, ConcurrencyLimit algorithm, Tracked tracked, double overload, long seed) {
-    AdaptiveBulkheadBuilder options = AdaptiveBulkhead.builder(algorithm).tracked(tracked);
-    Run run =
-        tracked == Tracked.MEAN
-            ? new Run(PHASES, options.window(ofSeconds(1), ofSeconds(1)), overload, seed)
-            : new Run(PHASES, options, overload, seed);
-    run.print(name + ", " + overload + "x, seed " + seed);
-    return run;
-  }
-
-  @ParameterizedTest
-  @Tag("soak")
-  @ValueSource(doubles = {2, 1.1})
-  void printsWhatEachMakesOfIt(double overload) {
-    ConcurrencyLimit aimd = ConcurrencyLimit.aimd().maxLatency(Duration.ofMillis(50)).build();
-    Run mean = run("vegas, mean", vegas(1), Tracked.MEAN, overload, 1);
-    run("vegas, median", vegas(1), Tracked.MEDIAN, overload, 1);
-    run("gradient2", ConcurrencyLimit.gradient2().build(), Tracked.MEAN, overload, 1);
-    run("aimd, 50 ms", aimd, Tracked.MEAN, overload, 1);
-
-    assertThat(mean.bulkhead.inFlight()).isEqualTo(mean.busy + mean.queue.size());
-  }
-
   /** Served shares and median latencies of each phase, by the mean over the seeds. */
   private static double[][] means(Supplier<AdaptiveBulkheadBuilder> options, double overload) {
     double[][] means = new double[2][PHASES.length];
@@ -209,43 +181,32 @@ class LimitPhasesTest {
         .minimumSamples(50);
   }
 
-  /**
-   * Waits less than Vegas where that queues most, and follows the service that has become slower.
-   * Not better in each phase: a higher limit serves a little more, and a lower one waits less.
-   */
+  /** In every phase the workers stay busy, and calls wait only briefly. */
   @ParameterizedTest
   @Tag("behaviour")
   @ValueSource(doubles = {2, 1.1})
-  void aShortQueueServesNearlyAsMuchAsVegas(double overload) {
-    double[][] vegas =
-        means(
-            () -> AdaptiveBulkhead.builder(vegas(1)).window(ofSeconds(1), ofSeconds(1)), overload);
+  void aShortQueueServesNearlyAllThatTheServiceCan(double overload) {
+
     double[][] ours = means(LimitPhasesTest::shortQueue, overload);
 
     for (int i = 0; i < PHASES.length; i++) {
       System.out.printf(
-          "phases, %.1fx, phase %d, %d seeds: short queue %5.1f %% %5.1f ms, vegas %5.1f %% %5.1f ms%n",
-          overload, i + 1, SEEDS, ours[0][i], ours[1][i], vegas[0][i], vegas[1][i]);
-      assertThat(ours[0][i]).as("served in phase %d", i).isGreaterThan(vegas[0][i] - 3);
-      assertThat(ours[1][i]).as("median in phase %d", i).isLessThan(1.5 * vegas[1][i]);
+          "phases, %.1fx, phase %d, %d seeds: short queue %5.1f %% %5.1f ms%n",
+          overload, i + 1, SEEDS, ours[0][i], ours[1][i]);
+      assertThat(ours[0][i]).as("served in phase %d", i).isGreaterThan(93);
+      assertThat(ours[1][i]).as("median in phase %d", i).isLessThan(2 * PHASES[i].serviceMillis);
     }
-    assertThat(ours[1][0]).isLessThan(vegas[1][0]);
-    assertThat(ours[1][1]).isLessThan(vegas[1][1]);
-    assertThat(ours[0][3]).isGreaterThan(vegas[0][3]);
   }
 
-  /**
-   * Runs away, collapses, never comes back: none of it happens. What is left to wish for is the
-   * fourth phase: until Vegas has forgotten how fast the service was, it admits too little. Red
-   * when it never forgets, or when windows count in which little of the limit was in use.
-   */
+  /** Runs away, collapses, never comes back: none of it happens. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 4})
   void followsTheServiceDownAndUpAgain(long seed) {
-    Run run = run("vegas, mean", vegas(seed), Tracked.MEAN, 2, seed);
+    Run run = new Run(PHASES, shortQueue(), 2, seed);
+    run.print("short queue, seed " + seed);
 
     for (int i = 0; i < PHASES.length; i++) {
-      assertThat(run.seen[i].share(PHASES[i])).as("phase %d", i).isGreaterThan(0.75);
+      assertThat(run.seen[i].share(PHASES[i])).as("phase %d", i).isGreaterThan(0.95);
       assertThat(run.seen[i].highestLimit).as("phase %d", i).isLessThanOrEqualTo(40);
     }
     assertThat(run.seen[4].share(PHASES[4])).isGreaterThan(0.999);
@@ -253,21 +214,14 @@ class LimitPhasesTest {
   }
 
   /**
-   * Half an hour of overload on five workers. The limit of Vegas stays below eight times as many,
-   * that of a short queue below three. Red when the queue is not drained.
+   * Half an hour of overload on five workers. The limit stays below three times as many. Red when
+   * the queue is not drained.
    */
   @Test
   @Tag("behaviour")
   void doesNotDriftUnderAnOverloadThatLasts() {
-    int vegas =
-        highestInHalfAnHour(AdaptiveBulkhead.builder(vegas(1)).window(ofSeconds(1), ofSeconds(1)));
-    int ours = highestInHalfAnHour(shortQueue());
 
-    System.out.printf(
-        "phases, half an hour on 5 workers: highest limit %d (short queue), %d (vegas)%n",
-        ours, vegas);
-    assertThat(vegas).isLessThanOrEqualTo(40);
-    assertThat(ours).isLessThanOrEqualTo(15);
+    assertThat(highestInHalfAnHour(shortQueue())).isLessThanOrEqualTo(15);
   }
 
   private static int highestInHalfAnHour(AdaptiveBulkheadBuilder options) {

@@ -6,12 +6,9 @@ import com.netflix.concurrency.limits.limit.AIMDLimit;
 import com.netflix.concurrency.limits.limit.AbstractLimit;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -54,18 +51,11 @@ class NetflixDifferentialTest {
   }
 
   private static void compare(ConcurrencyLimit ours, AbstractLimit theirs, long seed) {
-    compare(ours, theirs, seed, true);
-  }
-
-  private static void compare(
-      ConcurrencyLimit ours, AbstractLimit theirs, long seed, boolean withDrops) {
     Service service = new Service(SeededRandom.of(seed));
     int changes = 0;
     for (int i = 0; i < SAMPLES; i++) {
       int before = ours.limit();
-      WindowSample drawn = service.next(before);
-      WindowSample sample =
-          withDrops ? drawn : WindowSample.ofCall(drawn.rttNanos(), drawn.maxInFlight(), false);
+      WindowSample sample = service.next(before);
 
       theirs.onSample(i, sample.rttNanos(), sample.maxInFlight(), sample.dropped());
       int after = ours.update(sample);
@@ -84,97 +74,5 @@ class NetflixDifferentialTest {
         ConcurrencyLimit.aimd().minLimit(20).maxLatency(Duration.ofMillis(50)).build(),
         AIMDLimit.newBuilder().timeout(50, TimeUnit.MILLISECONDS).build(),
         seed);
-  }
-
-  /** Without time-outs: theirs ignores them, ours falls. */
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void countsAsGradient2Does(long seed) {
-    compare(
-        ConcurrencyLimit.gradient2().minLimit(20).build(),
-        com.netflix.concurrency.limits.limit.Gradient2Limit.newDefault(),
-        seed,
-        false);
-  }
-
-  @Test
-  void countsAsGradient2DoesWithOtherOptions() {
-    compare(
-        ConcurrencyLimit.gradient2()
-            .minLimit(1)
-            .initialLimit(50)
-            .maxLimit(2_000)
-            .queue(10)
-            .smoothing(0.5)
-            .tolerance(2)
-            .longWindow(100)
-            .build(),
-        com.netflix.concurrency.limits.limit.Gradient2Limit.newBuilder()
-            .minLimit(1)
-            .initialLimit(50)
-            .maxConcurrency(2_000)
-            .queueSize(10)
-            .smoothing(0.5)
-            .rttTolerance(2)
-            .longWindow(100)
-            .build(),
-        4,
-        false);
-  }
-
-  /** Theirs draws when to probe from a source that cannot be given; ours is told what it drew. */
-  private static RandomGenerator jitterOf(com.netflix.concurrency.limits.limit.VegasLimit theirs) {
-    try {
-      Field jitter =
-          com.netflix.concurrency.limits.limit.VegasLimit.class.getDeclaredField("probeJitter");
-      jitter.setAccessible(true);
-      return new RandomGenerator() {
-        @Override
-        public long nextLong() {
-          throw new AssertionError("only nextDouble is told");
-        }
-
-        @Override
-        public double nextDouble(double origin, double bound) {
-          try {
-            return jitter.getDouble(theirs);
-          } catch (IllegalAccessException e) {
-            throw new AssertionError(e);
-          }
-        }
-      };
-    } catch (NoSuchFieldException e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void countsAsVegasDoes(long seed) {
-    var theirs = com.netflix.concurrency.limits.limit.VegasLimit.newDefault();
-
-    compare(ConcurrencyLimit.vegas().random(jitterOf(theirs)).build(), theirs, seed);
-  }
-
-  @Test
-  void countsAsVegasDoesWithOtherOptions() {
-    var theirs =
-        com.netflix.concurrency.limits.limit.VegasLimit.newBuilder()
-            .initialLimit(1_500)
-            .maxConcurrency(3_000)
-            .smoothing(0.3)
-            .probeMultiplier(5)
-            .build();
-
-    compare(
-        ConcurrencyLimit.vegas()
-            .initialLimit(1_500)
-            .maxLimit(3_000)
-            .smoothing(0.3)
-            .probeMultiplier(5)
-            .random(jitterOf(theirs))
-            .build(),
-        theirs,
-        5);
   }
 }

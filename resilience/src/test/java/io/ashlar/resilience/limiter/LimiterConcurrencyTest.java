@@ -114,29 +114,27 @@ class LimiterConcurrencyTest {
     assertThat(granted).isEqualTo(25 * THREADS);
   }
 
-  /** Red when a caller that leaves an inner line does not let the next one into the outer line. */
+  /** Red when a caller that leaves the line does not wake the next one. */
   @Test
-  void forgetsNoCallerOfATreeWhileOthersLeave() throws Exception {
-    HierarchicalLimiter tenant =
+  void forgetsNoCallerOfSeveralLimitsWhileOthersLeave() throws Exception {
+    RateLimiter limiter =
         RateLimiter.builder()
             .limit(Limit.leakyBucket(Rate.perSecond(4_000), 100_000))
             .maxWait(Duration.ofSeconds(20))
-            .buildHierarchical();
-    RateLimiter ann = tenant.child("Ann", Limit.tokenBucket(Rate.perSecond(2_000), 3));
-    RateLimiter bob =
-        tenant.child("Bob", Limit.slidingWindow(Rate.of(200, Duration.ofMillis(100))));
+            .limit(Limit.slidingWindow(Rate.of(400, Duration.ofMillis(100))))
+            .build();
 
     long served =
         together(() -> {
           long mine = 0;
           for (int i = 0; i < 200; i++) {
-            RateLimiter user = i % 2 == 0 ? ann : bob;
+
             CompletableFuture<Integer> other =
-                user.callAsync(() -> CompletableFuture.completedFuture(1));
+                limiter.callAsync(() -> CompletableFuture.completedFuture(1));
             if (i % 3 == 0) {
               other.cancel(false);
             }
-            user.acquire(1, Duration.ofSeconds(20));
+            limiter.acquire(1, Duration.ofSeconds(20));
             mine++;
           }
           return mine;
@@ -153,12 +151,12 @@ class LimiterConcurrencyTest {
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void keepsAWakeUpThatArrivesWhileTheThreadServesAnotherCaller() {
     AtomicLong now = new AtomicLong();
-    HierarchicalLimiter limiter =
+    CompositeLimiter limiter =
         RateLimiter.builder()
             .limit(Limit.tokenBucket(Rate.of(1, Duration.ofHours(1)), 1))
             .maxWait(Duration.ofDays(1))
             .ticker(now::get)
-            .buildHierarchical();
+            .buildComposite();
     limiter.tryAcquire();
     CompletableFuture<Thread> earlier =
         limiter.callAsync(() -> {

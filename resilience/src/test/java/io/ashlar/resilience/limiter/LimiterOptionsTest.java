@@ -55,16 +55,10 @@ class LimiterOptionsTest {
   void rejectsLimitsThatALimiterCannotKeep() {
     Limit bucket = Limit.tokenBucket(RATE, 5);
     RateLimiter limiter = RateLimiter.of(bucket);
-    FairLimiter fair = FairLimiter.builder(bucket).maxWait(Duration.ofSeconds(1)).build();
 
     assertRejected("limits=[]", () -> limiter.setLimits());
     assertRejected("limits=[fixed window", () -> limiter.setLimits(Limit.fixedWindow(RATE)));
     assertRejected("limits=[token", () -> limiter.setLimits(bucket, bucket));
-    assertRejected("limit=token bucket", () -> fair.setLimit(Limit.tokenBucket(RATE, 6)));
-    assertRejected("burst=", () -> FairLimiter.builder(Limit.tokenBucket(RATE, 1L << 41)).build());
-    assertThatThrownBy(() -> FairLimiter.builder(Limit.fixedWindow(RATE)).build())
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("keeps only token buckets, not: fixed window");
   }
 
   @Test

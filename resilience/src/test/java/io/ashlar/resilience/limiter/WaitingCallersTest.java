@@ -239,8 +239,7 @@ class WaitingCallersTest {
   @MethodSource("changes")
   void keepsTakenPermitsWhenALimitChanges(List<Limit> change) {
     VirtualTime time = new VirtualTime();
-    RateLimiter limiter =
-        RateLimiter.builder().limit(change.get(0)).ticker(time).buildHierarchical();
+    RateLimiter limiter = RateLimiter.builder().limit(change.get(0)).ticker(time).buildComposite();
     long most = change.get(1).most();
     assertThat(limiter.tryAcquire(4)).isTrue();
     assertThat(limiter.availablePermits()).isEqualTo(6);

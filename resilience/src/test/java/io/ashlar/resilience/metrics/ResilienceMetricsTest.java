@@ -9,7 +9,6 @@ import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.resilience.bulkhead.PartitionedBulkhead;
 import io.ashlar.resilience.bulkhead.PoolBulkhead;
 import io.ashlar.resilience.fallback.Fallback;
 import io.ashlar.resilience.hedge.Hedge;
@@ -23,7 +22,6 @@ import io.ashlar.resilience.registry.Registry;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBudget;
-import io.ashlar.resilience.shedding.ClientThrottle;
 import io.ashlar.resilience.shedding.Criticality;
 import io.ashlar.resilience.shedding.LoadShedException;
 import io.ashlar.resilience.shedding.LoadShedder;
@@ -140,19 +138,11 @@ class ResilienceMetricsTest {
     LoadShedder door =
         LoadShedder.builder(1).name("door").queue(1).maxWait(Duration.ZERO).ticker(clock).build();
     AdaptiveBulkhead adaptive = AdaptiveBulkhead.ofDefaults("adaptive");
-    PartitionedBulkhead shares =
-        PartitionedBulkhead.builder(4).name("shares").partition("live", 1).build();
     try (PoolBulkhead pool = PoolBulkhead.builder(2).name("pool").build()) {
-      new ResilienceMetrics()
-          .shedder(door)
-          .bulkhead(adaptive)
-          .bulkhead(shares)
-          .bulkhead(pool)
-          .bindTo(meters);
+      new ResilienceMetrics().shedder(door).bulkhead(adaptive).bulkhead(pool).bindTo(meters);
 
       door.tryAcquire();
       adaptive.tryAcquire();
-      shares.tryAcquire("live");
       assertThatThrownBy(() -> door.acquire(Criticality.NORMAL))
           .isInstanceOf(LoadShedException.class);
 
@@ -167,7 +157,6 @@ class ResilienceMetricsTest {
           .isEqualTo(1);
       assertThat(meter("bulkhead.inflight", "name", "adaptive").gauge().value()).isEqualTo(1);
       assertThat(meter("bulkhead.limit", "name", "adaptive").gauge().value()).isEqualTo(20);
-      assertThat(meter("bulkhead.inflight", "name", "shares").gauge().value()).isEqualTo(1);
       assertThat(meter("bulkhead.inflight", "name", "pool").gauge().value()).isZero();
       assertThat(meter("bulkhead.queue", "name", "pool").gauge().value()).isZero();
     }
@@ -182,11 +171,7 @@ class ResilienceMetricsTest {
             .build();
     ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(0);
     Hedge hedge = Hedge.builder(scheduler).name("twice").build();
-    new ResilienceMetrics()
-        .keyedLimiter(users)
-        .hedge(hedge)
-        .throttle(ClientThrottle.ofDefaults("modest"))
-        .bindTo(meters);
+    new ResilienceMetrics().keyedLimiter(users).hedge(hedge).bindTo(meters);
 
     users.tryAcquire(1);
     users.tryAcquire(1);
@@ -195,7 +180,6 @@ class ResilienceMetricsTest {
         .isEqualTo(1);
     assertThat(meter("keyedlimiter.crowded").functionCounter().count()).isZero();
     assertThat(meter("hedge.attempts", "name", "twice").functionCounters()).hasSize(3);
-    assertThat(meter("throttle.rejection.probability", "name", "modest").gauge().value()).isZero();
   }
 
   /** Red when only those are bound that have rejected before. */

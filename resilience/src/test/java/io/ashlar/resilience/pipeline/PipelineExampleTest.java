@@ -9,8 +9,6 @@ import io.ashlar.resilience.VirtualTime;
 import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
-import io.ashlar.resilience.collapse.BatchResult;
-import io.ashlar.resilience.collapse.Collapser;
 import io.ashlar.resilience.hedge.Hedge;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
@@ -21,7 +19,7 @@ import io.ashlar.resilience.shedding.LoadShedException;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -149,27 +147,12 @@ class PipelineExampleTest {
     assertThat(bulkhead.inFlight()).isEqualTo(calls.get());
   }
 
-  /** A collapser knows keys, a pipeline calls: so a batch is a call. */
   @Test
-  void takesTheBatchesOfACollapser() {
-    Pipeline pipeline = Pipeline.builder().breaker(CircuitBreaker.ofDefaults("names")).build();
-    Collapser<Integer, String> names =
-        Collapser.<Integer, String>builder(
-                ids ->
-                    pipeline.callAsync(() -> {
-                      calls.incrementAndGet();
-                      return CompletableFuture.completedFuture(
-                          Map.of(1, BatchResult.value("one"), 2, BatchResult.value("two")));
-                    }),
-                scheduler)
-            .window(Duration.ofHours(1)) // the batch is full before, however busy the machine is
-            .maxBatch(2)
-            .build();
-
-    CompletableFuture<String> one = names.get(1);
-
-    assertThat(names.get(2).join()).isEqualTo("two");
-    assertThat(one.join()).isEqualTo("one");
-    assertThat(calls).hasValue(1);
+  void rejectsADeadlineThatIsOutOfRange() {
+    for (Duration limit : List.of(Duration.ofNanos(-1), Duration.ZERO, Duration.ofDays(100_000))) {
+      assertThatThrownBy(() -> Pipeline.builder().deadline(limit))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("limit=" + limit);
+    }
   }
 }

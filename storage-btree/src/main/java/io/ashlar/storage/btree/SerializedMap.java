@@ -7,39 +7,34 @@ import java.io.ObjectOutput;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The serialized form of the maps: the properties, the comparator, and the entries in order. A view
- * is serialized as a map with the entries that it shows. Like all serialized objects, it must only
- * be read from a trusted source.
+ * The serialized form of a map: the properties, the comparator, and the entries in order. A view is
+ * serialized as a map with the entries that it shows. Like all serialized objects, it must only be
+ * read from a trusted source.
  */
 final class SerializedMap implements Externalizable {
   private static final long serialVersionUID = 1;
 
-  /** Null for a concurrent map. */
-  private transient @Nullable BPlusTreeMapBuilder options;
+  private transient BPlusTreeMapBuilder options;
 
   private transient SortedMap<?, ?> map;
 
   /** Called by deserialization, and followed by {@link #readExternal}. */
   public SerializedMap() {
-    this(null, new BPlusTreeMap<>());
+    this(BPlusTreeMap.builder(), new BPlusTreeMap<>());
   }
 
-  SerializedMap(@Nullable BPlusTreeMapBuilder options, SortedMap<?, ?> map) {
+  SerializedMap(BPlusTreeMapBuilder options, SortedMap<?, ?> map) {
     this.options = options;
     this.map = map;
   }
 
   @Override
   public void writeExternal(ObjectOutput out) throws IOException {
-    out.writeBoolean(options != null);
-    if (options != null) {
-      options.write(out);
-    }
+    options.write(out);
     out.writeObject(map.comparator());
-    // The size of a map that others change may be wrong. So each entry announces itself.
+
     for (Map.Entry<?, ?> entry : map.entrySet()) {
       out.writeBoolean(true);
       out.writeObject(entry.getKey());
@@ -51,12 +46,9 @@ final class SerializedMap implements Externalizable {
   @Override
   @SuppressWarnings("unchecked") // The comparator and the entries were written together.
   public void readExternal(ObjectInput in) throws IOException, ClassNotFoundException {
-    options = in.readBoolean() ? BPlusTreeMapBuilder.read(in) : null;
+    options = BPlusTreeMapBuilder.read(in);
     Comparator<Object> comparator = (Comparator<Object>) in.readObject();
-    SortedMap<Object, Object> read =
-        options == null
-            ? new ConcurrentBPlusTreeMap<>(comparator)
-            : new BPlusTreeMap<>(options, comparator);
+    SortedMap<Object, Object> read = new BPlusTreeMap<>(options, comparator);
     while (in.readBoolean()) {
       read.put(in.readObject(), in.readObject());
     }

@@ -29,8 +29,8 @@ abstract class SortedView<K extends @Nullable Object, V extends @Nullable Object
     extends AbstractMap<K, V> implements NavigableMap<K, V>, Serializable {
   private static final long serialVersionUID = 1;
 
-  /** Returns the properties of the map, or null for a concurrent map. */
-  abstract @Nullable BPlusTreeMapBuilder properties();
+  /** Returns the properties of the map. */
+  abstract BPlusTreeMapBuilder properties();
 
   abstract Iterator<K> keyIterator();
 

@@ -4,25 +4,19 @@
  * <p>{@link io.ashlar.storage.btree.BTreeStore} is the store.
  *
  * <p>{@link io.ashlar.storage.btree.BPlusTreeMap} is a {@code NavigableMap} that is not
- * thread-safe. {@link io.ashlar.storage.btree.ConcurrentBPlusTreeMap} is its concurrent
- * counterpart, and {@link io.ashlar.storage.btree.LongLongBPlusTree} stores primitive numbers.
- * {@link io.ashlar.storage.btree.picture.TreeShape} describes a tree, for example to render images.
+ * thread-safe. {@link io.ashlar.storage.btree.picture.TreeShape} describes a tree, for example to
+ * render images.
  *
- * <p>The maps are explained in the internal classes: {@code CountedTree} (how nodes split, borrow
- * and merge), {@code InnerNode} (how separators move), {@code KeyOrder} (how a key is found in a
- * node), {@code Slots} (how little space is unused) and {@code BLinkTree} (how to read a tree while
- * other threads change it). They are based on
+ * <p>The map is explained in the internal classes: {@code CountedTree} (how nodes split, borrow and
+ * merge), {@code InnerNode} (how separators move), {@code KeyOrder} (how a key is found in a node)
+ * and {@code Slots} (how little space is unused). They are based on
  *
  * <ul>
  *   <li>R. Bayer, E. McCreight: Organization and Maintenance of Large Ordered Indexes, 1972: the
  *       B-tree
  *   <li>D. Comer: The Ubiquitous B-Tree, 1979: all entries in linked leaves, the B+tree
- *   <li>P. Lehman, S. B. Yao: Efficient Locking for Concurrent Operations on B-Trees, 1981: right
- *       links
  *   <li>G. Graefe: Modern B-Tree Techniques, 2011: key prefixes, bulk loads, and a survey of the
  *       rest
- *   <li>V. Leis, F. Scheibner, A. Kemper, T. Neumann: The ART of Practical Synchronization, 2016:
- *       readers without locks
  * </ul>
  */
 @NullMarked

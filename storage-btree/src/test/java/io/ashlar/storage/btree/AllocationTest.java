@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
-import java.util.List;
 import java.util.NavigableMap;
 import org.junit.jupiter.api.Test;
 
@@ -19,21 +18,18 @@ class AllocationTest {
     for (int i = 0; i < KEYS; i++) {
       keys[i] = (long) i;
     }
-    List<NavigableMap<Long, Long>> maps =
-        List.of(new BPlusTreeMap<>(), new ConcurrentBPlusTreeMap<>());
-    for (NavigableMap<Long, Long> map : maps) {
-      for (Long key : keys) {
-        map.put(key, key);
-      }
-      sum(map, keys);
-
-      long before = THREADS.getCurrentThreadAllocatedBytes();
-      long sum = sum(map, keys);
-      long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
-
-      assertThat(sum).isEqualTo((long) KEYS * (KEYS - 1) / 2);
-      assertThat((double) allocated / KEYS).as(map.getClass().getName()).isLessThan(1);
+    NavigableMap<Long, Long> map = new BPlusTreeMap<>();
+    for (Long key : keys) {
+      map.put(key, key);
     }
+    sum(map, keys);
+
+    long before = THREADS.getCurrentThreadAllocatedBytes();
+    long sum = sum(map, keys);
+    long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
+
+    assertThat(sum).isEqualTo((long) KEYS * (KEYS - 1) / 2);
+    assertThat((double) allocated / KEYS).as(map.getClass().getName()).isLessThan(1);
   }
 
   private static long sum(NavigableMap<Long, Long> map, Long[] keys) {

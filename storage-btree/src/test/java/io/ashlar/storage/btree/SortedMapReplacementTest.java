@@ -1,7 +1,6 @@
 package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,29 +16,13 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** A program that uses a {@link TreeMap} can use one of our maps instead. */
+/** A program that uses a {@link TreeMap} can use a {@link BPlusTreeMap} instead. */
 class SortedMapReplacementTest {
-
-  private static Stream<Arguments> maps() {
-    return Stream.of(
-        arguments(
-            "BPlusTreeMap",
-            (Function<Comparator<Integer>, NavigableMap<Integer, Integer>>) BPlusTreeMap::new),
-        arguments(
-            "ConcurrentBPlusTreeMap",
-            (Function<Comparator<Integer>, NavigableMap<Integer, Integer>>)
-                ConcurrentBPlusTreeMap::new));
-  }
 
   // Comparators that contradict themselves
 
@@ -57,11 +40,9 @@ class SortedMapReplacementTest {
   }
 
   /** Red when entries are looked up again by their keys: the test does not end. */
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("maps")
-  void allOperationsEndWhateverTheComparatorReturns(
-      String name, Function<Comparator<Integer>, NavigableMap<Integer, Integer>> maker) {
-    NavigableMap<Integer, Integer> map = maker.apply(OVERFLOWING);
+  @Test
+  void allOperationsEndWhateverTheComparatorReturns() {
+    NavigableMap<Integer, Integer> map = new BPlusTreeMap<>(OVERFLOWING);
     mixUp(map);
     map.clear();
     assertThat(map.entrySet().iterator().hasNext()).as("an entry after clear()").isFalse();
@@ -102,12 +83,10 @@ class SortedMapReplacementTest {
   }
 
   /** Red when a stream begins by counting its elements. */
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("maps")
-  void theFirstElementOfARangeTakesNoLongerInALargeMap(
-      String name, Function<Comparator<Integer>, NavigableMap<Integer, Integer>> maker) {
+  @Test
+  void theFirstElementOfARangeTakesNoLongerInALargeMap() {
     Counting comparator = new Counting();
-    NavigableMap<Integer, Integer> map = maker.apply(comparator);
+    NavigableMap<Integer, Integer> map = new BPlusTreeMap<>(comparator);
     for (int i = 0; i < 100_000; i++) {
       map.put(i, i);
     }
@@ -156,12 +135,10 @@ class SortedMapReplacementTest {
   }
 
   /** Red when an exclusive end of a view is not allowed as the exclusive end of a view of it. */
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("maps")
-  void viewsOfViewsHaveTheBoundsOfATreeMap(
-      String name, Function<Comparator<Integer>, NavigableMap<Integer, Integer>> maker) {
+  @Test
+  void viewsOfViewsHaveTheBoundsOfATreeMap() {
     NavigableMap<Integer, Integer> expected = new TreeMap<>();
-    NavigableMap<Integer, Integer> map = maker.apply(null);
+    NavigableMap<Integer, Integer> map = new BPlusTreeMap<>();
     IntStream.of(1, 2, 3).forEach(key -> expected.put(key, key));
     map.putAll(expected);
 
@@ -189,14 +166,8 @@ class SortedMapReplacementTest {
     NavigableMap<Integer, String> descending = new TreeMap<>(Comparator.reverseOrder());
     descending.putAll(unsorted);
 
-    for (NavigableMap<Integer, String> map :
-        List.of(new BPlusTreeMap<>(unsorted), new ConcurrentBPlusTreeMap<>(unsorted))) {
-      assertThat(map.keySet()).containsExactly(1, 2, 3);
-    }
-    for (NavigableMap<Integer, String> map :
-        List.of(new BPlusTreeMap<>(descending), new ConcurrentBPlusTreeMap<>(descending))) {
-      assertThat(map.keySet()).containsExactly(3, 2, 1);
-    }
+    assertThat(new BPlusTreeMap<>(unsorted).keySet()).containsExactly(1, 2, 3);
+    assertThat(new BPlusTreeMap<>(descending).keySet()).containsExactly(3, 2, 1);
   }
 
   @SuppressWarnings("unchecked")
@@ -211,12 +182,9 @@ class SortedMapReplacementTest {
     }
   }
 
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("maps")
-  void canBeSerializedWithTheirOrderAndSoCanTheirViews(
-      String name, Function<Comparator<Integer>, NavigableMap<Integer, Integer>> maker)
-      throws Exception {
-    NavigableMap<Integer, Integer> map = maker.apply(Collections.reverseOrder());
+  @Test
+  void canBeSerializedWithTheirOrderAndSoCanTheirViews() throws Exception {
+    NavigableMap<Integer, Integer> map = new BPlusTreeMap<>(Collections.reverseOrder());
     IntStream.range(0, 1_000).forEach(i -> map.put(i, -i));
 
     NavigableMap<Integer, Integer> whole = copy(map);

@@ -44,9 +44,6 @@ public final class LsmOptions {
 
   final int levelRatio;
 
-  /** {@link Long#MAX_VALUE} for no limit. */
-  final long retentionMillis;
-
   /** 0 for no reserve. */
   final long reserveBytes;
 
@@ -79,7 +76,6 @@ public final class LsmOptions {
     compactionStyle = builder.compactionStyle;
     baseLevelBytes = builder.baseLevelBytes;
     levelRatio = builder.levelRatio;
-    retentionMillis = builder.retentionMillis;
     reserveBytes = builder.reserveBytes;
     maxOpenTables = builder.maxOpenTables;
     compactionThreads =
@@ -94,15 +90,6 @@ public final class LsmOptions {
     clock = builder.clock;
     ticker = builder.ticker;
     random = builder.random;
-    boolean isEndless = retentionMillis == Long.MAX_VALUE;
-    if (compactionStyle == CompactionStyle.FIFO && baseLevelBytes == 0 && isEndless) {
-      throw new IllegalArgumentException(
-          "compactionStyle=FIFO needs baseLevelBytes or retention: how much is to be kept");
-    }
-    if (compactionStyle != CompactionStyle.FIFO && !isEndless) {
-      throw new IllegalArgumentException(
-          "retention needs compactionStyle=FIFO, not " + compactionStyle);
-    }
     if (2 * MEMTABLES * memTableBytes > memoryBytes) {
       throw new IllegalArgumentException(
           "memTableBytes="

@@ -33,7 +33,6 @@ public final class LsmOptionsBuilder {
   CompactionStyle compactionStyle = CompactionStyle.LEVELED;
   long baseLevelBytes;
   int levelRatio = 10;
-  long retentionMillis = Long.MAX_VALUE;
   long reserveBytes;
   int maxOpenTables = 1000;
   int compactionThreads;
@@ -204,26 +203,13 @@ public final class LsmOptionsBuilder {
   /**
    * Sets the minimum size limit of the uppermost sorted level. The limit never exceeds a third of
    * the level below. A higher value reduces writing, but lets more obsolete data accumulate in that
-   * level until the store is idle. For {@link CompactionStyle#FIFO} it is the maximum size of the
-   * store, and either this or {@link #retention} must be set.
+   * level until the store is idle.
    *
    * @param bytes on disk, at least 4 KiB. Default: the size of ten flushes, after compression
    * @return this builder
    */
   public LsmOptionsBuilder baseLevelBytes(long bytes) {
     baseLevelBytes = check("baseLevelBytes", bytes, 4 << 10, Long.MAX_VALUE);
-    return this;
-  }
-
-  /**
-   * Sets how long a store with {@link CompactionStyle#FIFO} keeps data after it was flushed.
-   *
-   * @param life at least one second. Older data is dropped soon afterwards, table by table. By
-   *     default there is no limit
-   * @return this builder
-   */
-  public LsmOptionsBuilder retention(Duration life) {
-    retentionMillis = check("retention in ms", life.toMillis(), 1000, Long.MAX_VALUE);
     return this;
   }
 
@@ -432,8 +418,7 @@ public final class LsmOptionsBuilder {
    * Builds the options.
    *
    * @return the options
-   * @throws IllegalArgumentException if a memtable would exceed an eighth of the memory, or if a
-   *     store with {@link CompactionStyle#FIFO} has neither a size limit nor a retention
+   * @throws IllegalArgumentException if a memtable would exceed an eighth of the memory
    */
   public LsmOptions build() {
     return new LsmOptions(this);

@@ -5,8 +5,6 @@ import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.WriteAheadLog;
 import io.ashlar.storage.lsm.compaction.CompactionJob;
 import io.ashlar.storage.lsm.compaction.CompactionStrategy;
-import io.ashlar.storage.lsm.compaction.Fifo;
-import io.ashlar.storage.lsm.compaction.LazyLeveling;
 import io.ashlar.storage.lsm.compaction.Leveled;
 import io.ashlar.storage.lsm.compaction.SizeTiered;
 import io.ashlar.storage.lsm.compaction.TreeShape;
@@ -94,12 +92,8 @@ final class WriteSide implements AutoCloseable {
     baseBytes =
         options.baseLevelBytes > 0 ? options.baseLevelBytes : BASE_FLUSHES * options.memTableBytes;
     strategy = strategy(options, baseBytes);
-    pressure =
-        new Pressure(
-            () -> strategy,
-            options.compactionStyle != CompactionStyle.FIFO,
-            LsmOptions.MEMTABLES,
-            MAX_DEBT * baseBytes);
+    pressure = new Pressure(() -> strategy, LsmOptions.MEMTABLES, MAX_DEBT * baseBytes);
+
     WriteLimiter limiter =
         new WriteLimiter(options.compactionBytesPerSecond, options.ticker, this::pause);
     CompactionJob flush = job(options, limiter::count); // Not delayed: writers wait for flushes.
@@ -146,7 +140,7 @@ final class WriteSide implements AutoCloseable {
         engine.files,
         engine.snapshots::sequences,
         engine.clock::confirmedMillis,
-        engine.clock::latestPlausibleMillis,
+        engine.clock::millis,
         options.mergeOperator,
         options.compactionFilter,
         bytes -> {
@@ -160,11 +154,6 @@ final class WriteSide implements AutoCloseable {
     return switch (options.compactionStyle) {
       case LEVELED -> new Leveled(shape);
       case SIZE_TIERED -> new SizeTiered(shape);
-      case LAZY_LEVELING -> new LazyLeveling(shape);
-      case FIFO -> {
-        long most = options.baseLevelBytes == 0 ? Long.MAX_VALUE : baseBytes;
-        yield new Fifo(shape, most, options.retentionMillis);
-      }
     };
   }
 

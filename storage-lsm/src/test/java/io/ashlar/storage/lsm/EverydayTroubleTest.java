@@ -516,28 +516,6 @@ class EverydayTroubleTest {
     return entries[0];
   }
 
-  /** Red when a table gets the earliest plausible time, as the decision to drop data does. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aClockThatWasBehindDoesNotShortenTheRetention(boolean isCorrectedBeforeTheFlush) {
-    Instant start = now;
-    LsmOptions options =
-        options().compactionStyle(CompactionStyle.FIFO).retention(Duration.ofDays(7)).build();
-    try (LsmStore store = LsmStore.open(directory, options)) {
-      now = Instant.EPOCH;
-      store.flush();
-      now = isCorrectedBeforeTheFlush ? start : now;
-      store.put(key(1), VALUE);
-      store.flush();
-      now = start;
-
-      pass(Duration.ofHours(1), store);
-      assertThat(store.get(key(1))).isEqualTo(VALUE);
-      pass(Duration.ofDays(7), store);
-      assertThat(store.get(key(1))).as("dropped in time").isNull();
-    }
-  }
-
   /** Advances both clocks. The store looks for work before and after that. */
   private void pass(Duration time, LsmStore store) {
     store.flush();

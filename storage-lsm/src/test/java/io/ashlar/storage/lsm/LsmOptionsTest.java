@@ -57,12 +57,6 @@ class LsmOptionsTest {
         .isThrownBy(() -> builder.memoryBytes(1 << 20).memTableBytes(1 << 20).build())
         .withMessageContaining("memTableBytes=1048576");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> LsmOptions.builder().compactionStyle(CompactionStyle.FIFO).build())
-        .withMessageContaining("needs baseLevelBytes or retention");
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> builder.retention(Duration.ofDays(1)).build())
-        .withMessage("retention needs compactionStyle=FIFO, not LEVELED");
-    assertThatIllegalArgumentException()
         .isThrownBy(() -> StallPolicy.maxWait(Duration.ofMillis(-1)));
   }
 

@@ -81,7 +81,7 @@ class LsmStoreModelTest {
           .tableBytes(tableBytes)
           .blockBytes(blockBytes)
           .filterBitsPerKey(filterBits)
-          .baseLevelBytes(style == CompactionStyle.FIFO ? 1L << 40 : memTableBytes)
+          .baseLevelBytes(memTableBytes)
           .levelRatio(3)
           .memoryBytes(2 << 20)
           .compactionThreads(1 + blockBytes % 3)
@@ -103,12 +103,10 @@ class LsmStoreModelTest {
           new Setup(CompactionStyle.LEVELED, Compression.zstd(1), BYTEWISE, 8192, 8192, 512, 2),
           new Setup(CompactionStyle.SIZE_TIERED, LZ4, BYTEWISE, 4096, 4096, 256, 10),
           new Setup(CompactionStyle.SIZE_TIERED, LZ4, BACKWARDS, 4096, 1 << 20, 1024, 10),
-          new Setup(CompactionStyle.LAZY_LEVELING, LZ4, BYTEWISE, 4096, 4096, 256, 10),
-          new Setup(
-              CompactionStyle.LAZY_LEVELING, Compression.none(), BYTEWISE, 8192, 4096, 64, 20),
-          new Setup(CompactionStyle.FIFO, LZ4, BYTEWISE, 4096, 4096, 256, 10),
+          new Setup(CompactionStyle.SIZE_TIERED, Compression.none(), BYTEWISE, 8192, 4096, 64, 20),
           new Setup(CompactionStyle.LEVELED, LZ4, BYTEWISE, 250_000, 4096, 256, 10),
-          new Setup(CompactionStyle.FIFO, Compression.none(), BACKWARDS, 16384, 4096, 4096, 0));
+          new Setup(
+              CompactionStyle.SIZE_TIERED, Compression.none(), BACKWARDS, 16384, 4096, 4096, 0));
 
   /** As many more, always the same, as a long run is to have. */
   private static List<Setup> setups(int count) {

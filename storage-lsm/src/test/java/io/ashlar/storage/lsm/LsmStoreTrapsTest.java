@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -195,27 +194,6 @@ class LsmStoreTrapsTest {
     now = 1000;
 
     assertThat(store.get(KEY)).isNull();
-  }
-
-  @Test
-  void whatHasHadItsTimeIsForgottenByTables() {
-    store.close();
-    LsmOptions options =
-        small().compactionStyle(CompactionStyle.FIFO).retention(Duration.ofSeconds(10)).build();
-    store = LsmStore.open(directory, options);
-    store.put(KEY, OLD);
-    store.flush();
-    now += 9_000;
-    store.put(key(2), NEW);
-    store.flush();
-    assertThat(store.get(KEY)).isEqualTo(OLD);
-
-    now += 2_000;
-    store.put(key(3), NEW);
-    store.flush();
-
-    assertThat(store.get(KEY)).isNull();
-    assertThat(store.get(key(2))).isEqualTo(NEW);
   }
 
   /**

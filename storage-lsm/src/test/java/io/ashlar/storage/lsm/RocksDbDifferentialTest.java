@@ -94,7 +94,8 @@ class RocksDbDifferentialTest {
 
   @Seeds(HISTORIES)
   void readsLikeRocksDb(SeededRandom random) {
-    CompactionStyle style = CompactionStyle.values()[random.nextInt(3)]; // All but FIFO.
+    CompactionStyle style =
+        CompactionStyle.values()[random.nextInt(CompactionStyle.values().length)];
     STEPS.check(
         random,
         200,

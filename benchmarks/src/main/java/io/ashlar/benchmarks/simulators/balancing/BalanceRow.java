@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -57,30 +56,21 @@ record BalanceRow(
         new DoubleSummaryStatistics());
   }
 
-  /** Examines a placement that only depends on its nodes. */
+  /** Examines a placement. */
   static BalanceRow of(
       String name,
       int nodes,
       int trials,
       Function<List<KeyOwner<String>>, Placement<String>> placement) {
-    return of(name, nodes, trials, placement, (before, others) -> placement.apply(others));
-  }
 
-  /** Examines a placement that depends on its earlier changes. */
-  static <P extends Placement<String>> BalanceRow of(
-      String name,
-      int nodes,
-      int trials,
-      Function<List<KeyOwner<String>>, P> placement,
-      BiFunction<P, List<KeyOwner<String>>, P> change) {
     BalanceRow row = new BalanceRow(name);
     for (int trial = 0; trial < trials; trial++) {
       List<KeyOwner<String>> all = nodes(nodes, trial);
       List<KeyOwner<String>> others = new ArrayList<>(all);
       others.remove(trial % nodes);
-      P before = placement.apply(all);
+      Placement<String> before = placement.apply(all);
       Balance balance = RingAnalyzer.balance(before);
-      Migration migration = RingAnalyzer.migration(before, change.apply(before, others));
+      Migration migration = RingAnalyzer.migration(before, placement.apply(others));
       row.deviation.accept(balance.deviation());
       row.peak.accept(balance.peak());
       row.least.accept(balance.least());

@@ -1,6 +1,5 @@
 package io.ashlar.benchmarks.simulators.balancing;
 
-import io.ashlar.loadbalancer.hash.AnchorTable;
 import io.ashlar.loadbalancer.hash.HashRing;
 import io.ashlar.loadbalancer.hash.MaglevTable;
 import io.ashlar.loadbalancer.hash.RingSvg;
@@ -87,13 +86,7 @@ public final class RingCommand implements Callable<Integer> {
               nodes,
               trials,
               ids -> MaglevTable.of(ids, MaglevTable.DEFAULT_SLOTS)));
-      out.println(
-          BalanceRow.of(
-              "anchor, double capacity",
-              nodes,
-              trials,
-              ids -> AnchorTable.of(ids, 2 * nodes),
-              AnchorTable::with));
+
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }

@@ -35,7 +35,7 @@ import picocli.CommandLine.TypeConversionException;
     description = {
       "Replays traces and prints the hit ratio of each eviction policy at each size.",
       "",
-      "FILE is a published trace, or one that a TraceRecorder wrote of your own cache. It may be"
+      "FILE is a published trace, or your own with a big-endian long for each request. It may be"
           + " compressed (.gz, .xz). Without one, the synthetic traces are replayed."
     },
     exitCodeListHeading = "%nExit codes:%n",

@@ -23,7 +23,7 @@ public final class TraceFormat {
   /** Big-endian 32-bit words, one a request. */
   public static final TraceFormat INTS = new TraceFormat("ints", BinaryWords.INTS);
 
-  /** Big-endian 64-bit words, one a request: what {@link io.ashlar.cache.TraceRecorder} writes. */
+  /** Big-endian 64-bit words, one a request. */
   public static final TraceFormat LONGS = new TraceFormat("longs", BinaryWords.LONGS);
 
   /**

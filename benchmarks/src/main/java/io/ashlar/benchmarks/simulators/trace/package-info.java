@@ -1,6 +1,6 @@
 /**
  * Reads recorded requests. {@link io.ashlar.benchmarks.simulators.trace.Trace} supports the formats
- * in which traces are published, and that of {@link io.ashlar.cache.TraceRecorder}.
+ * in which traces are published.
  */
 @NullMarked
 package io.ashlar.benchmarks.simulators.trace;

@@ -39,32 +39,20 @@ public final class BTreeMapSuite {
   private final List<Case> cases = new ArrayList<>();
   private final Contender ashlar;
   private final Contender compact;
-  private final Contender concurrent;
-  private final List<Contender> primitives;
 
   private BTreeMapSuite(Versions versions) {
     String version = versions.of(NAME, "ashlar", "ashlar-storage-btree");
     Subject ours = Subject.ours("ashlar", "Ashlar", version);
     ashlar = new Contender(ours, SortedMaps.Ashlar.class.getName(), "ashlar");
     compact = new Contender(ours, SortedMaps.AshlarCompact.class.getName(), "ashlar");
-    concurrent = new Contender(ours, SortedMaps.AshlarConcurrent.class.getName(), "ashlar");
-    Subject fastutil =
-        Subject.peer(
-            "fastutil", "fastutil Long2LongAVLTreeMap", versions.of(NAME, "fastutil", "fastutil"));
-    primitives =
-        List.of(
-            new Contender(ours, LongIndex.Ashlar.class.getName(), "ashlar"),
-            new Contender(fastutil, LongIndex.Avl.class.getName(), "fastutil"));
   }
 
   /** Returns the suite, with the versions on the class paths of its forks. */
   public static Suite suite(Versions versions) {
     BTreeMapSuite suite = new BTreeMapSuite(versions);
     suite.addOneThread();
-    suite.addManyThreads();
     suite.addPointQuery();
     suite.addFootprints();
-    suite.addPrimitives();
     return new Suite(
         NAME, "sorted maps of a million entries, in memory", suite.cases, "get", Set.of("treemap"));
   }
@@ -72,77 +60,38 @@ public final class BTreeMapSuite {
   private void addOneThread() {
     List<Contender> maps = List.of(ashlar, redBlackTree());
     List<Contender> indexes = List.of(ashlar, redBlackTree(), textbook(), hashIndex());
-    timed("get", "get", "get of a present key in random order", PACE, 1, indexes);
+    timed("get", "get", "get of a present key in random order", PACE, indexes);
     timed(
-        "insert-random",
-        "insertRandom",
-        "put of a new key in random order",
-        FILLING_SLOWLY,
-        1,
-        maps);
+        "insert-random", "insertRandom", "put of a new key in random order", FILLING_SLOWLY, maps);
     timed(
         "insert-sorted",
         "insertSorted",
         "put of a new key that is greater than all others",
         FILLING,
-        1,
         maps);
     timed(
         "bulk-load",
         "load",
         "an entry of a sorted list that is loaded; a TreeMap puts each one",
         FILLING,
-        1,
         maps);
     timed(
         "copy-sorted-map",
         "copy",
         "an entry of a sorted map that is copied; a TreeMap does not look at the keys",
         FILLING,
-        1,
         maps);
     timed(
-        "scan",
-        "scan",
-        "an entry of a scan of all values, without looking into them",
-        PACE,
-        1,
-        maps);
-    timed("scan-sum", "sum", "the same with the sum of the values", PACE, 1, maps);
+        "scan", "scan", "an entry of a scan of all values, without looking into them", PACE, maps);
+    timed("scan-sum", "sum", "the same with the sum of the values", PACE, maps);
     timed(
         "range-100",
         "range",
         "a scan of 100 values from a random key, without looking into them",
         PACE,
-        1,
         maps);
-    timed("range-100-sum", "rangeSum", "the same with the sum of the values", PACE, 1, indexes);
-    timed("count-range", "count", "the size of a view of half the map", PACE, 1, maps);
-  }
-
-  private void addManyThreads() {
-    List<Contender> maps = List.of(concurrent, skipList());
-    timed(
-        "mix-90-10-2-threads",
-        "mix90",
-        "nine gets and a put of present keys in random order",
-        PACE,
-        2,
-        maps);
-    timed(
-        "mix-50-50-2-threads",
-        "mix50",
-        "equal numbers of gets and puts of present keys in random order",
-        PACE,
-        2,
-        maps);
-    timed(
-        "concurrent-scan",
-        "scan",
-        "an entry of a scan of all values, without looking into them",
-        PACE,
-        1,
-        maps);
+    timed("range-100-sum", "rangeSum", "the same with the sum of the values", PACE, indexes);
+    timed("count-range", "count", "the size of a view of half the map", PACE, maps);
   }
 
   private void addPointQuery() {
@@ -166,29 +115,6 @@ public final class BTreeMapSuite {
         "filled in random order, without key heads",
         List.of(compact, redBlackTree(), skipList(), textbook(), hashIndex()));
     footprint("bytes-heads", "filled in random order, with key heads", List.of(ashlar));
-    footprint("bytes-concurrent", "filled in random order, with key heads", List.of(concurrent));
-  }
-
-  private void addPrimitives() {
-    cases.add(
-        new JmhCase(
-            NAME,
-            "long-get",
-            "from long to long: get of a present key in random order; 1 thread",
-            LongIndexBenchmark.class.getName() + ".get",
-            LongIndexConformance.class.getName(),
-            1,
-            List.of(),
-            PACE,
-            List.of(),
-            primitives));
-    cases.add(
-        counted(
-            "long-bytes",
-            "memory of a map from long to long, filled in random order",
-            LongIndexFootprint.class,
-            LongIndexConformance.class,
-            primitives));
   }
 
   private static Contender redBlackTree() {
@@ -224,16 +150,15 @@ public final class BTreeMapSuite {
         "");
   }
 
-  private void timed(
-      String name, String method, String title, Pace pace, int threads, List<Contender> maps) {
+  private void timed(String name, String method, String title, Pace pace, List<Contender> maps) {
     cases.add(
         new JmhCase(
             NAME,
             name,
-            title + (threads == 1 ? "; 1 thread" : "; " + threads + " threads"),
+            title + "; 1 thread",
             IndexBenchmark.class.getName() + "." + method,
             IndexConformance.class.getName(),
-            threads,
+            1,
             List.of(),
             pace,
             List.of(),

@@ -111,27 +111,6 @@ public class IndexBenchmark {
     return state.index.get(requests.nextKey());
   }
 
-  /** Nine reads and one write of present keys, in random order. */
-  @Benchmark
-  public @Nullable Long mix90(Filled state, Requests requests) {
-    return mix(state.index, requests, 10);
-  }
-
-  /** Equal numbers of reads and writes of present keys. */
-  @Benchmark
-  public @Nullable Long mix50(Filled state, Requests requests) {
-    return mix(state.index, requests, 50);
-  }
-
-  private static @Nullable Long mix(IndexSubject index, Requests requests, int writes) {
-    Long key = requests.nextKey();
-    if (requests.next(100) < writes) {
-      index.put(key, key);
-      return key;
-    }
-    return index.get(key);
-  }
-
   /** One entry of a scan over all entries, without looking into its value. */
   @Benchmark
   @OperationsPerInvocation(Numbers.ENTRIES)

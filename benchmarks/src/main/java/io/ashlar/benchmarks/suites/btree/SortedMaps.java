@@ -1,7 +1,6 @@
 package io.ashlar.benchmarks.suites.btree;
 
 import io.ashlar.storage.btree.BPlusTreeMap;
-import io.ashlar.storage.btree.ConcurrentBPlusTreeMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -43,14 +42,6 @@ public final class SortedMaps {
     /** Creates an empty map. */
     public AshlarCompact() {
       super(BPlusTreeMap.builder().compact().build());
-    }
-  }
-
-  /** Our map for many threads. */
-  public static final class AshlarConcurrent extends Form<ConcurrentBPlusTreeMap<Long, Long>> {
-    /** Creates an empty map. */
-    public AshlarConcurrent() {
-      super(new ConcurrentBPlusTreeMap<>());
     }
   }
 

@@ -1,7 +1,6 @@
 package io.ashlar.benchmarks.suites.loadbalancer;
 
 import io.ashlar.loadbalancer.hash.HashRing;
-import io.ashlar.loadbalancer.hash.JumpHash;
 import io.ashlar.loadbalancer.hash.KeyOwner;
 import io.ashlar.loadbalancer.hash.MaglevTable;
 import java.util.List;
@@ -29,14 +28,6 @@ public final class AshlarPlacings {
     @Override
     public LongToIntFunction on(int nodes) {
       return MaglevTable.of(nodes(nodes), MaglevTable.DEFAULT_SLOTS)::ownerIndex;
-    }
-  }
-
-  /** Jump consistent hash. */
-  public static final class Jump implements Placing {
-    @Override
-    public LongToIntFunction on(int nodes) {
-      return key -> JumpHash.bucket(key, nodes);
     }
   }
 }

@@ -48,11 +48,7 @@ public class LoadBalancerBenchmark {
   @State(Scope.Benchmark)
   public static class Placed {
     /** Class name of the {@link Placing}. */
-    @Param({
-      PACKAGE + "AshlarPlacings$Ring",
-      PACKAGE + "AshlarPlacings$Maglev",
-      PACKAGE + "AshlarPlacings$Jump"
-    })
+    @Param({PACKAGE + "AshlarPlacings$Ring", PACKAGE + "AshlarPlacings$Maglev"})
     public String adapter = "";
 
     /** Number of nodes. */

@@ -98,13 +98,7 @@ public final class LoadBalancerSuite {
         100,
         "owner of a hash in a Maglev table, 100 nodes, 65,537 slots",
         List.of(ours(AshlarPlacings.Maglev.class)));
-    placement(
-        "jump",
-        "lookUp",
-        PlacingConformance.Jump.class,
-        1_000,
-        "bucket of a key, one of 1,000",
-        List.of(ours(AshlarPlacings.Jump.class), peer("Guava", "guava", "guava", GuavaJump.class)));
+
     placement(
         "ring-build",
         "build",

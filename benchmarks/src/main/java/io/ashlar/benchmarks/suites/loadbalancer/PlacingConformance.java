@@ -30,22 +30,6 @@ public final class PlacingConformance {
     }
   }
 
-  /** The results equal those of the code in the paper. */
-  public static final class Jump implements Conformance {
-    private static final long[] KEYS = {1, 0xdeadbeefL, 0x0ddc0ffeebadf00dL};
-    private static final int[] OF_19_BUCKETS = {17, 16, 15};
-
-    @Override
-    public void check(String adapter) {
-      new Even().check(adapter);
-      LongToIntFunction placing = Placing.named(adapter).on(19);
-      for (int i = 0; i < KEYS.length; i++) {
-        int bucket = placing.applyAsInt(KEYS[i]);
-        require(adapter, "bucket of " + KEYS[i] + "=" + bucket, bucket == OF_19_BUCKETS[i]);
-      }
-    }
-  }
-
   private static void require(String adapter, String rule, boolean kept) {
     if (!kept) {
       throw new AssertionError(adapter + ": " + rule);

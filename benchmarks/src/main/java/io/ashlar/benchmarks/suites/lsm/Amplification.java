@@ -21,8 +21,7 @@ import java.util.concurrent.locks.LockSupport;
  * That reduces writing, whatever the tree's style; see {@link UnhurriedAmplification}. Then the
  * writers pause, so that a store can do the work that it has put off.
  */
-public sealed class Amplification implements Counting
-    permits UnhurriedAmplification, DeepAmplification {
+public sealed class Amplification implements Counting permits UnhurriedAmplification {
   static final String WRITE = "write-amplification";
   static final String SPACE = "space-amplification";
   static final String ABSENT = "get-absent";

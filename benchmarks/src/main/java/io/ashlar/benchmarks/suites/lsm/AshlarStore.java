@@ -1,6 +1,5 @@
 package io.ashlar.benchmarks.suites.lsm;
 
-import io.ashlar.storage.lsm.CompactionStyle;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
@@ -18,25 +17,17 @@ import org.jspecify.annotations.Nullable;
  * Our store. One number limits its memory, so this is the peers' cache size plus that of the
  * memtables.
  */
-public sealed class AshlarStore implements MeasuredStore permits AshlarLazyStore {
-  private final CompactionStyle style;
+public final class AshlarStore implements MeasuredStore {
   private final WriteBatch batch = new WriteBatch();
   private @Nullable LsmStore opened; // set once, before threads share the adapter
 
   /** Creates an adapter whose leveled store is not open yet. */
-  public AshlarStore() {
-    this(CompactionStyle.LEVELED);
-  }
-
-  AshlarStore(CompactionStyle style) {
-    this.style = style;
-  }
+  public AshlarStore() {}
 
   @Override
   public void open(Path folder, Settings settings) {
     LsmOptionsBuilder options =
         LsmOptions.builder()
-            .compactionStyle(style)
             .memTableBytes(settings.tableBytes())
             .tableBytes(settings.tableBytes())
             .baseLevelBytes(BASE_LEVEL_TABLES * settings.tableBytes())

@@ -266,23 +266,7 @@ public final class LsmSuite {
         UnhurriedAmplification.class,
         amplification,
         two);
-    Contender leveled = stores.get(0);
-    String version = leveled.subject().version();
-    // Both are ours: the goal of one is relative to the other.
-    count(
-        "amplification-lazy",
-        "lazy leveling" + written + "waiting for compactions, smaller memtables",
-        DeepAmplification.class,
-        amplification,
-        List.of(
-            new Contender(
-                Subject.ours("ashlar-lazy", "Ashlar, lazy leveling", version),
-                AshlarLazyStore.class.getName(),
-                leveled.library()),
-            new Contender(
-                Subject.peer("ashlar-leveled", "Ashlar, leveled", version),
-                leveled.adapter(),
-                leveled.library())));
+
     count(
         "jar",
         "the store's own jar, without dependencies",

@@ -40,9 +40,6 @@ public interface StoreSubject extends AutoCloseable {
     /** Writes are passed to the operating system; keys are ordered by their bytes. */
     static final Settings PLAIN = new Settings(false, false);
 
-    /** The same with more levels, as if there were sixteen times as many entries. */
-    static final Settings DEEP = new Settings(false, false, TABLE_BYTES / 16);
-
     Settings(boolean sync, boolean ownOrder) {
       this(sync, ownOrder, TABLE_BYTES);
     }

@@ -42,8 +42,6 @@ class RingCommandTest {
     assertThat(number("ring, V = 1000", 0)).isBetween(0.025, 0.037);
     assertThat(number("Maglev", 0)).isLessThan(0.001);
     assertThat(number("Maglev", 6)).isBetween(0.3, 0.7);
-    assertThat(number("anchor", 0)).isLessThan(0.01);
-    assertThat(number("anchor", 6)).isZero();
   }
 
   private double number(String row, int column) {

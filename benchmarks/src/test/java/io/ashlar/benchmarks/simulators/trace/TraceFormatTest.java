@@ -3,7 +3,6 @@ package io.ashlar.benchmarks.simulators.trace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.cache.TraceRecorder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -21,12 +20,12 @@ class TraceFormatTest {
 
   /** Red when the halves of negative numbers are not known for signs. */
   @Test
-  void writesHashCodesSoThatTheirFormatIsToldByTheFirstBytes() {
+  void recognizesHashCodesThatWereWrittenAsLongs() throws IOException {
     Path file = folder.resolve("names.trace");
 
-    try (TraceRecorder recorder = TraceRecorder.to(file)) {
-      IntStream.range(0, 9_000).mapToObj(i -> "key " + i % 1_000).forEach(recorder::request);
-    }
+    ByteBuffer trace = ByteBuffer.allocate(9_000 * Long.BYTES);
+    IntStream.range(0, 9_000).forEach(i -> trace.putLong(("key " + i % 1_000).hashCode()));
+    Files.write(file, trace.array());
 
     assertThat(Trace.of(file).toArray(10_000)).hasSize(9_000).startsWith("key 0".hashCode());
   }

@@ -17,7 +17,7 @@ class BTreeMapSuiteTest {
   /** Red when a benchmark method or an adapter is renamed and its case is not. */
   @Test
   void namesExistingBenchmarksAndAdapters() throws ClassNotFoundException {
-    assertThat(suite.cases()).hasSizeGreaterThan(15).extracting(Case::name).doesNotHaveDuplicates();
+    assertThat(suite.cases()).hasSize(13).extracting(Case::name).doesNotHaveDuplicates();
     for (Case member : suite.cases()) {
       if (member instanceof JmhCase timed) {
         int dot = timed.benchmark().lastIndexOf('.');

@@ -18,7 +18,6 @@ class IndexConformanceTest {
       classes = {
         SortedMaps.Ashlar.class,
         SortedMaps.AshlarCompact.class,
-        SortedMaps.AshlarConcurrent.class,
         SortedMaps.RedBlackTree.class,
         SortedMaps.SkipList.class,
         TextbookBTree.class,

@@ -67,7 +67,6 @@ class LoadBalancerSuiteTest {
     return Stream.of(
         new BalancingConformance.Exact(),
         new BalancingConformance.Fair(),
-        new PlacingConformance.Even(),
-        new PlacingConformance.Jump());
+        new PlacingConformance.Even());
   }
 }

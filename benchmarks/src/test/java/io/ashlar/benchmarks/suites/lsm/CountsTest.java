@@ -16,9 +16,10 @@ class CountsTest {
   private static final long MOMENT = TimeUnit.MILLISECONDS.toNanos(20);
 
   @Test
-  void measuresTheAmplificationOfALazyTree() {
+  void measuresTheAmplificationOfATree() {
     Map<String, Double> counts =
-        new DeepAmplification(200_000).count(AshlarLazyStore.class.getName());
+        new Amplification(200_000, 1_500, new StoreSubject.Settings(false, false, 256 << 10), 0)
+            .count(ASHLAR);
 
     // Half of a value is compressed away, and each entry is written once at least.
     assertThat(counts.get(Amplification.WRITE)).isBetween(0.3, 20.0);

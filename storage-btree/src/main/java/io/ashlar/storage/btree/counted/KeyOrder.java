@@ -27,9 +27,6 @@ public final class KeyOrder {
    */
   private static final int AT_ONCE = 128;
 
-  /** The order of {@code Long} keys. */
-  public static final KeyOrder LONGS = prefixed(requireNonNull(NaturalPrefixes.of(Long.class)));
-
   private final Comparator<@Nullable Object> comparator;
   private final @Nullable KeyPrefixComparator<@Nullable Object> prefixes;
   private final boolean exact;
@@ -62,23 +59,6 @@ public final class KeyOrder {
     return comparator instanceof KeyPrefixComparator
         ? prefixed((KeyPrefixComparator<@Nullable Object>) comparator)
         : compact((Comparator<@Nullable Object>) comparator);
-  }
-
-  /**
-   * Returns the natural ordering of keys like the given one, with the prefixes for their class if
-   * there are any.
-   */
-  public static KeyOrder naturalOf(Object key) {
-    NaturalPrefixes prefixes = NaturalPrefixes.of(key.getClass());
-    return prefixes == null ? NATURAL : prefixed(prefixes);
-  }
-
-  /**
-   * Returns this order for use without any keys. A natural ordering then accepts keys of any class
-   * again.
-   */
-  public KeyOrder forAnyKey() {
-    return prefixes instanceof NaturalPrefixes ? NATURAL : this;
   }
 
   public boolean hasPrefixes() {
@@ -159,14 +139,6 @@ public final class KeyOrder {
     return search(leaf.prefixes, leaf.pairs, 2, 0, leaf.size, key, prefix);
   }
 
-  /**
-   * Returns the index of a key among {@code keys}, or {@code ~i} as {@link #find(EntryLeaf, Object,
-   * long)} does.
-   */
-  public int find(long @Nullable [] prefixes, @Nullable Object[] keys, @Nullable Object key) {
-    return search(prefixes, keys, 1, 0, keys.length, key, prefix(key));
-  }
-
   private int search(
       long @Nullable [] prefixes,
       @Nullable Object[] keys,
@@ -210,7 +182,7 @@ public final class KeyOrder {
    * each cache line, without branches, so the processor fetches all lines in parallel. The result
    * determines which line contains the result.
    */
-  public static int firstNotBelow(long[] prefixes, int from, int to, long prefix) {
+  private static int firstNotBelow(long[] prefixes, int from, int to, long prefix) {
     int base = from;
     int end = to;
     while (end - base > AT_ONCE) {

@@ -22,10 +22,7 @@ public record CompactionPlan(
     MERGE,
 
     /** Assign them to another level, without reading or writing any data. */
-    MOVE,
-
-    /** Remove them with all their data. */
-    DROP
+    MOVE
   }
 
   /** Returns all files of the plan. */

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>{@link Leveled}</td><td>up to T per level</td><td>one per level</td><td>1/T</td></tr>
  *   <tr><td>{@link SizeTiered}</td><td>one per level</td><td>up to T per level</td><td>up to
  *       T</td></tr>
- *   <tr><td>{@link LazyLeveling}</td><td>one per level, T in the last</td><td>up to T per level,
- *       one in the last</td><td>1/T</td></tr>
- *   <tr><td>{@link Fifo}</td><td>one</td><td>every file</td><td>up to the size limit</td></tr>
  * </table>
  */
 public interface CompactionStrategy {
@@ -32,10 +29,9 @@ public interface CompactionStrategy {
    * @param version the current files
    * @param busy returns whether a file must not be used, because it is being compacted or is
    *     corrupted
-   * @param nowMillis the time, in milliseconds since 1970
    * @return a plan, or null if no compaction is needed or possible now
    */
-  @Nullable CompactionPlan pick(Version version, Predicate<FileMetadata> busy, long nowMillis);
+  @Nullable CompactionPlan pick(Version version, Predicate<FileMetadata> busy);
 
   /**
    * Picks a compaction that is worthwhile while the store is idle, usually to reclaim space.

@@ -68,8 +68,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   private static final int BASE_FLUSHES = 10;
 
   @Override
-  public @Nullable CompactionPlan pick(
-      Version version, Predicate<FileMetadata> busy, long nowMillis) {
+  public @Nullable CompactionPlan pick(Version version, Predicate<FileMetadata> busy) {
     double[] scores = scores(version, busy);
     List<Integer> mostUrgentFirst =
         IntStream.range(0, scores.length)
@@ -255,7 +254,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     Tiers tiers = new Tiers(version, busy, shape);
     CompactionPlan all = tiers.merge(0, free);
     boolean leavesLevel0 = all != null && all.outputLevel() > 0;
-    return leavesLevel0 ? all : tiers.mergeSimilar(2 * shape.runs(), free, Long.MAX_VALUE);
+    return leavesLevel0 ? all : tiers.mergeSimilar(2 * shape.runs(), free);
   }
 
   /**

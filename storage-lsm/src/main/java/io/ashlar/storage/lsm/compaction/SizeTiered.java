@@ -22,15 +22,14 @@ public record SizeTiered(TreeShape shape) implements CompactionStrategy {
   private static final int MAX_DEAD = 2;
 
   @Override
-  public @Nullable CompactionPlan pick(
-      Version version, Predicate<FileMetadata> busy, long nowMillis) {
+  public @Nullable CompactionPlan pick(Version version, Predicate<FileMetadata> busy) {
     Tiers tiers = new Tiers(version, busy, shape);
     int runs = tiers.runs().size();
     if (runs < shape.runs()) {
       return null;
     }
     CompactionPlan everything = tiers.newerOverOldest() > MAX_DEAD ? tiers.merge(0, runs) : null;
-    return everything != null ? everything : tiers.mergeSimilar(shape.runs(), runs, Long.MAX_VALUE);
+    return everything != null ? everything : tiers.mergeSimilar(shape.runs(), runs);
   }
 
   @Override

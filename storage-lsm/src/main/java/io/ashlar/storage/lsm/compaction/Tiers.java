@@ -8,8 +8,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges whole runs of adjacent age into one. This is the common part of the strategies that write
- * each byte only a few times.
+ * Merges whole runs of adjacent age into one.
  *
  * <p>Runs are worth merging if none of them makes up more than half of the result. Every byte then
  * moves into a run at least twice as large as its previous one, so it is written at most log2(N/M)
@@ -48,37 +47,19 @@ final class Tiers {
   }
 
   /**
-   * Merges the oldest run with newer ones, once their total size relative to it reaches a limit.
-   *
-   * <p>The newest runs are left out if they are being merged among themselves. While there are many
-   * writes, some always are. Waiting until all runs are free could take indefinitely, while
-   * obsolete data accumulates.
-   */
-  @Nullable CompactionPlan mergeIntoOldest(double mostDead) {
-    int from = runs.size();
-    long bytes = 0;
-    while (from > 0 && isFree(from - 1)) {
-      from--;
-      bytes += runs.get(from).bytes();
-    }
-    return overOldest(bytes) - 1 >= mostDead ? merge(from, runs.size()) : null;
-  }
-
-  /**
    * Merges the newest adjacent runs that are worth merging.
    *
    * @param count the minimum number of runs
    * @param end the index before which the runs must be
-   * @param maximumBytes their maximum total size
    */
-  @Nullable CompactionPlan mergeSimilar(int count, int end, long maximumBytes) {
+  @Nullable CompactionPlan mergeSimilar(int count, int end) {
     for (int from = 0; from + count <= end; from++) {
       long total = 0;
       long largest = 0;
-      for (int i = from; i < end && isFree(i) && total <= maximumBytes; i++) {
+      for (int i = from; i < end && isFree(i); i++) {
         total += runs.get(i).bytes();
         largest = Math.max(largest, runs.get(i).bytes());
-        if (i - from + 1 >= count && 2 * largest <= total && total <= maximumBytes) {
+        if (i - from + 1 >= count && 2 * largest <= total) {
           return merge(from, i + 1);
         }
       }

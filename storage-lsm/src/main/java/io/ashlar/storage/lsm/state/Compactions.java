@@ -101,7 +101,7 @@ public final class Compactions implements Maintenance.Work {
   private final TableFiles files;
   private final Supplier<CompactionStrategy> strategies;
   private final CompactionJob job;
-  private final LongSupplier clockMillis;
+  private final Runnable sampleClock;
   private final int mostAtOnce;
   private final long tableBytes;
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
@@ -128,7 +128,7 @@ public final class Compactions implements Maintenance.Work {
       TableFiles files,
       Supplier<CompactionStrategy> strategies,
       CompactionJob job,
-      LongSupplier clockMillis,
+      Runnable sampleClock,
       LongSupplier nanoTime,
       DiskReserve reserve,
       int mostAtOnce,
@@ -137,7 +137,7 @@ public final class Compactions implements Maintenance.Work {
     this.files = files;
     this.strategies = strategies;
     this.job = job;
-    this.clockMillis = clockMillis;
+    this.sampleClock = sampleClock;
     this.mostAtOnce = mostAtOnce;
     this.tableBytes = tableBytes;
     pause = new Pause("a compaction", PAUSE_NANOS, nanoTime, reserve);
@@ -187,7 +187,9 @@ public final class Compactions implements Maintenance.Work {
     }
     busy.addAll(corrupted.keySet());
     CompactionStrategy strategy = strategies.get();
-    CompactionPlan plan = strategy.pick(version, busy::contains, clockMillis.getAsLong());
+    // Only regular samples tell a lasting step of the clock from two brief errors.
+    sampleClock.run();
+    CompactionPlan plan = strategy.pick(version, busy::contains);
     if (plan == null && idle) {
       plan = strategy.pickIdle(version, busy::contains);
     }

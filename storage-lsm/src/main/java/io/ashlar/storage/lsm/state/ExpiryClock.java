@@ -17,10 +17,6 @@ import java.util.function.LongSupplier;
  * data cannot be undone. {@link #confirmedMillis} therefore accepts a step only after it has lasted
  * for ten minutes.
  *
- * <p><b>The time of a flush</b> decides when a FIFO store drops the table, so it must not be too
- * early. {@link #latestPlausibleMillis} therefore accepts a step forwards immediately, and a step
- * backwards after ten minutes.
- *
  * <p>Thread-safe.
  */
 public final class ExpiryClock {
@@ -46,11 +42,6 @@ public final class ExpiryClock {
   private boolean isAhead;
 
   private long aheadSinceNanos;
-
-  /** The expected time at the last large step backwards, and when that step was found. */
-  private long beforeStepBackMillis = Long.MIN_VALUE;
-
-  private long stepBackNanos;
 
   public ExpiryClock(InstantSource source, LongSupplier nanoTime) {
     this.source = source;
@@ -82,10 +73,7 @@ public final class ExpiryClock {
     long now = source.millis();
     long nanos = nanoTime.getAsLong();
     long expected = confirmedMillis + TimeUnit.NANOSECONDS.toMillis(nanos - confirmedNanos);
-    if (expected - now > SMALL_STEP_MILLIS) {
-      beforeStepBackMillis = expected;
-      stepBackNanos = nanos;
-    }
+
     boolean wasAhead = isAhead;
     isAhead = now - expected > SMALL_STEP_MILLIS;
     if (isAhead && !wasAhead) {
@@ -98,14 +86,5 @@ public final class ExpiryClock {
     confirmedMillis = now;
     confirmedNanos = nanos;
     return now;
-  }
-
-  /** Returns the latest time that may be correct, in milliseconds since 1970. */
-  public synchronized long latestPlausibleMillis() {
-    long latest = Math.max(confirmedMillis(), source.millis());
-    long sinceStepBack = nanoTime.getAsLong() - stepBackNanos;
-    return sinceStepBack >= 0 && sinceStepBack < PROBATION_NANOS
-        ? Math.max(latest, beforeStepBackMillis + TimeUnit.NANOSECONDS.toMillis(sinceStepBack))
-        : latest;
   }
 }

@@ -21,9 +21,6 @@ public final class Pressure {
 
   private final Supplier<CompactionStrategy> strategies;
 
-  /** Whether compactions merge the files of level 0 away. A FIFO store keeps them there. */
-  private final boolean mergesFiles;
-
   private final int memTables;
   private final long mostDebtBytes;
 
@@ -32,13 +29,10 @@ public final class Pressure {
    *
    * @param memTables the maximum number of memtables, including the active one
    */
-  public Pressure(
-      Supplier<CompactionStrategy> strategies,
-      boolean mergesFiles,
-      int memTables,
-      long mostDebtBytes) {
+  public Pressure(Supplier<CompactionStrategy> strategies, int memTables, long mostDebtBytes) {
+
     this.strategies = strategies;
-    this.mergesFiles = mergesFiles;
+
     this.memTables = memTables;
     this.mostDebtBytes = mostDebtBytes;
   }
@@ -46,9 +40,7 @@ public final class Pressure {
   public double of(ReadState state) {
     double frozen = (state.frozen.size() - 1.0) / (memTables - 1);
     double files =
-        mergesFiles
-            ? (state.tables.level(0).length - USUAL_FILES) / (double) (MAX_FILES - USUAL_FILES)
-            : 0;
+        (state.tables.level(0).length - USUAL_FILES) / (double) (MAX_FILES - USUAL_FILES);
     double debt = (double) strategies.get().debtBytes(state.tables.version) / mostDebtBytes;
     return Math.max(0, Math.max(frozen, Math.max(files, debt)));
   }

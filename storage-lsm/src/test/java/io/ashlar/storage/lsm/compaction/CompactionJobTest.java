@@ -202,8 +202,5 @@ class CompactionJobTest {
     version = version.apply(job.compact(version, move, () -> false).build());
 
     assertThat(version.level(2)).containsExactly(file);
-
-    CompactionPlan drop = new CompactionPlan(CompactionPlan.Action.DROP, version.runs(), 0, 1);
-    assertThat(version.apply(job.compact(version, drop, () -> false).build()).files()).isEmpty();
   }
 }

@@ -67,11 +67,7 @@ class CompactionModelTest {
   private record Running(CompactionPlan plan, VersionEdit edit, Set<Long> dropped) {}
 
   private static CompactionStrategy strategy(SeededRandom random) {
-    return switch (random.nextInt(3)) {
-      case 0 -> new Leveled(SHAPE);
-      case 1 -> new SizeTiered(SHAPE);
-      default -> new LazyLeveling(SHAPE);
-    };
+    return random.nextBoolean() ? new Leveled(SHAPE) : new SizeTiered(SHAPE);
   }
 
   @Seeds(300)
@@ -164,7 +160,7 @@ class CompactionModelTest {
   }
 
   private @Nullable CompactionPlan plan(CompactionStrategy strategy, SeededRandom random) {
-    CompactionPlan needed = strategy.pick(version, this::isBusy, nowMillis);
+    CompactionPlan needed = strategy.pick(version, this::isBusy);
     return needed == null && random.nextInt(10) == 0
         ? strategy.pickIdle(version, this::isBusy)
         : needed;

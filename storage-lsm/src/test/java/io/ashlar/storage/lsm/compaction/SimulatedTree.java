@@ -60,7 +60,7 @@ final class SimulatedTree {
     apply(VersionEdit.builder().added(0, write(sorted, sequence, sequence)));
     largestDebt = Math.max(largestDebt, strategy.debtBytes(version) - debt);
     for (int i = 0; i < mostCompactions; i++) {
-      CompactionPlan plan = strategy.pick(version, file -> false, 0);
+      CompactionPlan plan = strategy.pick(version, file -> false);
       if (plan == null) {
         break;
       }
@@ -74,7 +74,7 @@ final class SimulatedTree {
   @Nullable CompactionPlan begin() {
     Set<FileMetadata> busy = new HashSet<>();
     running.forEach(plan -> busy.addAll(plan.files()));
-    CompactionPlan plan = strategy.pick(version, busy::contains, 0);
+    CompactionPlan plan = strategy.pick(version, busy::contains);
     if (plan != null) {
       running.add(plan);
     }
@@ -105,7 +105,7 @@ final class SimulatedTree {
   }
 
   private @Nullable CompactionPlan pickIdle(Predicate<FileMetadata> corrupted) {
-    CompactionPlan needed = strategy.pick(version, corrupted, 0);
+    CompactionPlan needed = strategy.pick(version, corrupted);
     return needed == null ? strategy.pickIdle(version, corrupted) : needed;
   }
 

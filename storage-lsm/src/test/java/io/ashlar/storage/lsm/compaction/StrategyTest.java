@@ -35,8 +35,7 @@ class StrategyTest {
   private static CompactionStrategy strategy(String name) {
     return switch (name) {
       case "leveled" -> new Leveled(SHAPE);
-      case "tiered" -> new SizeTiered(SHAPE);
-      default -> new LazyLeveling(SHAPE);
+      default -> new SizeTiered(SHAPE);
     };
   }
 
@@ -80,19 +79,9 @@ class StrategyTest {
     assertThat(tree.spaceAmplification()).isLessThan(1.4);
   }
 
-  @Test
-  void lazyLevelingWritesLessThanLeveledForALittleSpace() {
-    SimulatedTree leveled = overwrite(new Leveled(SHAPE), 4 * KEYS, 20 * KEYS);
-    SimulatedTree lazy = overwrite(new LazyLeveling(SHAPE), 4 * KEYS, 20 * KEYS);
-
-    assertThat(lazy.writeAmplification()).isLessThan(0.7 * leveled.writeAmplification());
-    assertThat(lazy.spaceAmplification()).isLessThan(1.3);
-    assertThat(lazy.readAmplification()).isLessThan(leveled.readAmplification() + 2);
-  }
-
   /** At rest there is an end to compactions, also if a corrupted file is in the way of some. */
   @ParameterizedTest
-  @ValueSource(strings = {"leveled", "tiered", "lazy"})
+  @ValueSource(strings = {"leveled", "tiered"})
   void idleCompactionsComeToAnEnd(String name) {
     for (int keys = KEYS / 8; keys <= 4 * KEYS; keys *= 2) {
       SimulatedTree tree = overwrite(strategy(name), keys, 2 * KEYS);
@@ -108,10 +97,10 @@ class StrategyTest {
 
   @Test
   void sizeTieredWritesTheLeast() {
-    SimulatedTree lazy = overwrite(new LazyLeveling(SHAPE), KEYS, 5 * KEYS);
+    SimulatedTree leveled = overwrite(new Leveled(SHAPE), KEYS, 5 * KEYS);
     SimulatedTree tiered = overwrite(new SizeTiered(SHAPE), KEYS, 5 * KEYS);
 
-    assertThat(tiered.writeAmplification()).isLessThan(lazy.writeAmplification());
+    assertThat(tiered.writeAmplification()).isLessThan(leveled.writeAmplification());
     assertThat(tiered.spaceAmplification()).isLessThan(3.2);
   }
 
@@ -137,17 +126,17 @@ class StrategyTest {
     }
     Version version = Version.empty(4, Entry.ORDER).apply(edit.build());
 
-    CompactionPlan plan = new Leveled(SHAPE).pick(version, file -> false, 0);
+    CompactionPlan plan = new Leveled(SHAPE).pick(version, file -> false);
 
     assertThat(plan.action()).isEqualTo(CompactionPlan.Action.MERGE);
     assertThat(plan.outputLevel()).isEqualTo(3);
     assertThat(plan.files()).hasSize(300);
-    assertThat(new Leveled(SHAPE).pick(version, file -> file.number() % 4 == 0, 0)).isNull();
+    assertThat(new Leveled(SHAPE).pick(version, file -> file.number() % 4 == 0)).isNull();
   }
 
   /** While compactions lag behind and levels come and go. Red when debt counts whole levels. */
   @ParameterizedTest
-  @ValueSource(strings = {"leveled", "tiered", "lazy"})
+  @ValueSource(strings = {"leveled", "tiered"})
   void pendingBytesDoNotJump(String name) {
     CompactionStrategy strategy = strategy(name);
     SeededRandom random = SeededRandom.of(3);
@@ -205,12 +194,6 @@ class StrategyTest {
     }
   }
 
-  /** Red when the last run has to wait until nothing else is merged: 4.5 then, and more later. */
-  @Test
-  void lazyLevelingGetsToItsLastRunThoughNewTablesAreMergedAllTheTime() {
-    assertThat(overwriteUnderPressure(new LazyLeveling(SHAPE), 1.5)).isLessThan(3);
-  }
-
   @Test
   void sizeTieredKeepsRunsInOrderDuringConcurrentMerges() {
     assertThat(overwriteUnderPressure(new SizeTiered(SHAPE), 1.5)).isLessThan(4);
@@ -229,10 +212,9 @@ class StrategyTest {
     Version version =
         version(0, file(1, "a", "z"), file(2, "a", "z"), file(3, "a", "z"), file(4, "a", "z"));
 
-    for (CompactionStrategy strategy :
-        List.of(new Leveled(SHAPE), new SizeTiered(SHAPE), new LazyLeveling(SHAPE))) {
-      assertThat(strategy.pick(version, file -> false, 0)).isNotNull();
-      assertThat(strategy.pick(version, file -> file.number() == 2, 0)).isNull();
+    for (CompactionStrategy strategy : List.of(new Leveled(SHAPE), new SizeTiered(SHAPE))) {
+      assertThat(strategy.pick(version, file -> false)).isNotNull();
+      assertThat(strategy.pick(version, file -> file.number() == 2)).isNull();
     }
   }
 
@@ -245,11 +227,11 @@ class StrategyTest {
     }
     Version version = Version.empty(4, Entry.ORDER).apply(edit.build());
 
-    CompactionPlan plan = new Leveled(SHAPE).pick(version, file -> file.number() == 1, 0);
+    CompactionPlan plan = new Leveled(SHAPE).pick(version, file -> file.number() == 1);
 
     assertThat(plan.outputLevel()).isEqualTo(2);
     assertThat(plan.files()).hasSize(2 * SHAPE.runs());
-    assertThat(new Leveled(SHAPE).pick(version, file -> file.number() == 3, 0)).isNull();
+    assertThat(new Leveled(SHAPE).pick(version, file -> file.number() == 3)).isNull();
   }
 
   /**
@@ -271,63 +253,11 @@ class StrategyTest {
     assertThat(leveled.pickIdle(version(3, deletes), file -> false)).isNull();
   }
 
-  private static FileMetadata aged(long number, long newestMillis) {
-    return SomeFiles.file(number, 100, file(number, "a", "z").keys(), 0, 0, newestMillis);
-  }
-
-  @Test
-  void fifoForgetsTheOldestWhenThereIsTooMuch() {
-    Fifo fifo = new Fifo(SHAPE, 250, Long.MAX_VALUE);
-    Version version = version(0, aged(1, 1), aged(2, 2), aged(3, 3));
-
-    CompactionPlan plan = fifo.pick(version, file -> false, 4);
-
-    assertThat(plan.action()).isEqualTo(CompactionPlan.Action.DROP);
-    assertThat(plan.files()).containsExactly(aged(1, 1));
-    assertThat(fifo.pick(version, file -> true, 4)).isNull();
-    assertThat(fifo.pick(version(0, aged(2, 2), aged(3, 3)), file -> false, 4)).isNull();
-    assertThat(fifo.debtBytes(version)).isZero();
-  }
-
-  /** Red when every run whose time is over is dropped: the one below would show through. */
-  @Test
-  void fifoNeverDropsARunAboveAnOlderOne() {
-    Fifo fifo = new Fifo(SHAPE, 1000, 10);
-    Version version = version(0, aged(1, 15), aged(2, 2), aged(3, 15));
-
-    assertThat(fifo.pick(version, file -> false, 20)).isNull();
-    assertThat(fifo.pick(version, file -> false, 60).files()).hasSize(3);
-    assertThat(fifo.pick(version, file -> false, -60)).as("the clock went back").isNull();
-  }
-
-  /** Red when a run stays until the time at which it claims to be written. */
-  @Test
-  void fifoForgetsWhatWasWrittenWhileTheClockWasAhead() {
-    Fifo fifo = new Fifo(SHAPE, 1000, 10);
-    Version version = version(0, aged(1, 10), aged(2, 1_000_000), aged(3, 12));
-
-    assertThat(fifo.pick(version, file -> false, 21).files()).containsExactly(aged(1, 10));
-    assertThat(fifo.pick(version, file -> false, 22).files()).hasSize(3);
-  }
-
-  @Test
-  void fifoMergesSmallNeighbours() {
-    Fifo fifo = new Fifo(SHAPE, 10_000, Long.MAX_VALUE);
-
-    CompactionPlan plan =
-        fifo.pick(version(0, aged(1, 1), aged(2, 1), aged(3, 1), aged(4, 1)), file -> false, 1);
-
-    assertThat(plan.action()).isEqualTo(CompactionPlan.Action.MERGE);
-    assertThat(plan.bytes()).isEqualTo(400);
-  }
-
   @Test
   void rejectsSizesThatMakeNoSense() {
     assertThatThrownBy(() -> new TreeShape(1, 1, 2, 1)).hasMessage("runs=1, must be at least 2");
     assertThatThrownBy(() -> new TreeShape(2, 0, 2, 1)).hasMessageContaining("baseBytes=0");
     assertThatThrownBy(() -> new TreeShape(2, 1, 1, 1)).hasMessageContaining("ratio=1");
     assertThatThrownBy(() -> new TreeShape(2, 1, 2, 0)).hasMessageContaining("fileBytes=0");
-    assertThatThrownBy(() -> new Fifo(SHAPE, 0, 1)).hasMessageContaining("maximumBytes=0");
-    assertThatThrownBy(() -> new Fifo(SHAPE, 1, 0)).hasMessageContaining("lifeMillis=0");
   }
 }
