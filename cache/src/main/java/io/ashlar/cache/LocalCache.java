@@ -286,9 +286,8 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
   long weightedSize();
 
   /**
-   * Returns the maximum number of entries, or their maximum total weight if there is a weigher.
-   *
-   * @return at least 0
+   * {@return the maximum number of entries, or their maximum total weight if there is a weigher, at
+   * least 0}
    */
   long maximum();
 

@@ -31,11 +31,9 @@ public final class RecursiveLoadException extends CacheException {
   }
 
   /**
-   * Returns the keys in the cycle. The load of each key depends on the value of the next. The list
+   * {@return the keys in the cycle, at least two keys, the first equal to the last; empty if this
+   * exception was deserialized} The load of each key depends on the value of the next. The list
    * begins and ends with the key whose loader got the exception.
-   *
-   * @return at least two keys, the first equal to the last; empty if this exception was
-   *     deserialized
    */
   @SuppressWarnings("NullAway") // a transient field is null after deserialization
   public List<Object> cycle() {

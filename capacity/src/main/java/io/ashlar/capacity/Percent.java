@@ -31,9 +31,8 @@ public record Percent(double fraction) implements Comparable<Percent> {
   }
 
   /**
-   * Returns the rest to 100 %, such as misses for a hit ratio.
+   * {@return the rest to 100 %, such as misses for a hit ratio}
    *
-   * @return the rest
    * @throws IllegalArgumentException if this is more than 100 %
    */
   public Percent rest() {

@@ -36,11 +36,10 @@ public enum PercentileEstimator {
   };
 
   /**
-   * Returns a percentile of a sample.
+   * {@return a percentile of a sample}
    *
    * @param sample at least one value, in any order; not changed
    * @param percentile at most 100 %
-   * @return the percentile
    * @throws IllegalArgumentException if the sample is empty or the percentile is above 100 %
    */
   public double percentile(double[] sample, Percent percentile) {

@@ -73,10 +73,9 @@ public record Rate(double perSecond) implements Comparable<Rate> {
   }
 
   /**
-   * Returns the bandwidth of transfers at this rate.
+   * {@return the bandwidth of transfers at this rate}
    *
    * @param transfer the size of each
-   * @return the bandwidth
    */
   public DataRate times(DataSize transfer) {
     return transfer.times(this);

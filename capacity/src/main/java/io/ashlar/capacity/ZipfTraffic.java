@@ -132,11 +132,10 @@ public final class ZipfTraffic {
   }
 
   /**
-   * Returns the share of requests for the most popular objects. This is the hit ratio of a cache
+   * {@return the share of requests for the most popular objects} This is the hit ratio of a cache
    * that was pre-warmed with them, and no eviction policy of that capacity exceeds it.
    *
    * @param top number of objects, not negative
-   * @return the share of requests
    */
   public Percent shareOfTop(double top) {
     if (Checks.notNegative("top", top) < 1) {

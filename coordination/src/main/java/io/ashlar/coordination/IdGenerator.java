@@ -8,10 +8,9 @@ package io.ashlar.coordination;
  */
 public interface IdGenerator extends AutoCloseable {
   /**
-   * Returns a new id. Contacts the back end only if the lease has run out. Beyond 4,096 ids in a
+   * {@return a new id} Contacts the back end only if the lease has run out. Beyond 4,096 ids in a
    * millisecond, it waits for the next one.
    *
-   * @return the id
    * @throws IdUnavailableException if the clock is behind by more than {@link IdOptions#maxWait},
    *     or no worker number is free
    * @throws BackendUnavailableException if the lease has run out and cannot be renewed

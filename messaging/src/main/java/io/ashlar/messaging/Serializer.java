@@ -62,11 +62,10 @@ public final class Serializer {
   }
 
   /**
-   * Returns a serializer made of two functions.
+   * {@return a serializer made of two functions}
    *
    * @param writer converts a value to bytes
    * @param reader converts bytes to a value
-   * @return the serializer
    */
   public static Serializer of(Writer writer, Reader reader) {
     return new Serializer(writer, reader);

@@ -124,43 +124,39 @@ public final class Cluster {
   }
 
   /**
-   * Returns this cluster with another name. Nodes reject peers from other clusters.
+   * {@return this cluster with another name} Nodes reject peers from other clusters.
    *
    * @param name the same on all nodes
-   * @return the changed cluster
    */
   public Cluster withName(String name) {
     return new Cluster(requireName("name", name), self, members, listenAddress, directory, tls);
   }
 
   /**
-   * Returns this cluster with other members.
+   * {@return this cluster with other members}
    *
    * @param members as for {@link #of}
-   * @return the changed cluster
    */
   public Cluster withMembers(String... members) {
     return new Cluster(name, self, parse(members), listenAddress, directory, tls);
   }
 
   /**
-   * Returns this cluster with the local address at which this node accepts connections. Default:
+   * {@return this cluster with the local address at which this node accepts connections} Default:
    * the port of this member on all interfaces, or only on loopback if its host is a loopback
    * address.
    *
    * @param address for example {@code 0.0.0.0:7000}
-   * @return the changed cluster
    */
   public Cluster withListenAddress(String address) {
     return new Cluster(name, self, members, Addresses.parse(address), directory, tls);
   }
 
   /**
-   * Returns this cluster with the directory of this node. Each module keeps its files in a
+   * {@return this cluster with the directory of this node} Each module keeps its files in a
    * subdirectory of its own.
    *
    * @param directory used by no other node; created if it does not exist
-   * @return the changed cluster
    */
   public Cluster withDirectory(Path directory) {
     Objects.requireNonNull(directory, "directory");
@@ -168,12 +164,11 @@ public final class Cluster {
   }
 
   /**
-   * Returns this cluster with mutual TLS. The certificate of a member must name the member, as its
+   * {@return this cluster with mutual TLS} The certificate of a member must name the member, as its
    * common name or as a DNS name, and must be valid for the member's host.
    *
    * @param tls this node's certificate and the authorities that it trusts. {@link
    *     Tls.ClientAuth#OPTIONAL} admits clients without a certificate; members always need one
-   * @return the changed cluster
    */
   public Cluster withTls(Tls tls) {
     Tls mutual =

@@ -234,11 +234,7 @@ public final class TcpTransport implements Transport {
     channel.pipeline().addLast(connection);
   }
 
-  /**
-   * Returns the number of threads, among which the connections are divided.
-   *
-   * @return at least 1
-   */
+  /** {@return the number of threads, among which the connections are divided, at least 1} */
   public int threads() {
     return threads;
   }

@@ -66,11 +66,10 @@ public final class Tls {
   }
 
   /**
-   * Returns options with a certificate for this side. Servers need one.
+   * {@return options with a certificate for this side} Servers need one.
    *
    * @param certificates the PEM file of the certificate chain
    * @param privateKey the PEM file of its unencrypted key: PKCS #8, PKCS #1 or SEC 1
-   * @return the options
    */
   public static Tls ofIdentity(Path certificates, Path privateKey) {
     Credentials files =
@@ -81,11 +80,10 @@ public final class Tls {
   }
 
   /**
-   * Returns options with the certificate and the key in a key store.
+   * {@return options with the certificate and the key in a key store}
    *
    * @param keyStore for example from {@link KeyStore#getInstance(java.io.File, char[])}
    * @param password the password of the key; copied
-   * @return the options
    */
   public static Tls ofIdentity(KeyStore keyStore, char[] password) {
     Objects.requireNonNull(keyStore, "keyStore");
@@ -93,20 +91,18 @@ public final class Tls {
   }
 
   /**
-   * Returns options that take certificates, trust and protocol versions from a context.
+   * {@return options that take certificates, trust and protocol versions from a context}
    *
    * @param context initialized
-   * @return the options
    */
   public static Tls ofContext(SSLContext context) {
     return new Tls(null, null, Objects.requireNonNull(context, "context"), ClientAuth.NONE);
   }
 
   /**
-   * Returns these options with the authorities that this side trusts, instead of the JDK's.
+   * {@return these options with the authorities that this side trusts, instead of the JDK's}
    *
    * @param certificates the PEM file of their certificates
-   * @return the changed options
    * @throws IllegalStateException if the options come from a context
    */
   public Tls withTrust(Path certificates) {
@@ -115,10 +111,9 @@ public final class Tls {
   }
 
   /**
-   * Returns these options with the authorities that this side trusts, instead of the JDK's.
+   * {@return these options with the authorities that this side trusts, instead of the JDK's}
    *
    * @param trustStore contains their certificates
-   * @return the changed options
    * @throws IllegalStateException if the options come from a context
    */
   public Tls withTrust(KeyStore trustStore) {
@@ -134,10 +129,9 @@ public final class Tls {
   }
 
   /**
-   * Returns these options with another demand on clients. Default: {@link ClientAuth#NONE}.
+   * {@return these options with another demand on clients} Default: {@link ClientAuth#NONE}.
    *
    * @param clientAuth {@link ClientAuth#REQUIRED} for mutual TLS
-   * @return the changed options
    */
   public Tls withClientAuth(ClientAuth clientAuth) {
     return new Tls(identity, trust, context, Objects.requireNonNull(clientAuth, "clientAuth"));

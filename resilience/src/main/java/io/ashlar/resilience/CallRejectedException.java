@@ -84,9 +84,8 @@ public class CallRejectedException extends ResilienceException {
   }
 
   /**
-   * Returns the waiting time as a part of a message.
-   *
-   * @return for example {@code retryAfter=PT0.5S} or {@code retryAfter=never}
+   * {@return the waiting time as a part of a message, for example {@code retryAfter=PT0.5S} or
+   * {@code retryAfter=never}}
    */
   protected final String retryAfterText() {
     return "retryAfter=" + (retryAfterNanos == Long.MAX_VALUE ? "never" : retryAfter().toString());

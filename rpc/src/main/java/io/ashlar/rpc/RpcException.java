@@ -173,11 +173,7 @@ public final class RpcException extends ResilienceException {
     return server;
   }
 
-  /**
-   * Returns the number of attempts.
-   *
-   * @return at least 1 in an exception that a caller gets
-   */
+  /** {@return the number of attempts, at least 1 in an exception that a caller gets} */
   public int attempts() {
     return attempts;
   }
@@ -192,10 +188,8 @@ public final class RpcException extends ResilienceException {
   }
 
   /**
-   * Returns how many messages a stream had delivered when it broke, so that the receiver can resume
-   * after them.
-   *
-   * @return 0 for a call that receives no stream
+   * {@return how many messages a stream had delivered when it broke, so that the receiver can
+   * resume after them; 0 for a call that receives no stream}
    */
   public long messagesReceived() {
     return messages;

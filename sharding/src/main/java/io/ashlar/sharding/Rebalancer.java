@@ -54,12 +54,11 @@ public final class Rebalancer {
   }
 
   /**
-   * Returns a builder.
+   * {@return a builder}
    *
    * @param dataSource knows all shards, including new ones
    * @param connectionInfo returns for the name of a shard how the other servers reach it, such as
    *     {@code host=db1 dbname=shop user=postgres}
-   * @return the builder
    */
   public static RebalancerBuilder builder(
       ShardedDataSource dataSource, UnaryOperator<String> connectionInfo) {

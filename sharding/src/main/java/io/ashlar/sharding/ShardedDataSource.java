@@ -45,9 +45,8 @@ public final class ShardedDataSource implements PlainDataSource, AutoCloseable {
   }
 
   /**
-   * Returns a connection in auto-commit mode, without borrowing a physical one.
+   * {@return a connection in auto-commit mode, without borrowing a physical one}
    *
-   * @return the connection
    * @throws IllegalStateException if this data source is closed
    */
   @Override

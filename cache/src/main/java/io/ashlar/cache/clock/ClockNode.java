@@ -82,11 +82,7 @@ public abstract class ClockNode<N extends ClockNode<N>> {
     }
   }
 
-  /**
-   * Returns the number of uses since the hand last reduced it.
-   *
-   * @return from 0 to {@link #MAX_USES}
-   */
+  /** {@return the number of uses since the hand last reduced it, from 0 to {@link #MAX_USES}} */
   public final int uses() {
     return hashAndUses & USES;
   }
@@ -125,11 +121,7 @@ public abstract class ClockNode<N extends ClockNode<N>> {
    */
   protected abstract boolean isGone();
 
-  /**
-   * Returns the entry's weight, which must not change.
-   *
-   * @return at least 1
-   */
+  /** {@return the entry's weight, which must not change, at least 1} */
   protected int weight() {
     return 1;
   }

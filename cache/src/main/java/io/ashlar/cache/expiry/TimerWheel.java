@@ -195,11 +195,7 @@ public final class TimerWheel<E extends Timed> {
     gone = 0;
   }
 
-  /**
-   * Returns the number of entries, not counting removed ones.
-   *
-   * @return at least 0
-   */
+  /** {@return the number of entries, not counting removed ones, at least 0} */
   public long size() {
     return count - gone;
   }

@@ -33,11 +33,7 @@ import java.util.function.IntConsumer;
  */
 public interface EvictionPolicy {
 
-  /**
-   * Returns the name of the policy as used in the literature.
-   *
-   * @return for example {@code "LRU"}
-   */
+  /** {@return the name of the policy as used in the literature, for example {@code "LRU"}} */
   String name();
 
   /**

@@ -105,11 +105,7 @@ public final class PolicySimulator {
     return requests;
   }
 
-  /**
-   * Returns the fraction of requests that were hits.
-   *
-   * @return from 0 to 1; 1 if there were no requests
-   */
+  /** {@return the fraction of requests that were hits, from 0 to 1; 1 if there were no requests} */
   public double hitRate() {
     return requests == 0 ? 1.0 : (double) hits / requests;
   }

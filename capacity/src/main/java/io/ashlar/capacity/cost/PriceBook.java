@@ -86,10 +86,9 @@ public final class PriceBook {
   }
 
   /**
-   * Returns a price.
+   * {@return a price}
    *
    * @param name name of an item; {@code NAME.reserved} is its price with a commitment
-   * @return the price
    * @throws IllegalArgumentException if there is none; the message suggests a similar name
    */
   public Price price(String name) {

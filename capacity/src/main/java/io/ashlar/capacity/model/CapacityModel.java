@@ -118,12 +118,11 @@ public final class CapacityModel {
   }
 
   /**
-   * Returns this model with another value for an input.
+   * {@return this model with another value for an input}
    *
    * @param input name of the input
    * @param value a number or a range, such as {@code 300 M} or {@code 2 GB to 5 GB}. Without a unit
    *     it has that of the input, but a percentage needs its sign.
-   * @return the changed model
    * @throws IllegalArgumentException if there is no such input or the value does not fit
    */
   public CapacityModel with(String input, String value) {
@@ -131,10 +130,9 @@ public final class CapacityModel {
   }
 
   /**
-   * Returns this model with another size of its simulation. The default is 10,000 trials.
+   * {@return this model with another size of its simulation} The default is 10,000 trials.
    *
    * @param trials at least 100; each takes 8 bytes for each entry that depends on a range
-   * @return the changed model
    * @throws IllegalArgumentException if there are too few
    */
   public CapacityModel withTrials(int trials) {
@@ -142,10 +140,9 @@ public final class CapacityModel {
   }
 
   /**
-   * Returns this model with another seed of its simulation. The same seed gives the same ranges.
+   * {@return this model with another seed of its simulation} The same seed gives the same ranges.
    *
    * @param seed any number; the default is 1
-   * @return the changed model
    */
   public CapacityModel withSeed(long seed) {
     return new CapacityModel(plan.with(new Plan.Sampling(plan.sampling().trials(), seed)));

@@ -20,11 +20,10 @@ public final class Erlang {
   private Erlang() {}
 
   /**
-   * Returns the probability that an arrival finds all servers busy and is lost (Erlang B).
+   * {@return the probability that an arrival finds all servers busy and is lost (Erlang B)}
    *
    * @param servers at least 0
    * @param load offered load in erlangs, not negative
-   * @return the probability
    */
   public static double blocking(int servers, double load) {
     Numbers.atLeast("servers", servers, 0);

@@ -91,10 +91,9 @@ public final class MultiServerQueue implements QueueModel {
   }
 
   /**
-   * Returns a percentile of the time in the queue and in service.
+   * {@return a percentile of the time in the queue and in service}
    *
    * @param percentile below 100 %
-   * @return the time
    */
   public Duration responsePercentile(Percent percentile) {
     double late = tail(percentile);

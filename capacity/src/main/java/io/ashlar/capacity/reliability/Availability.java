@@ -78,14 +78,13 @@ public record Availability(double unavailability) implements Comparable<Availabi
   }
 
   /**
-   * Returns the availability of a group that works as long as enough of its members do, such as a
-   * quorum or a fleet with spare servers.
+   * {@return the availability of a group that works as long as enough of its members do, such as a
+   * quorum or a fleet with spare servers}
    *
    * @param needed members that must work, at least 1
    * @param members all members, at least as many
    * @param each availability of one member by itself
    * @param shared availability of what all need, such as their zone
-   * @return the availability of the group
    * @throws IllegalArgumentException if more are needed than there are
    */
   public static Availability atLeast(

@@ -17,10 +17,9 @@ public record ScalabilityFit(
     ScalabilityLaw law, double alpha, double beta, double gamma, double squaredError, int points) {
 
   /**
-   * Returns the throughput at a load.
+   * {@return the throughput at a load}
    *
    * @param load at least 1 for a meaningful result
-   * @return the throughput
    */
   public double throughput(double load) {
     return gamma * LeastSquares.capacity(load, alpha, beta);

@@ -10,10 +10,8 @@ public interface Feed<T> extends AutoCloseable {
   Duration MAX_WAIT = Duration.ofSeconds(5);
 
   /**
-   * Returns the present state at the first call. Later calls first wait for a change, or for {@link
-   * #MAX_WAIT}.
-   *
-   * @return null if the back end has lost its history, so that a new feed is needed
+   * {@return the present state at the first call; null if the back end has lost its history, so
+   * that a new feed is needed} Later calls first wait for a change, or for {@link #MAX_WAIT}.
    */
   @Nullable T next();
 

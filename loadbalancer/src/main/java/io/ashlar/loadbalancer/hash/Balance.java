@@ -42,9 +42,8 @@ public final class Balance {
   }
 
   /**
-   * Returns the standard deviation of the relative shares.
-   *
-   * @return 0 if all members have exactly the share that corresponds to their weight
+   * {@return the standard deviation of the relative shares; 0 if all members have exactly the share
+   * that corresponds to their weight}
    */
   public double deviation() {
     double squares = Arrays.stream(relative).map(part -> (part - 1) * (part - 1)).sum();

@@ -14,11 +14,7 @@ import java.util.function.IntPredicate;
  */
 public interface Placement<T> {
 
-  /**
-   * Returns the members.
-   *
-   * @return in their original order; never empty
-   */
+  /** {@return the members, in their original order; never empty} */
   List<KeyOwner<T>> members();
 
   /**

@@ -60,13 +60,12 @@ public final class Aggregate<S, E> {
   }
 
   /**
-   * Returns an aggregate whose {@link #update} resolves a conflict itself: it loads the new state
-   * and runs the command again, in the same transaction. The command must therefore have no side
+   * {@return an aggregate whose {@link #update} resolves a conflict itself: it loads the new state
+   * and runs the command again, in the same transaction} The command must therefore have no side
    * effects. This needs the isolation level read committed; at a higher one, PostgreSQL aborts the
    * transaction instead.
    *
    * @param attempts at least 1; 1 by default
-   * @return the new aggregate
    */
   public Aggregate<S, E> withMaxAttempts(int attempts) {
     Checks.range("maxAttempts", attempts, 1, Integer.MAX_VALUE);
@@ -89,12 +88,11 @@ public final class Aggregate<S, E> {
   }
 
   /**
-   * Returns the state that a stream had at a time.
+   * {@return the state that a stream had at a time}
    *
    * @param connection the caller's connection
    * @param stream the stream
    * @param time inclusive; the replay ends before the first later event
-   * @return the state
    */
   public Versioned<S> loadAt(Connection connection, String stream, Instant time) {
     return replay(connection, stream, new Versioned<>(initial, 0), requireNonNull(time, "time"));

@@ -106,10 +106,9 @@ public final class Inbox implements AutoCloseable {
   }
 
   /**
-   * Returns the dead letters of the group, oldest first.
+   * {@return the dead letters of the group, oldest first}
    *
    * @param limit the most to return, from 1 to 10,000
-   * @return the dead letters
    */
   public List<DeadLetter> listDeadLetters(int limit) {
     return parkedKeys.listDeadLetters(Checks.range("limit", limit, 1, 10_000));

@@ -51,10 +51,9 @@ public final class MessagingMetrics implements MeterBinder {
   }
 
   /**
-   * Returns the meters of an outbox.
+   * {@return the meters of an outbox}
    *
    * @param outbox the outbox
-   * @return a binder
    */
   public static MessagingMetrics of(Outbox outbox) {
     Sample<OutboxBacklog> backlog = sample(outbox::backlog);
@@ -69,10 +68,9 @@ public final class MessagingMetrics implements MeterBinder {
   }
 
   /**
-   * Returns the meters of an inbox.
+   * {@return the meters of an inbox}
    *
    * @param inbox the inbox
-   * @return a binder
    */
   public static MessagingMetrics of(Inbox inbox) {
     Sample<Long> lag = sample(inbox::lag);
@@ -95,10 +93,9 @@ public final class MessagingMetrics implements MeterBinder {
   }
 
   /**
-   * Returns the meters of a task queue.
+   * {@return the meters of a task queue}
    *
    * @param queue the queue
-   * @return a binder
    */
   public static MessagingMetrics of(TaskQueue<?> queue) {
     Sample<TaskBacklog> backlog = sample(queue::backlog);
@@ -118,10 +115,9 @@ public final class MessagingMetrics implements MeterBinder {
   }
 
   /**
-   * Returns the meters of a projection.
+   * {@return the meters of a projection}
    *
    * @param projection the projection
-   * @return a binder
    */
   public static MessagingMetrics of(Projection projection) {
     Sample<ProjectionStatus> status = sample(projection::status);
@@ -134,10 +130,9 @@ public final class MessagingMetrics implements MeterBinder {
   }
 
   /**
-   * Returns the same meters with additional tags.
+   * {@return the same meters with additional tags}
    *
    * @param additional the tags
-   * @return a binder
    */
   public MessagingMetrics withTags(Iterable<Tag> additional) {
     return new MessagingMetrics(Tags.of(additional).and(tags), onClose, definitions);

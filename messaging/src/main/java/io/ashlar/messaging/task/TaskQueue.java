@@ -212,10 +212,9 @@ public final class TaskQueue<T> implements AutoCloseable {
   }
 
   /**
-   * Returns the state of a task.
+   * {@return the state of a task}
    *
    * @param id the id of the task
-   * @return its state
    */
   public TaskState state(String id) {
     return TaskState.valueOf(run("state", id).string());
@@ -232,10 +231,9 @@ public final class TaskQueue<T> implements AutoCloseable {
   }
 
   /**
-   * Returns the dead tasks, oldest first.
+   * {@return the dead tasks, oldest first}
    *
    * @param limit the most to return, from 1 to 10,000
-   * @return the dead tasks
    */
   public List<DeadTask> listDeadLetters(int limit) {
     QueueScript.Reply reply = run("dead", Checks.range("limit", limit, 1, 10_000));

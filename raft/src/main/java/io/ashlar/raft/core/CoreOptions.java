@@ -54,22 +54,20 @@ public record CoreOptions(
   }
 
   /**
-   * Returns the default settings: elections after 15 to 30 ticks, a heartbeat every 5 ticks, a disk
-   * that may hang for 100 ticks, batches of 64 KiB, 16,384 entries and 4 MiB in flight, and 64 MiB
-   * of proposals that are not applied.
+   * {@return the default settings: elections after 15 to 30 ticks, a heartbeat every 5 ticks, a
+   * disk that may hang for 100 ticks, batches of 64 KiB, 16,384 entries and 4 MiB in flight, and 64
+   * MiB of proposals that are not applied}
    *
    * @param self the id of this member, positive
-   * @return the settings
    */
   public static CoreOptions of(int self) {
     return new CoreOptions(self, 15, 30, 5, 100, 1 << 16, 1 << 14, 1 << 22, 1 << 26);
   }
 
   /**
-   * Returns these settings with another shortest election timeout.
+   * {@return these settings with another shortest election timeout}
    *
    * @param ticks between the heartbeat interval and the longest timeout
-   * @return the changed settings
    */
   public CoreOptions withMinElectionTicks(int ticks) {
     return new CoreOptions(
@@ -85,10 +83,9 @@ public record CoreOptions(
   }
 
   /**
-   * Returns these settings with another longest election timeout.
+   * {@return these settings with another longest election timeout}
    *
    * @param ticks above the shortest timeout
-   * @return the changed settings
    */
   public CoreOptions withMaxElectionTicks(int ticks) {
     return new CoreOptions(
@@ -104,10 +101,9 @@ public record CoreOptions(
   }
 
   /**
-   * Returns these settings with another heartbeat interval.
+   * {@return these settings with another heartbeat interval}
    *
    * @param ticks at least 1, and below the shortest election timeout
-   * @return the changed settings
    */
   public CoreOptions withHeartbeatTicks(int ticks) {
     return new CoreOptions(
@@ -123,10 +119,9 @@ public record CoreOptions(
   }
 
   /**
-   * Returns these settings with another size of the entries of one request.
+   * {@return these settings with another size of the entries of one request}
    *
    * @param bytes at least 1
-   * @return the changed settings
    */
   public CoreOptions withMaxBatchBytes(int bytes) {
     return new CoreOptions(
@@ -142,10 +137,9 @@ public record CoreOptions(
   }
 
   /**
-   * Returns these settings with another number of entries in flight to one follower.
+   * {@return these settings with another number of entries in flight to one follower}
    *
    * @param entries at least 1
-   * @return the changed settings
    */
   public CoreOptions withMaxInflightEntries(int entries) {
     return new CoreOptions(
@@ -161,10 +155,9 @@ public record CoreOptions(
   }
 
   /**
-   * Returns these settings with another size of the entries in flight to one follower.
+   * {@return these settings with another size of the entries in flight to one follower}
    *
    * @param bytes at least 1
-   * @return the changed settings
    */
   public CoreOptions withMaxInflightBytes(long bytes) {
     return new CoreOptions(
@@ -180,10 +173,9 @@ public record CoreOptions(
   }
 
   /**
-   * Returns these settings with another patience for the disk.
+   * {@return these settings with another patience for the disk}
    *
    * @param ticks the longest time that a leader waits for its own disk
-   * @return the changed settings
    */
   public CoreOptions withMaxDiskTicks(int ticks) {
     return new CoreOptions(
@@ -199,10 +191,9 @@ public record CoreOptions(
   }
 
   /**
-   * Returns these settings with another limit for proposals.
+   * {@return these settings with another limit for proposals}
    *
    * @param bytes how many bytes a leader accepts before the state machine has applied them
-   * @return the changed settings
    */
   public CoreOptions withMaxUncommittedBytes(long bytes) {
     return new CoreOptions(

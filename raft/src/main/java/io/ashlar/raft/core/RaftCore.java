@@ -381,11 +381,7 @@ public final class RaftCore {
     return state.outbox.take(state.takeUnwritten(), state.takeCommitted());
   }
 
-  /**
-   * Returns the member's role.
-   *
-   * @return the role
-   */
+  /** {@return the member's role} */
   public Role role() {
     return state.role();
   }

@@ -20,9 +20,8 @@ public enum VoteDecision {
   }
 
   /**
-   * Returns the decision as the rest of a sentence about the voter.
-   *
-   * @return for example {@code has a newer log}
+   * {@return the decision as the rest of a sentence about the voter, for example {@code has a newer
+   * log}}
    */
   @Override
   public String toString() {

@@ -113,11 +113,10 @@ public final class RaftSimulation {
   }
 
   /**
-   * Returns a simulation of one minute with all kinds of faults.
+   * {@return a simulation of one minute with all kinds of faults}
    *
    * @param machines makes a new state machine; each start of a member calls it
    * @param commands draws a command of at least one byte
-   * @return the simulation
    */
   public static RaftSimulation of(
       Supplier<? extends StateMachine> machines,
@@ -141,20 +140,18 @@ public final class RaftSimulation {
   }
 
   /**
-   * Returns this simulation with another length.
+   * {@return this simulation with another length}
    *
    * @param duration the virtual time with faults, above zero
-   * @return the changed simulation
    */
   public RaftSimulation withTime(Duration duration) {
     return new RaftSimulation(machines, clients, duration, faults);
   }
 
   /**
-   * Returns this simulation with other faults.
+   * {@return this simulation with other faults}
    *
    * @param kinds what may go wrong; each seed draws some of them
-   * @return the changed simulation
    */
   public RaftSimulation withFaults(Set<FaultKind> kinds) {
     EnumSet<FaultKind> copy = EnumSet.noneOf(FaultKind.class);

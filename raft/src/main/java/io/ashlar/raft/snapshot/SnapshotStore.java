@@ -62,10 +62,9 @@ public final class SnapshotStore {
   }
 
   /**
-   * Returns a snapshot after comparing all its files with its manifest.
+   * {@return a snapshot after comparing all its files with its manifest}
    *
    * @param index the last entry that it covers
-   * @return the snapshot
    * @throws CorruptionException if it is missing, incomplete or corrupt
    * @throws StorageException if it cannot be read
    */

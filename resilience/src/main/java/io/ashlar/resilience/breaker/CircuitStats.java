@@ -31,20 +31,12 @@ public record CircuitStats(
     long failedCallbacks,
     long opened) {
 
-  /**
-   * Returns the share of failed calls in the window.
-   *
-   * @return from 0 to 1; 0 without calls
-   */
+  /** {@return the share of failed calls in the window, from 0 to 1; 0 without calls} */
   public double failureRate() {
     return calls == 0 ? 0 : (double) failed / calls;
   }
 
-  /**
-   * Returns the share of slow calls in the window.
-   *
-   * @return from 0 to 1; 0 without calls
-   */
+  /** {@return the share of slow calls in the window, from 0 to 1; 0 without calls} */
   public double slowRate() {
     return calls == 0 ? 0 : (double) slow / calls;
   }

@@ -142,9 +142,7 @@ public final class Bulkhead implements Guard {
   }
 
   /**
-   * Returns the number of running calls.
-   *
-   * @return not negative; above the limit only after it was lowered
+   * {@return the number of running calls, not negative; above the limit only after it was lowered}
    */
   public int inFlight() {
     return permits.inFlight();

@@ -91,9 +91,8 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
   }
 
   /**
-   * Returns the number of running calls, including those whose callers have left.
-   *
-   * @return from 0 to the number of threads
+   * {@return the number of running calls, including those whose callers have left, from 0 to the
+   * number of threads}
    */
   public int inFlight() {
     return permits.inFlight();

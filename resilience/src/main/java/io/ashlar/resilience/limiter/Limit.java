@@ -167,9 +167,8 @@ public final class Limit {
   }
 
   /**
-   * Returns the number of slices if this is a sliding window.
-   *
-   * @return at least 1; 0 if this is another kind of limit
+   * {@return the number of slices if this is a sliding window, at least 1; 0 if this is another
+   * kind of limit}
    */
   public int slices() {
     return kind == Kind.SLIDING_WINDOW ? (int) detail : 0;

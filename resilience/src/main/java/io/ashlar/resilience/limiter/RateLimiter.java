@@ -86,9 +86,8 @@ public sealed interface RateLimiter extends Guard permits WaitingLimiter {
   long estimate(long permits, long nowNanos);
 
   /**
-   * Returns how many permits are free, for example for a header of a response.
-   *
-   * @return not negative; 0 while callers wait
+   * {@return how many permits are free, for example for a header of a response, not negative; 0
+   * while callers wait}
    */
   long availablePermits();
 

@@ -157,9 +157,8 @@ public final class LoadShedder implements Guard {
   }
 
   /**
-   * Returns the number of running requests.
-   *
-   * @return not negative; above the limit only after it was lowered
+   * {@return the number of running requests, not negative; above the limit only after it was
+   * lowered}
    */
   public int inFlight() {
     return permits.inFlight();

@@ -43,11 +43,10 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
   private static final int WINDOW = 3;
 
   /**
-   * Returns the preface of this version.
+   * {@return the preface of this version}
    *
    * @param maxMessageBytes see the record
    * @param maxCalls see the record
-   * @return the preface
    */
   public static Preface of(int maxMessageBytes, int maxCalls) {
     return new Preface(VERSION, VERSION, maxMessageBytes, maxCalls, STREAM_WINDOW);

@@ -24,11 +24,7 @@ public final class StreamTable<T> {
   /** Creates an empty table. */
   public StreamTable() {}
 
-  /**
-   * Returns the number of calls.
-   *
-   * @return 0 if the table is empty
-   */
+  /** {@return the number of calls; 0 if the table is empty} */
   public int size() {
     return size;
   }

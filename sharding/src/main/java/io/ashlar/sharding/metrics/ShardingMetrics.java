@@ -38,10 +38,9 @@ public final class ShardingMetrics implements MeterBinder {
   }
 
   /**
-   * Returns the meters of a sharded data source.
+   * {@return the meters of a sharded data source}
    *
    * @param source the data source
-   * @return a binder
    */
   public static ShardingMetrics of(ShardedDataSource source) {
     return new ShardingMetrics(
@@ -55,10 +54,9 @@ public final class ShardingMetrics implements MeterBinder {
   }
 
   /**
-   * Returns the meters of a replicated data source.
+   * {@return the meters of a replicated data source}
    *
    * @param source the data source
-   * @return a binder
    */
   public static ShardingMetrics of(ReplicatedDataSource source) {
     return new ShardingMetrics(
@@ -73,10 +71,9 @@ public final class ShardingMetrics implements MeterBinder {
   }
 
   /**
-   * Returns the meters of a saga.
+   * {@return the meters of a saga}
    *
    * @param saga the coordinator
-   * @return a binder
    */
   public static ShardingMetrics of(Saga saga) {
     return new ShardingMetrics(
@@ -90,10 +87,9 @@ public final class ShardingMetrics implements MeterBinder {
   }
 
   /**
-   * Returns the same meters with further tags.
+   * {@return the same meters with further tags}
    *
    * @param further the tags
-   * @return a binder
    */
   public ShardingMetrics withTags(Iterable<Tag> further) {
     return new ShardingMetrics(tags.and(further), onClose, counters, gauges);

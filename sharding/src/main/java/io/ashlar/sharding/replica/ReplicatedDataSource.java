@@ -47,10 +47,9 @@ public final class ReplicatedDataSource implements PlainDataSource, AutoCloseabl
   }
 
   /**
-   * Returns a connection in auto-commit mode. It chooses its node at the first statement of each
+   * {@return a connection in auto-commit mode} It chooses its node at the first statement of each
    * transaction.
    *
-   * @return the connection
    * @throws IllegalStateException if this data source is closed
    */
   @Override

@@ -6,11 +6,10 @@ import java.sql.SQLException;
 /** The parts of one {@link TwoPhaseCommit}. Confined to the thread that runs the transaction. */
 public interface Branches {
   /**
-   * Returns the connection to a participant, and begins its transaction at the first call. Closing
+   * {@return the connection to a participant, and begins its transaction at the first call} Closing
    * it has no effect, and it cannot commit.
    *
    * @param participant a name given to the builder
-   * @return the connection
    * @throws SQLException if the participant is unknown or unreachable
    */
   Connection connection(String participant) throws SQLException;

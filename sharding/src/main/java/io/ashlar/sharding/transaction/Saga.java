@@ -73,12 +73,11 @@ public final class Saga implements AutoCloseable {
   }
 
   /**
-   * Returns a builder.
+   * {@return a builder}
    *
    * @param log the database for the state, the same in all instances
    * @param name the kind of saga. An instance continues only sagas with this name and its own list
    *     of steps, so keep the old definition running until its sagas have ended
-   * @return the builder
    */
   public static SagaBuilder builder(DataSource log, String name) {
     return new SagaBuilder(requireNonNull(log, "log"), requireNonNull(name, "name"));

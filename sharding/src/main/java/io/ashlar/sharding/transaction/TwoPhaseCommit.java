@@ -69,10 +69,9 @@ public final class TwoPhaseCommit implements AutoCloseable {
   }
 
   /**
-   * Returns a builder.
+   * {@return a builder}
    *
    * @param log the database for the decisions, the same in all instances; may be a participant
-   * @return the builder
    */
   public static TwoPhaseCommitBuilder builder(DataSource log) {
     return new TwoPhaseCommitBuilder(requireNonNull(log, "log"));

@@ -118,9 +118,8 @@ public final class Cursor<K, V> {
   }
 
   /**
-   * Returns the current key.
+   * {@return the current key}
    *
-   * @return the key
    * @throws NoSuchElementException if the cursor is not at an entry
    */
   public K key() {
@@ -141,9 +140,8 @@ public final class Cursor<K, V> {
   }
 
   /**
-   * Returns the current value, as it was when the cursor moved here.
+   * {@return the current value, as it was when the cursor moved here}
    *
-   * @return the value
    * @throws NoSuchElementException if the cursor is not at an entry
    */
   public V value() {

@@ -15,13 +15,12 @@ import java.util.Comparator;
 public interface KeyPrefixComparator<K> extends Comparator<K> {
 
   /**
-   * Returns the prefix of a key.
+   * {@return the prefix of a key}
    *
    * <p>Heads are compared as signed numbers and must not contradict the order: if {@code compare(a,
    * b) <= 0} then {@code prefix(a) <= prefix(b)}. The prefix of a key must never change.
    *
    * @param key a key that the comparator supports
-   * @return the prefix
    */
   long prefix(K key);
 

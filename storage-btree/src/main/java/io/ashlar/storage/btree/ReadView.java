@@ -25,22 +25,20 @@ public abstract sealed class ReadView implements AutoCloseable permits Snapshot,
   }
 
   /**
-   * Returns a tree whose keys and values are bytes.
+   * {@return a tree whose keys and values are bytes}
    *
    * @param name 1 to 254 bytes in UTF-8. It counts towards the length of each key
-   * @return the tree
    */
   public abstract TreeReader<byte[], byte[]> tree(String name);
 
   /**
-   * Returns a tree whose keys and values are objects. The store does not remember the codecs.
+   * {@return a tree whose keys and values are objects} The store does not remember the codecs.
    *
    * @param name 1 to 254 bytes in UTF-8. It counts towards the length of each key
    * @param keys converts keys. The unsigned order of its bytes is the order of the tree
    * @param values converts values
    * @param <K> the type of the keys
    * @param <V> the type of the values
-   * @return the tree
    */
   public abstract <K, V> TreeReader<K, V> tree(
       String name, StorageCodec<K> keys, StorageCodec<V> values);

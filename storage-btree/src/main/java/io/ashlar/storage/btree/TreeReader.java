@@ -61,11 +61,10 @@ public sealed class TreeReader<K, V> permits Tree {
   }
 
   /**
-   * Returns the value of a key, or a default.
+   * {@return the value of a key, or a default}
    *
    * @param key the key
    * @param absent the result if the key has no value
-   * @return the value
    */
   public final V getOrDefault(K key, V absent) {
     return Objects.requireNonNullElse(get(key), absent);
@@ -111,11 +110,10 @@ public sealed class TreeReader<K, V> permits Tree {
   }
 
   /**
-   * Returns the entries of a range in ascending order. They are read as the iteration proceeds.
+   * {@return the entries of a range in ascending order} They are read as the iteration proceeds.
    *
    * @param from the first key, or null
    * @param to the key after the range, or null
-   * @return the entries
    */
   public final Iterable<Map.Entry<K, V>> entries(@Nullable K from, @Nullable K to) {
     KeyRange range = range(from, to);

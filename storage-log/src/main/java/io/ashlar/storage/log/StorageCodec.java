@@ -51,20 +51,15 @@ public interface StorageCodec<T> {
     };
   }
 
-  /**
-   * Returns a codec that leaves bytes as they are.
-   *
-   * @return the codec
-   */
+  /** {@return a codec that leaves bytes as they are} */
   static StorageCodec<byte[]> bytes() {
     return of(Function.identity(), Function.identity());
   }
 
   /**
-   * Returns a codec for strings in UTF-8, which are sorted by code points. It rejects a string with
-   * an unpaired surrogate, which UTF-8 cannot represent, with an {@link IllegalArgumentException}.
-   *
-   * @return the codec
+   * {@return a codec for strings in UTF-8, which are sorted by code points} It rejects a string
+   * with an unpaired surrogate, which UTF-8 cannot represent, with an {@link
+   * IllegalArgumentException}.
    */
   static StorageCodec<String> strings() {
     return of(StorageCodec::utf8, bytes -> new String(bytes, UTF_8));
@@ -83,10 +78,8 @@ public interface StorageCodec<T> {
   }
 
   /**
-   * Returns a codec for whole numbers in eight bytes. It rejects bytes of another length, which
+   * {@return a codec for whole numbers in eight bytes} It rejects bytes of another length, which
    * another codec has written, with an {@link IllegalArgumentException}.
-   *
-   * @return the codec
    */
   static StorageCodec<Long> longs() {
     return of(
@@ -96,10 +89,8 @@ public interface StorageCodec<T> {
   }
 
   /**
-   * Returns a codec for whole numbers in four bytes. It rejects bytes of another length, as {@link
+   * {@return a codec for whole numbers in four bytes} It rejects bytes of another length, as {@link
    * #longs} does.
-   *
-   * @return the codec
    */
   static StorageCodec<Integer> ints() {
     return of(

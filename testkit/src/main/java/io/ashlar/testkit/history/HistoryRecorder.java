@@ -89,10 +89,9 @@ public final class HistoryRecorder<I, O> {
   }
 
   /**
-   * Returns the number of a process that has no operation yet. A client whose operation ended
-   * unknown continues as a new process, because the operation may still be in progress.
-   *
-   * @return 0 for the first call, then 1, 2, ...
+   * {@return the number of a process that has no operation yet; 0 for the first call, then 1, 2,
+   * ...} A client whose operation ended unknown continues as a new process, because the operation
+   * may still be in progress.
    */
   public int newProcess() {
     return processes.getAndIncrement();

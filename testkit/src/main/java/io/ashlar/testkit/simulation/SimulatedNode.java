@@ -332,11 +332,7 @@ public final class SimulatedNode {
     return paused;
   }
 
-  /**
-   * Returns the number of the current or last incarnation.
-   *
-   * @return 1 for the first
-   */
+  /** {@return the number of the current or last incarnation; 1 for the first} */
   public int incarnations() {
     return incarnations;
   }

@@ -12,9 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Codec {
   /**
-   * Returns the number that identifies this codec on the wire.
-   *
-   * @return from 1 to 255; 1 to 15 belong to Ashlar
+   * {@return the number that identifies this codec on the wire, from 1 to 255; 1 to 15 belong to
+   * Ashlar}
    */
   int id();
 
@@ -29,11 +28,10 @@ public interface Codec {
   Format<Object> format(Type type);
 
   /**
-   * Returns the format of a class.
+   * {@return the format of a class}
    *
    * @param type a class without type parameters
    * @param <T> the class
-   * @return its format
    * @throws IllegalArgumentException if values of this class cannot be encoded
    */
   @SuppressWarnings("unchecked") // the format of a class reads and writes that class

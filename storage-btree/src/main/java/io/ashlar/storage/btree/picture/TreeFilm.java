@@ -58,11 +58,7 @@ public final class TreeFilm implements StepListener {
     };
   }
 
-  /**
-   * Returns the number of images.
-   *
-   * @return the number
-   */
+  /** {@return the number of images} */
   public int size() {
     return frames.size();
   }

@@ -55,33 +55,30 @@ public final class Condition {
   }
 
   /**
-   * Returns {@code column = value}.
+   * {@return {@code column = value}}
    *
    * @param column the column
    * @param value not null
-   * @return the condition
    */
   public static Condition equal(String column, Object value) {
     return compare(column, "=", value, Filter.Interval::point);
   }
 
   /**
-   * Returns {@code column < value}.
+   * {@return {@code column < value}}
    *
    * @param column the column
    * @param value not null
-   * @return the condition
    */
   public static Condition less(String column, Object value) {
     return compare(column, "<", value, Filter.Interval::below);
   }
 
   /**
-   * Returns {@code column <= value}.
+   * {@return {@code column <= value}}
    *
    * @param column the column
    * @param value not null
-   * @return the condition
    */
   public static Condition atMost(String column, Object value) {
     return compare(
@@ -89,32 +86,29 @@ public final class Condition {
   }
 
   /**
-   * Returns {@code column > value}.
+   * {@return {@code column > value}}
    *
    * @param column the column
    * @param value not null
-   * @return the condition
    */
   public static Condition greater(String column, Object value) {
     return compare(column, ">", value, (bound, key) -> Filter.Interval.from(bound, Index.end(key)));
   }
 
   /**
-   * Returns {@code column >= value}.
+   * {@return {@code column >= value}}
    *
    * @param column the column
    * @param value not null
-   * @return the condition
    */
   public static Condition atLeast(String column, Object value) {
     return compare(column, ">=", value, Filter.Interval::from);
   }
 
   /**
-   * Returns {@code column IS NULL}.
+   * {@return {@code column IS NULL}}
    *
    * @param column the column
-   * @return the condition
    */
   public static Condition isNull(String column) {
     return new Condition(

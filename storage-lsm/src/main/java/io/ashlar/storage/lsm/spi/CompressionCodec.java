@@ -9,9 +9,8 @@ import io.ashlar.storage.log.CorruptionException;
  */
 public interface CompressionCodec {
   /**
-   * Returns the id under which the codec is stored.
-   *
-   * @return 0 for none, 1 for LZ4, 2 for Zstandard, 64 to 127 for custom codecs
+   * {@return the id under which the codec is stored; 0 for none, 1 for LZ4, 2 for Zstandard, 64 to
+   * 127 for custom codecs}
    */
   int id();
 

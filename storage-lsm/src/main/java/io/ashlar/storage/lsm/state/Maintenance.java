@@ -22,11 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Maintenance {
   /** A kind of work. */
   public interface Work {
-    /**
-     * Returns the name of the kind for messages.
-     *
-     * @return for example "a flush"
-     */
+    /** {@return the name of the kind for messages, for example "a flush"} */
     String name();
 
     /** {@return how many jobs of this kind may run concurrently, at least 1} */
@@ -35,9 +31,8 @@ public final class Maintenance {
     }
 
     /**
-     * Returns the next job. It is called under a lock, so it must not block or access files.
-     *
-     * @return null if there is nothing to do
+     * {@return the next job; null if there is nothing to do} It is called under a lock, so it must
+     * not block or access files.
      */
     @Nullable Job next();
   }
