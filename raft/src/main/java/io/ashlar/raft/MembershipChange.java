@@ -54,7 +54,7 @@ public final class MembershipChange {
               + " cannot replace itself: start it with an empty directory, and it heals by itself");
     }
     String address = Addresses.format(Objects.requireNonNull(parsed.get(name)));
-    return new MembershipChange(new Change(type, name, address, replaces, false));
+    return new MembershipChange(new Change(type, name, address, replaces, 0, false));
   }
 
   /**
@@ -76,7 +76,8 @@ public final class MembershipChange {
   }
 
   private static MembershipChange of(Change.Type type, String name) {
-    return new MembershipChange(new Change(type, Cluster.requireName("name", name), "", "", false));
+    return new MembershipChange(
+        new Change(type, Cluster.requireName("name", name), "", "", 0, false));
   }
 
   byte[] encode() {

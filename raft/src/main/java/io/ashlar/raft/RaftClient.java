@@ -236,7 +236,8 @@ public final class RaftClient implements AutoCloseable {
    * Writes a backup while the group runs. It contains every command that was acknowledged before
    * this call. {@link RaftRecovery#restore} reads it. Needs the permission of {@link #changeAsync}.
    *
-   * @param file is created or replaced atomically, after its checksums were verified
+   * @param file is created or replaced atomically, after its checksums were verified. Only its
+   *     owner can read it
    * @return the last entry that the backup covers
    * @throws IllegalArgumentException if the state machine has no snapshots
    * @throws UncheckedIOException if the file cannot be written

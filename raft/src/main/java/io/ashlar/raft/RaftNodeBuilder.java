@@ -26,7 +26,7 @@ public final class RaftNodeBuilder {
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(15);
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
   private static final int MAX_MEMBERS = RaftSettings.MAX_MEMBERS;
-  private static final long DEFAULT_LOG_BYTES = 64L << 20;
+  private static final long DEFAULT_LOG_BYTES = RaftSettings.bufferBytes();
 
   private Cluster cluster;
   private final @Nullable Peers peers;
@@ -66,8 +66,9 @@ public final class RaftNodeBuilder {
 
   /**
    * Sets after how many bytes of commands this member makes a snapshot, so that it can delete them.
-   * Default: 64 MiB. These commands are in memory, too. If the last snapshot is larger, the log may
-   * grow to its size, but at most to four times this value.
+   * Default: 64 MiB, and at most a sixteenth of the maximum heap. These commands are in memory,
+   * too. If the last snapshot is larger, the log may grow to its size, but at most to four times
+   * this value.
    *
    * @param bytes at least 1
    * @return this builder

@@ -187,4 +187,20 @@ class HealingTest {
     assertThat(memory.get("alpha", "balance")).isEqualTo("100");
     assertThat(memory.directory("alpha")).doesNotExist();
   }
+
+  @Test
+  void copyOfAnIncarnationThatWasReplacedGetsANewId() throws IOException {
+    VirtualGroup members = new VirtualGroup();
+    String name = members.followers().get(0);
+    int retired = members.id(name);
+    VirtualGroup.FileChange oldCopy = members.copyOf(name);
+    members.restart(name, SnapshotStore::delete);
+    members.run(5_000);
+
+    members.restart(name, oldCopy);
+    members.run(5_000);
+
+    assertThat(members.node(name).status().isVoter()).isTrue();
+    assertThat(members.id(name)).isNotEqualTo(retired);
+  }
 }

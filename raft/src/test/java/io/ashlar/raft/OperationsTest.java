@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
+import io.ashlar.raft.client.Caller;
 import io.ashlar.raft.map.KeyValue;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.Operation;
@@ -13,8 +14,14 @@ import io.ashlar.raft.map.Transaction;
 import io.ashlar.raft.map.Watch;
 import io.ashlar.raft.map.WatchLaggedException;
 import io.ashlar.raft.snapshot.SnapshotStore;
+import io.ashlar.raft.wire.MessageFormat;
+import io.ashlar.raft.wire.Request;
+import io.ashlar.raft.wire.SnapshotPiece;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -334,5 +341,47 @@ class OperationsTest {
     startAll();
 
     assertThat(ReplicatedMap.of(nodes.get("a").client()).list("in the").entries()).hasSize(2);
+  }
+
+  /** The waiting call once added the member again, a moment after its removal. */
+  @Test
+  void removeCancelsAnAdditionThatStillWaits() {
+    VirtualGroup group = new VirtualGroup();
+    CompletableFuture<Void> addition =
+        group.node("alpha").client().changeAsync(MembershipChange.add("delta=mistyped:7100"));
+    group.await(() -> group.node("beta").members().size() == 4);
+
+    group.result(group.node("beta").client().changeAsync(MembershipChange.remove("delta")));
+
+    assertThatThrownBy(() -> group.result(addition)).hasMessageContaining("was cancelled");
+    group.run(5_000);
+    assertThat(group.node("beta").members()).hasSize(3);
+  }
+
+  @Test
+  void backupKeepsItsSnapshotWhileAnotherBackupMakesANewOne() throws IOException {
+    RaftClient client = start("a", "a").client();
+    ReplicatedMap map = ReplicatedMap.of(client);
+    map.put("large", new byte[900_000]);
+    SnapshotPiece first = fetch(client, 0, 0);
+
+    map.put("later", VALUE);
+    client.backup(directory.resolve("backup"));
+
+    assertThat(fetch(client, first.id(), first.bytes().length).id()).isEqualTo(first.id());
+    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      assertThat(
+              PosixFilePermissions.toString(
+                  Files.getPosixFilePermissions(directory.resolve("backup"))))
+          .isEqualTo("rw-------");
+    }
+  }
+
+  private static SnapshotPiece fetch(RaftClient client, long id, long offset) {
+    Caller caller = Caller.of(client);
+    byte[] request = ByteBuffer.allocate(2 * Long.BYTES).putLong(id).putLong(offset).array();
+    return (SnapshotPiece)
+        MessageFormat.decodeOther(
+            ByteBuffer.wrap(caller.call(Request.Kind.BACKUP, request, caller.adminNanos()).join()));
   }
 }

@@ -19,20 +19,21 @@ import java.nio.file.StandardCopyOption;
 
 /** Downloads a new snapshot of the group into one file. */
 public final class Backup {
-  /** A download starts again when the leader or its snapshot changes. */
+  /** A download starts again if the member that serves it fails. */
   private static final int MAX_ATTEMPTS = 5;
 
   private Backup() {}
 
   /** Writes the file atomically, and returns the last entry that it covers. Blocks. */
   public static long write(Caller caller, Path file) {
-    Path partial = file.resolveSibling(file.getFileName() + ".partial");
     try {
+      // Only the owner can read a temporary file, and a backup has the whole state.
+      Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), "backup", ".partial");
       try {
         for (int attempt = 1; !download(caller, partial); attempt++) {
           if (attempt == MAX_ATTEMPTS) {
             throw new NoLeaderException(
-                "the leader or its snapshot has changed during each of "
+                "the member that served the backup has changed during each of "
                     + MAX_ATTEMPTS
                     + " downloads");
           }

@@ -234,13 +234,16 @@ public final class Caller {
   }
 
   private void send(ClientCall call) {
-    boolean isRetry = call.kind == Request.Kind.CHANGE && call.doubts > 0;
+    byte[] bytes =
+        call.kind == Request.Kind.CHANGE
+            ? Change.decode(call.bytes).retried(call.basis, call.doubts > 0).encode()
+            : call.bytes;
     call.doubts++;
     inFlight.add(call);
     inFlightBytes += call.bytes.length;
     route.send(
         call.kind,
-        isRetry ? Change.decode(call.bytes).retried().encode() : call.bytes,
+        bytes,
         reply -> {
           inFlight.remove(call);
           inFlightBytes -= call.bytes.length;

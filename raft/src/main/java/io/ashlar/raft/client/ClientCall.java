@@ -24,6 +24,9 @@ final class ClientCall implements Timeouts.Call {
   /** The number of attempts that may have had an effect. */
   int doubts;
 
+  /** For a membership change, the index of the membership on which it is based. */
+  long basis;
+
   /** Whether the session has consumed the number. */
   boolean isConsumed;
 
@@ -62,6 +65,10 @@ final class ClientCall implements Timeouts.Call {
       default -> {
         doubts -= reply.status() == Reply.Status.UNKNOWN ? 0 : 1;
         lastReason = reply.reason();
+        if (kind == Request.Kind.CHANGE && reply.index() != 0) {
+          basis = reply.index();
+          doubts = 0; // The leader names a basis only if no attempt can have had an effect.
+        }
         return false;
       }
     }

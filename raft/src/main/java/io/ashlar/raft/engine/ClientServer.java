@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** The channels of clients outside the group. Confined to the event loop. */
 final class ClientServer {
   /** The requests of all clients that are in progress, including their overhead. */
-  private static final long MAX_OPEN_BYTES = 64L << 20;
+  private static final long MAX_OPEN_BYTES = RaftSettings.bufferBytes();
 
   private static final int OVERHEAD_BYTES = 256;
 

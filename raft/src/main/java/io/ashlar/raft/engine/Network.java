@@ -21,6 +21,9 @@ import io.ashlar.raft.wire.Handshake;
 import io.ashlar.raft.wire.MessageFormat;
 import io.ashlar.raft.wire.MessageKind;
 import io.ashlar.raft.wire.MessageWriter;
+import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
+import io.ashlar.raft.wire.Response;
 import io.ashlar.raft.wire.SnapshotPiece;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -154,6 +157,19 @@ final class Network implements PeerHandler {
     sendWritten(name);
   }
 
+  /** Responds to a request that a follower has forwarded. */
+  void respond(String name, Request request, Reply reply) {
+    boolean isCongested =
+        reply.isLarge()
+            && channel != null
+            && peers.unsentBytes(name, channel) > RaftSettings.bufferBytes();
+    send(
+        name,
+        new Response(
+            request.number(),
+            isCongested ? Reply.WITHHELD : reply.limitedTo(Request.MAX_BYTES, request.type())));
+  }
+
   private void sendWritten(String name) {
     if (channel != null) {
       peers.send(name, channel, writer.parts());
@@ -228,7 +244,7 @@ final class Network implements PeerHandler {
                   handshake.membership().clusterId(),
                   settings.cluster().self(),
                   core.membership().clusterId()));
-    } else if (witnesses.own().isBehind(handshake.witness())) {
+    } else if (witnesses.own().isBehind(handshake.witness()) || isSuperseded(handshake)) {
       reincarnate(name);
     } else if (handshake.progress().isBehind(witnesses.of(name))) {
       admission.reject(
@@ -237,6 +253,17 @@ final class Network implements PeerHandler {
       admitted.put(name, handshake);
       witnesses.admit(name, handshake.progress(), admission::accept);
     }
+  }
+
+  /**
+   * Returns whether this directory is a copy of an incarnation that a successor has since replaced.
+   * Its id must not join again, because members that remember its later state would expel it at any
+   * time.
+   */
+  private boolean isSuperseded(Handshake peer) {
+    return core.membership().find(id()) != null
+        && peer.membership().find(id()) == null
+        && peer.witness().committed() > core.lastIndex();
   }
 
   private boolean isOfOtherGroup(Handshake handshake) {

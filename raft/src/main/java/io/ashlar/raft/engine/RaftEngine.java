@@ -457,14 +457,7 @@ final class RaftEngine implements Network.Inputs {
       forwarding.outstanding().complete(from, response);
     } else if (message instanceof Request request) {
       requests.serve(
-          request.type(),
-          request.bytes(),
-          false,
-          reply ->
-              network.send(
-                  from,
-                  new Response(
-                      request.number(), reply.limitedTo(Request.MAX_BYTES, request.type()))));
+          request.type(), request.bytes(), false, reply -> network.respond(from, request, reply));
     } else {
       snapshots.received(from, message);
     }

@@ -45,6 +45,16 @@ public record RaftSettings(
   /** An election timeout is at least so many ticks of the algorithm. */
   private static final int MIN_TICKS = 15;
 
+  private static final long MAX_BUFFER_BYTES = 64L << 20;
+  private static final int HEAP_PER_BUFFER = 16;
+
+  /**
+   * Returns the limit of a buffer that clients can fill: 64 MiB, or a sixteenth of a small heap.
+   */
+  public static long bufferBytes() {
+    return Math.min(MAX_BUFFER_BYTES, Runtime.getRuntime().maxMemory() / HEAP_PER_BUFFER);
+  }
+
   /** Returns the name in threads and log lines, which keeps two groups of a process apart. */
   String label() {
     String member = group.isEmpty() ? cluster.self() : group + "/" + cluster.self();

@@ -177,6 +177,8 @@ final class Reconfiguration {
   Reply handle(Change change) {
     if (!core.canChangeMembership()) {
       return Reply.of(Reply.Status.RETRY, "another change is in progress");
+    } else if (!change.isRetry() && isOutdated(change) && change.type() != Change.Type.TRANSFER) {
+      return new Reply(Reply.Status.RETRY, core.membershipIndex(), new byte[0]);
     }
     Membership present = core.membership();
     Member member = newest(present, change.name());
@@ -188,6 +190,8 @@ final class Reconfiguration {
           : unknown(change.name());
     } else if (change.type() == Change.Type.TRANSFER) {
       return transfer(member);
+    } else if (isOutdated(change)) {
+      return overtaken(change);
     }
     Membership next = without(present, other -> other.name().equals(change.name()));
     if (!next.isQuorum(network::isLive)) {
@@ -206,7 +210,9 @@ final class Reconfiguration {
       return unknown(change.replaces());
     } else if (member == null
         || (member.status() == Member.Status.LEARNER && status != member.status())) {
-      if (present.members().size() >= RaftSettings.MAX_MEMBERS) {
+      if (isOutdated(change)) {
+        return overtaken(change);
+      } else if (present.members().size() >= RaftSettings.MAX_MEMBERS) {
         return rejected("the group has " + RaftSettings.MAX_MEMBERS + " members already");
       } else if (member == null
           && present.members().stream()
@@ -225,7 +231,8 @@ final class Reconfiguration {
                   change.address(),
                   status,
                   change.replaces())));
-    } else if (!change.isRetry() && !member.address().equals(change.address())) {
+    } else if ((!change.isRetry() || member.id() == 0)
+        && !member.address().equals(change.address())) {
       return rejected(name + " is a member already, at " + member.address());
     } else if (status == Member.Status.LEARNER) {
       return member.status() == status ? DONE : rejected(name + " is a voter already");
@@ -235,6 +242,17 @@ final class Reconfiguration {
       return DONE;
     }
     return inProgress(name + " " + pendingReason(name) + "; remove it to cancel the change");
+  }
+
+  private boolean isOutdated(Change change) {
+    return change.basis() != core.membershipIndex();
+  }
+
+  private static Reply overtaken(Change change) {
+    return rejected(
+        "the change of "
+            + change.name()
+            + " was cancelled or overtaken by another change: check the members, and repeat it if necessary");
   }
 
   private String pendingReason(String name) {

@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -23,6 +24,13 @@ import java.util.function.Supplier;
 final class Requests {
   /** The client retries a query that no leader has confirmed by then. */
   private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /**
+   * Many small requests can each have a large result, so queued results have a limit of their own.
+   */
+  private static final long MAX_QUEUED_REPLY_BYTES = RaftSettings.bufferBytes();
+
+  private static final Reply BUSY = Reply.of(Reply.Status.BUSY, "too many results wait to be sent");
 
   /** The parts of the engine that do the work. */
   record Parts(
@@ -41,6 +49,8 @@ final class Requests {
   /** Replies on their way to the event loop. */
   private final Queue<Runnable> replies = new ConcurrentLinkedQueue<>();
 
+  private final AtomicLong queuedReplyBytes = new AtomicLong();
+
   Requests(Parts parts, Runnable wake) {
     this.parts = parts;
     this.wake = wake;
@@ -53,21 +63,41 @@ final class Requests {
    * @param onReply is called in a later iteration of the event loop
    */
   void serve(Request.Kind kind, byte[] bytes, boolean mayForward, Consumer<Reply> onReply) {
-    Consumer<Reply> later =
-        reply -> {
-          replies.add(() -> onReply.accept(reply));
-          wake.run();
-        };
+    Consumer<Reply> later = reply -> enqueue(reply, onReply);
     try {
       switch (kind) {
         case COMMAND, SESSION ->
             parts.proposals.submit(new Proposal.Attempt(kind, bytes, mayForward, later));
-        case QUERY -> afterReadIndex(() -> parts.applier.poll(bytes, later), later);
+        case QUERY -> afterReadIndex(() -> query(bytes, later), later);
         case BACKUP -> backup(SnapshotFetch.decode(ByteBuffer.wrap(bytes)), later);
         default -> onLeader(kind, bytes, mayForward, later);
       }
     } catch (CodecException e) {
       later.accept(Reply.of(Reply.Status.REJECTED, "the request is malformed: " + e.getMessage()));
+    }
+  }
+
+  /** Called by any thread. The client repeats a request whose result was withheld. */
+  private void enqueue(Reply reply, Consumer<Reply> onReply) {
+    if (!reply.isLarge()) {
+      replies.add(() -> onReply.accept(reply));
+    } else if (queuedReplyBytes.get() > MAX_QUEUED_REPLY_BYTES) {
+      replies.add(() -> onReply.accept(Reply.WITHHELD));
+    } else {
+      queuedReplyBytes.addAndGet(reply.bytes().length);
+      replies.add(() -> {
+        queuedReplyBytes.addAndGet(-reply.bytes().length);
+        onReply.accept(reply);
+      });
+    }
+    wake.run();
+  }
+
+  private void query(byte[] bytes, Consumer<Reply> onReply) {
+    if (queuedReplyBytes.get() > MAX_QUEUED_REPLY_BYTES) {
+      onReply.accept(BUSY);
+    } else {
+      parts.applier.poll(bytes, onReply);
     }
   }
 

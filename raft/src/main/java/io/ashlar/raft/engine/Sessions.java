@@ -26,7 +26,7 @@ import java.util.function.Function;
 final class Sessions {
   static final long IDLE_MILLIS = 60_000;
   static final int MAX_SESSIONS = 10_000;
-  private static final long MAX_RESULT_BYTES = 64L << 20;
+  private static final long MAX_RESULT_BYTES = RaftSettings.bufferBytes();
   private static final int RESULT_OVERHEAD = 64;
 
   static final Reply LOST = Reply.of(Reply.Status.LOST, "its result is no longer stored");

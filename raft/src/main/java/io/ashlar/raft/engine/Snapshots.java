@@ -15,6 +15,7 @@ import io.ashlar.raft.wire.SnapshotPiece;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -26,8 +27,16 @@ import org.slf4j.LoggerFactory;
 /**
  * The snapshots of a member: makes them, restores them, and exchanges them with other members.
  *
- * <p>The order keeps a complete state on the disk at all times: first a snapshot is durable, then
- * the log names it, and only then older snapshots and the entries that it covers are deleted.
+ * <p>Log compaction (Raft paper, section 7) has three steps:
+ *
+ * <ol>
+ *   <li>Write and fsync the snapshot.
+ *   <li>Record its index in the log.
+ *   <li>Delete older snapshots and the entries that it covers.
+ * </ol>
+ *
+ * <p>After a crash before step 2, recovery uses the previous snapshot, so nothing may be deleted
+ * earlier.
  *
  * <p>Confined to the event loop.
  */
@@ -49,6 +58,7 @@ final class Snapshots implements SnapshotDownload.Owner {
   private final SnapshotStore store;
   private final Tuning tuning;
   private final SnapshotMaker maker;
+  private final BackupPins backups = new BackupPins();
   private final SnapshotDownload download;
   private final Consumer<SnapshotRequest> onArrived;
   private final RaftCore core;
@@ -138,6 +148,13 @@ final class Snapshots implements SnapshotDownload.Owner {
   /** Called at regular intervals. */
   void check() {
     uploadChecks = Math.max(0, uploadChecks - 1);
+    if (!backups.isEmpty()) {
+      snapshotThread.execute(() -> {
+        if (backups.expire()) {
+          deleteUnused();
+        }
+      });
+    }
   }
 
   /** Makes no snapshots any more. */
@@ -170,15 +187,21 @@ final class Snapshots implements SnapshotDownload.Owner {
       if (newest == null || newest.mark().index() < snapshot.mark().index()) {
         newest = snapshot;
       }
-      try {
-        store.deleteBefore(newest.mark().index());
-      } catch (IOException | RuntimeException e) {
-        LOG.atWarn()
-            .addKeyValue("name", name)
-            .setCause(e)
-            .log("{} could not delete an old snapshot", name);
-      }
+      deleteUnused();
     });
+  }
+
+  /** Runs in the snapshot thread. */
+  private void deleteUnused() {
+    try {
+      store.deleteBefore(
+          Math.min(Objects.requireNonNull(newest).mark().index(), backups.oldestIndex()));
+    } catch (IOException | RuntimeException e) {
+      LOG.atWarn()
+          .addKeyValue("name", name)
+          .setCause(e)
+          .log("{} could not delete an old snapshot", name);
+    }
   }
 
   // Between members
@@ -259,15 +282,21 @@ final class Snapshots implements SnapshotDownload.Owner {
                 loop);
   }
 
+  /** Replies with a piece, in the snapshot thread. An unknown id gets the newest snapshot. */
   void readForBackup(SnapshotFetch fetch, Consumer<Reply> onReply) {
-    read(
-        fetch,
-        BACKUP_PIECE_BYTES,
-        piece ->
-            onReply.accept(
-                piece == null
-                    ? Reply.of(Reply.Status.RETRY, "the snapshot cannot be read")
-                    : Reply.ok(0, piece.toBytes())));
+    snapshotThread.execute(() -> {
+      Snapshot pinned = backups.find(fetch.id());
+      Snapshot snapshot = pinned != null ? pinned : newest;
+      SnapshotPiece piece = read(snapshot, fetch, BACKUP_PIECE_BYTES);
+      if (snapshot == null) {
+        loop.execute(() -> beginBackup(0, onReply)); // The download began at another member.
+      } else if (piece == null) {
+        onReply.accept(Reply.of(Reply.Status.RETRY, "the snapshot cannot be read"));
+      } else {
+        backups.onPiece(snapshot, piece);
+        onReply.accept(Reply.ok(0, piece.toBytes()));
+      }
+    });
   }
 
   private void read(SnapshotFetch fetch, int bytes, Consumer<@Nullable SnapshotPiece> onPiece) {
@@ -275,14 +304,14 @@ final class Snapshots implements SnapshotDownload.Owner {
       uploadChecks = UPLOAD_CHECKS; // A receiver that only starts again postpones nothing.
     }
     snapshotThread.execute(() -> {
-      SnapshotPiece piece = read(fetch, bytes);
+      SnapshotPiece piece = read(newest, fetch, bytes);
       loop.execute(() -> onPiece.accept(piece));
     });
   }
 
   /** Runs in the snapshot thread. */
-  private @Nullable SnapshotPiece read(SnapshotFetch fetch, int bytes) {
-    Snapshot snapshot = newest;
+  private @Nullable SnapshotPiece read(
+      @Nullable Snapshot snapshot, SnapshotFetch fetch, int bytes) {
     if (snapshot == null) {
       return null;
     }

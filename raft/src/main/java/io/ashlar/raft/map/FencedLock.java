@@ -145,11 +145,12 @@ public final class FencedLock {
                     Request.Kind.SESSION,
                     MapFormat.encode(kind, name, lease.id(), number),
                     timeoutNanos)
+                .thenApply(MapFormat::number)
                 .whenComplete((token, failure) -> {
                   if (failure != null) {
                     result.completeExceptionally(Caller.causeOf(failure));
                   } else {
-                    queued(lease, number, MapFormat.number(token));
+                    queued(lease, number, token);
                   }
                 });
         // The session applies the release after the request.

@@ -18,7 +18,12 @@ import java.util.List;
 @SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the bytes
 public record KeyValue(String key, byte[] value, long createRevision, long revision, long lease) {
   int size() {
-    return 3 * key.length() + value.length + 64;
+    return sizeOf(key, value.length);
+  }
+
+  /** Returns an upper bound on the encoded size of an entry. */
+  static int sizeOf(String key, int valueBytes) {
+    return 3 * key.length() + valueBytes + 64;
   }
 
   void write(ByteOutput out) {

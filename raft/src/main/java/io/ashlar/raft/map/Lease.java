@@ -38,7 +38,8 @@ public final class Lease implements AutoCloseable {
   }
 
   static Duration requireTimeToLive(Duration time) {
-    if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(Duration.ofDays(366)) > 0) {
+    if (time.compareTo(Duration.ofSeconds(1)) < 0
+        || time.compareTo(MapLimits.MAX_TIME_TO_LIVE) > 0) {
       throw new IllegalArgumentException(
           "timeToLive=" + time + ", must be from 1 second to 366 days");
     }

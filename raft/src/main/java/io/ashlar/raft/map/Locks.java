@@ -16,6 +16,8 @@ import java.util.function.LongPredicate;
  * entry that granted the lock, so it increases from one holder to the next.
  */
 final class Locks {
+  private static final int REQUEST_OVERHEAD_BYTES = 384;
+
   /** A request for a lock, which ends with its lease. */
   record Request(long lease, long number) {}
 
@@ -33,12 +35,25 @@ final class Locks {
   /** Only locks that are held. */
   private final SortedMap<String, Line> lines = new TreeMap<>();
 
+  private long bytes;
+
+  /** Returns about the memory of one request, as the quota counts it. */
+  static long requestBytes(String name) {
+    return REQUEST_OVERHEAD_BYTES + 3L * name.length();
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
   void lock(String name, Request request, long index) {
     Line line = lines.computeIfAbsent(name, key -> new Line());
     if (line.requests.isEmpty()) {
       line.token = index;
     }
-    line.requests.add(request);
+    if (line.requests.add(request)) {
+      bytes += requestBytes(name);
+    }
   }
 
   /** Returns the token of the holder, 0 if the lock is free. */
@@ -71,7 +86,9 @@ final class Locks {
     Line line = lines.get(name);
     if (line != null) {
       Request holder = line.holder();
+      int before = line.requests.size();
       removal.accept(line.requests);
+      bytes -= (before - line.requests.size()) * requestBytes(name);
       if (line.requests.isEmpty()) {
         lines.remove(name);
       } else if (!line.holder().equals(holder)) {
@@ -105,5 +122,7 @@ final class Locks {
       line.token = in.readVarint();
       line.requests.addAll(Fields.readAll(in, () -> new Request(in.readVarint(), in.readVarint())));
     }
+    bytes = 0;
+    lines.forEach((name, line) -> bytes += line.requests.size() * requestBytes(name));
   }
 }

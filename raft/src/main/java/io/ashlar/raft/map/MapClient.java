@@ -75,50 +75,52 @@ final class MapClient implements ReplicatedMap {
 
   @Override
   public Listing list(String prefix) {
-    return caller.await(() -> list(prefix, null, new ArrayList<>(), caller.timeLeftNanos()));
+    return caller.await(() -> list(prefix, 0, new ArrayList<>(), caller.timeLeftNanos()));
   }
 
   @Override
   public CompletableFuture<Listing> listAsync(String prefix) {
-    return caller.deliver(list(prefix, null, new ArrayList<>(), caller.timeLeftNanos()));
+    return caller.deliver(list(prefix, 0, new ArrayList<>(), caller.timeLeftNanos()));
   }
 
   private CompletableFuture<Listing> list(
-      String prefix, @Nullable Listing first, List<KeyValue> all, long nanos) {
-    String after = first == null ? "" : all.get(all.size() - 1).key();
+      String prefix, long revision, List<KeyValue> all, long nanos) {
+    String after = all.isEmpty() ? "" : all.get(all.size() - 1).key();
+    int generation = caller.generation();
     long begin = caller.settings().ticker().getAsLong();
     return call(
             Request.Kind.QUERY,
             () ->
                 new MapFormat.Arguments(
-                        MapFormat.requireUnicode(prefix, "prefix"),
-                        after,
-                        all.size(),
-                        caller.settings().maxBytes() - 64)
+                        MapFormat.requireUnicode(prefix, "prefix"), after, revision, 0)
                     .encode(MapFormat.Query.LIST),
             nanos)
         .thenCompose(reply -> {
           Listing page = entries(reply, 1);
-          Listing start = first == null ? page : first;
+          if (reply[0] == Fields.number(MapFormat.Page.EXPIRED)
+              || (revision != 0 && generation != caller.generation())) {
+            throw new RevisionExpiredException(
+                "revision "
+                    + revision
+                    + " has expired while \""
+                    + prefix
+                    + "\" was being listed: list it again");
+          }
           all.addAll(page.entries());
-          return reply[0] == 0
-              ? CompletableFuture.completedFuture(new Listing(start.revision(), List.copyOf(all)))
-              : list(prefix, start, all, nanos - (caller.settings().ticker().getAsLong() - begin));
+          return reply[0] == Fields.number(MapFormat.Page.LAST)
+              ? CompletableFuture.completedFuture(new Listing(page.revision(), List.copyOf(all)))
+              : list(
+                  prefix,
+                  page.revision(),
+                  all,
+                  nanos - (caller.settings().ticker().getAsLong() - begin));
         });
   }
 
   /** Returns the result of a transaction that was applied. */
   private CompletableFuture<byte[]> apply(Supplier<Transaction> transaction) {
     return call(Request.Kind.SESSION, () -> transaction.get().encode(), caller.timeLeftNanos())
-        .thenApply(reply -> {
-          if (reply[0] == Fields.number(MapFormat.Verdict.NO_LEASE)) {
-            throw new LeaseExpiredException("the lease of a key has ended; nothing was changed");
-          } else if (reply[0] == Fields.number(MapFormat.Verdict.TOO_LONG)) {
-            throw new IllegalArgumentException(
-                "a value would exceed " + Request.MAX_BYTES + " bytes");
-          }
-          return reply;
-        });
+        .thenApply(MapFormat::requireAccepted);
   }
 
   /** Applies one operation, and returns whether its key existed. */
@@ -225,6 +227,16 @@ final class MapClient implements ReplicatedMap {
     Object unused = closed.acceptEither(watch.closed(), done -> watch.close());
     watch.poll();
     return watch;
+  }
+
+  @Override
+  public void setQuota(long bytes) {
+    Object unused =
+        caller.await(() ->
+            call(
+                Request.Kind.SESSION,
+                () -> MapFormat.encode(MapFormat.Command.SET_QUOTA, "", bytes, 0),
+                caller.timeLeftNanos()));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.ashlar.raft.map;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.raft.wire.Fields;
@@ -21,7 +23,8 @@ final class MapFormat {
     REVOKE,
     LOCK,
     TRY_LOCK,
-    UNLOCK
+    UNLOCK,
+    SET_QUOTA
   }
 
   enum Query {
@@ -31,12 +34,20 @@ final class MapFormat {
     TOKEN
   }
 
-  /** The first byte of a transaction's result. */
+  /** The first byte of a command's result. A rejection continues with its reason in UTF-8. */
   enum Verdict {
     FAILED,
     SUCCEEDED,
     NO_LEASE,
-    TOO_LONG
+    OVER_LIMIT,
+    OVER_QUOTA
+  }
+
+  /** The first byte of a page of entries. */
+  enum Page {
+    LAST,
+    MORE,
+    EXPIRED
   }
 
   /** The arguments of everything but a transaction. Unused ones are empty or 0. */
@@ -63,11 +74,33 @@ final class MapFormat {
   }
 
   static byte[] encode(long number) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    return ByteBuffer.allocate(1 + Long.BYTES)
+        .put(Fields.number(Verdict.SUCCEEDED))
+        .putLong(number)
+        .array();
+  }
+
+  static byte[] rejection(Verdict verdict, String reason) {
+    byte[] text = reason.getBytes(UTF_8);
+    return ByteBuffer.allocate(1 + text.length).put(Fields.number(verdict)).put(text).array();
+  }
+
+  /** Returns the result of a command, or throws the exception for its rejection. */
+  static byte[] requireAccepted(byte[] result) {
+    return switch (Fields.constant(Verdict.values(), result[0])) {
+      case FAILED, SUCCEEDED -> result;
+      case NO_LEASE -> throw new LeaseExpiredException(reasonOf(result));
+      case OVER_LIMIT -> throw new IllegalArgumentException(reasonOf(result));
+      case OVER_QUOTA -> throw new QuotaExceededException(reasonOf(result));
+    };
+  }
+
+  private static String reasonOf(byte[] result) {
+    return new String(result, 1, result.length - 1, UTF_8);
   }
 
   static long number(byte[] result) {
-    return ByteBuffer.wrap(result).getLong();
+    return ByteBuffer.wrap(requireAccepted(result)).getLong(1);
   }
 
   /** UTF-8 would turn an unpaired surrogate into a question mark, and two keys into one. */

@@ -16,8 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -39,11 +41,25 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The state is in memory, so it suits configuration and coordination, not bulk data. A revision
- * is the index of the entry that made a change. Confined to the thread of the state machine.
+ * is the index of the entry that made a change.
+ *
+ * <p>A committed command is applied on every member and again after every restart, so it must not
+ * fail. Each command is therefore checked against fixed limits and the replicated quota before it
+ * changes anything.
+ *
+ * <p>Confined to the thread of the state machine.
  */
 public final class MapStateMachine implements TimedStateMachine {
   private static final String FILE = "map";
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
+
+  /** About the memory of the objects around an entry and of a lease, as the quota counts it. */
+  private static final int ENTRY_OVERHEAD_BYTES = 128;
+
+  private static final int LEASE_BYTES = 192;
+
+  /** The log, the history and requests in progress need the rest of the heap. */
+  private static final int HEAP_PER_QUOTA = 4;
 
   private final NavigableMap<String, KeyValue> values = new TreeMap<>();
   private final SortedMap<Long, Grant> leases = new TreeMap<>();
@@ -51,6 +67,8 @@ public final class MapStateMachine implements TimedStateMachine {
   private final ChangeHistory history = new ChangeHistory();
   private long revision;
   private long appliedIndex;
+  private long entryBytes;
+  private long quotaBytes = MapLimits.DEFAULT_QUOTA_BYTES;
 
   /** A lease. */
   private static final class Grant {
@@ -75,10 +93,20 @@ public final class MapStateMachine implements TimedStateMachine {
   @Override
   public int versionOf(byte[] command) {
     ByteInput in = Fields.input(command);
-    Object unused =
-        commandOf(in) == MapFormat.Command.TRANSACT
-            ? Transaction.read(in)
-            : MapFormat.Arguments.read(in);
+    MapFormat.Command kind = commandOf(in);
+    if (kind == MapFormat.Command.TRANSACT) {
+      Transaction unused = Transaction.read(in);
+    } else if (kind == MapFormat.Command.SET_QUOTA) {
+      // Heaps differ between members, so only the leader checks this, before it appends the
+      // command.
+      MapLimits.require(
+          "the quota, which may take a quarter of the leader's heap,",
+          MapFormat.Arguments.read(in).first(),
+          Math.max(
+              MapLimits.DEFAULT_QUOTA_BYTES, Runtime.getRuntime().maxMemory() / HEAP_PER_QUOTA));
+    } else {
+      MapFormat.Arguments unused = MapFormat.Arguments.read(in);
+    }
     if (in.remaining() > 0) {
       throw new IllegalArgumentException("a command has " + in.remaining() + " bytes too many");
     }
@@ -89,7 +117,10 @@ public final class MapStateMachine implements TimedStateMachine {
     return Fields.constant(MapFormat.Command.values(), in.readByte());
   }
 
-  /** An unknown command stops this member: skipping it would make the replicas differ. */
+  /**
+   * Applies a command. The leader appends none that it cannot decode, so an unknown one comes from
+   * a newer release. It stops this member, because skipping it would make the replicas differ.
+   */
   @Override
   public byte[] apply(long index, byte[] command) {
     if (index <= appliedIndex) {
@@ -101,13 +132,25 @@ public final class MapStateMachine implements TimedStateMachine {
     appliedIndex = index;
     ByteInput in = Fields.input(command);
     MapFormat.Command kind = commandOf(in);
-    return kind == MapFormat.Command.TRANSACT
-        ? transact(index, Transaction.read(in))
-        : MapFormat.encode(apply(index, kind, MapFormat.Arguments.read(in)));
+    try {
+      return kind == MapFormat.Command.TRANSACT
+          ? transact(index, Transaction.read(in))
+          : MapFormat.encode(apply(index, kind, MapFormat.Arguments.read(in)));
+    } catch (MapLimits.Violation e) {
+      return MapFormat.rejection(e.verdict, String.valueOf(e.getMessage()));
+    }
   }
 
   private long apply(long index, MapFormat.Command kind, MapFormat.Arguments arguments) {
-    if (kind == MapFormat.Command.GRANT) {
+    if (kind == MapFormat.Command.SET_QUOTA) {
+      quotaBytes = arguments.first();
+      return 0;
+    } else if (kind == MapFormat.Command.GRANT) {
+      MapLimits.require(
+          "the time to live in milliseconds",
+          arguments.first(),
+          MapLimits.MAX_TIME_TO_LIVE.toMillis());
+      requireQuota(LEASE_BYTES);
       leases.put(index, new Grant(arguments.first()));
       return index;
     }
@@ -124,6 +167,9 @@ public final class MapStateMachine implements TimedStateMachine {
         if (kind == MapFormat.Command.TRY_LOCK && locks.token(arguments.name()) != 0) {
           return 0;
         }
+        MapLimits.require(
+            "the length of a lock name", arguments.name().length(), MapLimits.MAX_KEY_LENGTH);
+        requireQuota(Locks.requestBytes(arguments.name()));
         locks.lock(arguments.name(), request, index);
         return locks.token(arguments.name(), request);
       }
@@ -134,14 +180,8 @@ public final class MapStateMachine implements TimedStateMachine {
   private byte[] transact(long index, Transaction transaction) {
     boolean holds = transaction.conditions.stream().allMatch(this::holds);
     List<Operation> branch = holds ? transaction.success : transaction.failure;
-    for (Operation operation : branch) {
-      KeyValue old = operation.kind == Operation.Kind.APPEND ? values.get(operation.key) : null;
-      if (operation.lease != 0 && !leases.containsKey(operation.lease)) {
-        return new byte[] {Fields.number(MapFormat.Verdict.NO_LEASE)};
-      } else if (old != null && old.value().length + operation.value.length > Request.MAX_BYTES) {
-        return new byte[] {Fields.number(MapFormat.Verdict.TOO_LONG)};
-      }
-    }
+    requireWithinLimits(branch);
+
     List<KeyValue> found = new ArrayList<>();
     boolean existed = false;
     for (Operation operation : branch) {
@@ -158,11 +198,71 @@ public final class MapStateMachine implements TimedStateMachine {
     ByteOutput out = new ByteOutput(16);
     out.writeByte(Fields.number(holds ? MapFormat.Verdict.SUCCEEDED : MapFormat.Verdict.FAILED));
     out.writeByte(existed ? 1 : 0);
-    writeEntries(out, found);
+    writeEntries(out, revision, found);
     return out.toByteArray();
   }
 
-  private void writeEntries(ByteOutput out, List<KeyValue> entries) {
+  /** Computes the sizes that a branch would produce, without changing or copying any value. */
+  private void requireWithinLimits(List<Operation> branch) {
+    Map<String, Integer> writtenSizes = new HashMap<>();
+    long growth = 0;
+    long resultBytes = 0;
+    for (Operation operation : branch) {
+      KeyValue stored = values.get(operation.key);
+      int before = writtenSizes.getOrDefault(operation.key, stored == null ? 0 : stored.size());
+      if (operation.kind == Operation.Kind.GET) {
+        resultBytes += before;
+        continue;
+      } else if (operation.kind == Operation.Kind.APPEND) {
+        // Each append copies its whole value, so many of them would multiply the work.
+        MapLimits.require("the number of operations in a branch that appends", branch.size(), 1);
+      }
+      int after = operation.kind == Operation.Kind.DELETE ? 0 : checkedSize(operation, stored);
+      writtenSizes.put(operation.key, after);
+      growth += chargeFor(after) - chargeFor(before);
+    }
+    MapLimits.require(
+        "the size of the entries that the transaction reads",
+        resultBytes,
+        MapLimits.MAX_RESULT_BYTES);
+    requireQuota(growth);
+  }
+
+  /** Returns the size of the entry after a put or an append. */
+  private int checkedSize(Operation write, @Nullable KeyValue stored) {
+    int valueBytes =
+        write.value.length
+            + (write.kind == Operation.Kind.APPEND && stored != null ? stored.value().length : 0);
+    MapLimits.require("the length of a key", write.key.length(), MapLimits.MAX_KEY_LENGTH);
+    MapLimits.require("the size of a value", valueBytes, MapLimits.MAX_VALUE_BYTES);
+    if (write.lease != 0 && !leases.containsKey(write.lease)) {
+      throw new MapLimits.Violation(
+          MapFormat.Verdict.NO_LEASE, "the lease of a key has ended; nothing was changed");
+    }
+    return KeyValue.sizeOf(write.key, valueBytes);
+  }
+
+  /** Returns how much of the quota an entry uses. A size of zero stands for no entry. */
+  private static long chargeFor(int size) {
+    return size == 0 ? 0 : size + ENTRY_OVERHEAD_BYTES;
+  }
+
+  private void requireQuota(long growth) {
+    long used = entryBytes + (long) LEASE_BYTES * leases.size() + locks.bytes();
+    if (growth > 0 && used + growth > quotaBytes) {
+      throw new MapLimits.Violation(
+          MapFormat.Verdict.OVER_QUOTA,
+          "the map uses "
+              + used
+              + " bytes of its quota of "
+              + quotaBytes
+              + ", and cannot grow by "
+              + growth
+              + ": delete keys, or call setQuota. Nothing was changed");
+    }
+  }
+
+  private static void writeEntries(ByteOutput out, long revision, List<KeyValue> entries) {
     out.writeVarint(revision);
     Fields.writeAll(out, entries, entry -> entry.write(out));
   }
@@ -192,17 +292,19 @@ public final class MapStateMachine implements TimedStateMachine {
             operation.key, value, old == null ? index : old.createRevision(), index, lease);
     detach(old);
     store(entry);
-    record(new WatchEvent(entry, false));
+    record(new ChangeHistory.Change(entry, false, old));
   }
 
   private void store(KeyValue entry) {
     values.put(entry.key(), entry);
+    entryBytes += chargeFor(entry.size());
     if (entry.lease() != 0) {
       Objects.requireNonNull(leases.get(entry.lease())).keys.add(entry.key());
     }
   }
 
   private void detach(@Nullable KeyValue old) {
+    entryBytes -= old == null ? 0 : chargeFor(old.size());
     Grant lease = old == null || old.lease() == 0 ? null : leases.get(old.lease());
     if (old != null && lease != null) {
       lease.keys.remove(old.key());
@@ -213,11 +315,13 @@ public final class MapStateMachine implements TimedStateMachine {
     KeyValue old = values.remove(key);
     if (old != null) {
       detach(old);
-      record(new WatchEvent(new KeyValue(key, new byte[0], old.createRevision(), index, 0), true));
+      record(
+          new ChangeHistory.Change(
+              new KeyValue(key, new byte[0], old.createRevision(), index, 0), true, old));
     }
   }
 
-  private void record(WatchEvent event) {
+  private void record(ChangeHistory.Change event) {
     revision = event.entry().revision();
     history.add(event);
   }
@@ -262,16 +366,14 @@ public final class MapStateMachine implements TimedStateMachine {
     MapFormat.Arguments arguments = MapFormat.Arguments.read(in);
     String name = arguments.name();
     return switch (kind) {
-      case GET -> () -> page(Stream.ofNullable(values.get(name)).iterator(), name, Long.MAX_VALUE);
-      case LIST ->
-          () -> {
-            boolean isFirst = arguments.first() == 0;
-            return page(
-                values.tailMap(isFirst ? name : arguments.after(), isFirst).values().iterator(),
-                name,
-                arguments.second());
-          };
-      case WATCH -> history.poll(name, arguments.first(), arguments.second());
+      case GET ->
+          () -> page(MapFormat.Page.LAST, revision, Stream.ofNullable(values.get(name)).toList());
+      case LIST -> () -> list(name, arguments.after(), arguments.first());
+      case WATCH ->
+          arguments.first() > revision
+              ? () -> new byte[] {ChangeHistory.FUTURE}
+              : history.poll(
+                  name, arguments.first(), Math.min(arguments.second(), Request.MAX_BYTES));
       case TOKEN ->
           () -> {
             long token =
@@ -281,24 +383,51 @@ public final class MapStateMachine implements TimedStateMachine {
     };
   }
 
-  /** Encodes the leading entries with a prefix, at least one, and whether more follow. */
-  private byte[] page(Iterator<KeyValue> entries, String prefix, long maxBytes) {
-    List<KeyValue> page = new ArrayList<>();
-    boolean hasMore = false;
-    for (long bytes = 0; !hasMore && entries.hasNext(); ) {
-      KeyValue entry = entries.next();
-      if (!entry.key().startsWith(prefix)) {
+  /**
+   * Returns one page of a listing. The state at an earlier revision consists of the entries that
+   * have not changed since, and of those that the history remembers as replaced.
+   *
+   * @param after the last key of the previous page
+   * @param pinnedRevision the revision of the first page, or 0 to request the first page
+   */
+  private byte[] list(String prefix, String after, long pinnedRevision) {
+    boolean isFirst = pinnedRevision == 0;
+    long listed = isFirst ? revision : pinnedRevision;
+    if (listed < history.floor() || listed > revision) {
+      return page(MapFormat.Page.EXPIRED, listed, List.of());
+    }
+    String start = isFirst ? prefix : after;
+    NavigableMap<String, KeyValue> candidates =
+        history.replacedSince(listed, prefix).tailMap(start, isFirst);
+    long bytes = 0;
+    for (KeyValue entry : values.tailMap(start, isFirst).values()) {
+      if (bytes > MapLimits.MAX_RESULT_BYTES || !entry.key().startsWith(prefix)) {
         break;
-      }
-      bytes += entry.size();
-      hasMore = bytes > maxBytes && !page.isEmpty();
-      if (!hasMore) {
-        page.add(entry);
+      } else if (entry.revision() <= listed) {
+        candidates.put(entry.key(), entry);
+        bytes += entry.size();
       }
     }
+    return firstPageOf(candidates.values(), listed);
+  }
+
+  private static byte[] firstPageOf(Collection<KeyValue> entries, long revision) {
+    List<KeyValue> page = new ArrayList<>();
+    long bytes = 0;
+    for (KeyValue entry : entries) {
+      bytes += entry.size();
+      if (bytes > MapLimits.MAX_RESULT_BYTES) {
+        return page(MapFormat.Page.MORE, revision, page);
+      }
+      page.add(entry);
+    }
+    return page(MapFormat.Page.LAST, revision, page);
+  }
+
+  private static byte[] page(MapFormat.Page status, long revision, List<KeyValue> entries) {
     ByteOutput out = new ByteOutput(64);
-    out.writeByte(hasMore ? 1 : 0);
-    writeEntries(out, page);
+    out.writeByte(Fields.number(status));
+    writeEntries(out, revision, entries);
     return out.toByteArray();
   }
 
@@ -307,6 +436,8 @@ public final class MapStateMachine implements TimedStateMachine {
   public SnapshotTask snapshot(Path folder) {
     ByteOutput head = new ByteOutput(256);
     head.writeVarint(revision);
+    head.writeVarint(quotaBytes);
+    head.writeVarint(history.floor());
     Fields.writeAll(
         head,
         leases.entrySet(),
@@ -317,6 +448,7 @@ public final class MapStateMachine implements TimedStateMachine {
         });
     locks.write(head);
     List<KeyValue> entries = new ArrayList<>(values.values());
+    List<ChangeHistory.Change> changes = history.copy();
     return () -> {
       try (DataOutputStream out =
           new DataOutputStream(
@@ -326,6 +458,11 @@ public final class MapStateMachine implements TimedStateMachine {
         writeBlock(out, head);
         for (KeyValue entry : entries) {
           entry.write(head);
+          writeBlock(out, head);
+        }
+        out.writeInt(changes.size());
+        for (ChangeHistory.Change change : changes) {
+          change.write(head);
           writeBlock(out, head);
         }
       }
@@ -351,7 +488,8 @@ public final class MapStateMachine implements TimedStateMachine {
       ByteInput head = Fields.input(in.readNBytes(in.readInt()));
       revision = head.readVarint();
       appliedIndex = 0;
-      history.clear(revision);
+      quotaBytes = head.readVarint();
+      history.clear(head.readVarint());
       leases.clear();
       for (long left = head.readVarint(); left > 0; left--) {
         long id = head.readVarint();
@@ -361,8 +499,12 @@ public final class MapStateMachine implements TimedStateMachine {
       }
       locks.restore(head);
       values.clear();
+      entryBytes = 0;
       for (; entries > 0; entries--) {
         store(KeyValue.read(Fields.input(in.readNBytes(in.readInt()))));
+      }
+      for (int changes = in.readInt(); changes > 0; changes--) {
+        history.add(ChangeHistory.Change.read(Fields.input(in.readNBytes(in.readInt()))));
       }
     }
   }

@@ -14,7 +14,12 @@ import org.jspecify.annotations.Nullable;
  * locks.
  *
  * <p>All operations are linearizable, and a change takes effect exactly once although it is
- * retried. Timeouts, failures, size limits and threads are those of a {@link RaftClient}.
+ * retried. Timeouts, failures and threads are those of a {@link RaftClient}.
+ *
+ * <p>A key or a lock name has at most 2,048 characters, and a value at most 990,000 bytes. Beyond
+ * these limits and those of a {@link Transaction}, a call fails with an {@link
+ * IllegalArgumentException}. A call that would grow the map beyond its quota fails with a {@link
+ * QuotaExceededException}. Neither has any effect.
  *
  * <p>Thread-safe. A fake for tests needs only the abstract methods. Keys are strings, and values
  * are copied.
@@ -167,11 +172,13 @@ public interface ReplicatedMap extends AutoCloseable {
   }
 
   /**
-   * Returns the entries with a prefix. A listing beyond the size limit of a result is read in
-   * pages, and later pages may contain changes after its revision.
+   * Returns the entries with a prefix, as they were at one revision. A listing above 1 MB is read
+   * in pages.
    *
    * @param prefix empty for all keys
    * @return the entries, and the revision after which to {@link #watch}
+   * @throws RevisionExpiredException if about 16 MiB of changes happen between its first and its
+   *     last page
    */
   default Listing list(String prefix) {
     throw unsupported("listings");
@@ -254,6 +261,19 @@ public interface ReplicatedMap extends AutoCloseable {
    */
   default FencedLock lock(String name, Duration timeToLive) {
     throw unsupported("locks");
+  }
+
+  /**
+   * Sets how much memory the keys, values, leases and lock requests may use on each member. The
+   * quota is replicated, so it applies to all clients and survives restarts. Default: 32 MiB. Each
+   * entry counts about 200 bytes in addition to its key and value.
+   *
+   * @param bytes at most a quarter of the leader's maximum heap. A quota below the current size
+   *     deletes nothing
+   * @throws IllegalArgumentException if the quota is negative or too large
+   */
+  default void setQuota(long bytes) {
+    throw unsupported("quota");
   }
 
   private UnsupportedOperationException unsupported(String feature) {

@@ -3,7 +3,9 @@ package io.ashlar.raft.map;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.raft.wire.Fields;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -14,6 +16,9 @@ import java.util.stream.Stream;
  *     .then(Operation.put("stock", less), Operation.put("order/7", order))
  *     .otherwise(Operation.get("stock"));
  * }</pre>
+ *
+ * <p>A transaction has at most 1,024 conditions and 1,024 operations in each branch, and reads at
+ * most about 1 MB.
  */
 public final class Transaction {
   final List<Condition> conditions;
@@ -71,8 +76,19 @@ public final class Transaction {
 
   static Transaction read(ByteInput in) {
     return new Transaction(
-        Fields.readAll(in, () -> Condition.read(in)),
-        Fields.readAll(in, () -> Operation.read(in)),
-        Fields.readAll(in, () -> Operation.read(in)));
+        readBounded(in, () -> Condition.read(in)),
+        readBounded(in, () -> Operation.read(in)),
+        readBounded(in, () -> Operation.read(in)));
+  }
+
+  private static <T> List<T> readBounded(ByteInput in, Supplier<T> reader) {
+    long count = in.readVarint();
+    MapLimits.require(
+        "the number of conditions, or of operations in a branch,", count, MapLimits.MAX_OPERATIONS);
+    List<T> elements = new ArrayList<>((int) count);
+    while (elements.size() < count) {
+      elements.add(reader.get());
+    }
+    return elements;
   }
 }

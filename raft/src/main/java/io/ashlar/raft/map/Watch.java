@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * The changes of the keys with a prefix, in order and without gaps, also across elections and lost
  * connections.
  *
- * <p>A watch buffers about 1 MiB, and members keep the last 16 MiB of all changes. A watch that
- * falls behind both ends with a {@link WatchLaggedException}. So does the watch of an outside
- * client if one revision changes about 1 MB. Thread-safe.
+ * <p>A watch buffers about 1 MiB, and members keep the last 16 MiB of all changes, counting old and
+ * new values. A watch that falls behind both ends with a {@link WatchLaggedException}. So does the
+ * watch of an outside client if one revision changes about 1 MB. Thread-safe.
  */
 public final class Watch implements AutoCloseable {
   private static final int MAX_QUEUED_BYTES = 1 << 20;
@@ -92,9 +92,12 @@ public final class Watch implements AutoCloseable {
                   + prefix
                   + "\" after revision "
                   + cursor
-                  + (status == ChangeHistory.LAGGED
-                      ? " are no longer known"
-                      : " are too large for one response")
+                  + switch (status) {
+                    case ChangeHistory.LAGGED -> " are no longer known";
+                    case ChangeHistory.FUTURE ->
+                        " cannot be watched, because the map has not reached that revision";
+                    default -> " are too large for one response";
+                  }
                   + ": list it again");
       return;
     }

@@ -5,15 +5,18 @@ import io.ashlar.network.bytes.ByteOutput;
 
 /**
  * An operator's request to the leader. It is idempotent: the client repeats it until the committed
- * membership has the requested state.
+ * membership has the requested state. The leader applies it only to the membership on which it is
+ * based, so a repetition cannot undo a later change.
  *
  * @param type the operation
  * @param name the member that is added, removed or made the leader
  * @param address the address of a member that is added, otherwise empty
  * @param replaces the member that leaves in exchange, or empty
+ * @param basis the index of the membership to which the change applies; 0 asks the leader for it
  * @param isRetry whether an earlier attempt may have had an effect
  */
-public record Change(Type type, String name, String address, String replaces, boolean isRetry) {
+public record Change(
+    Type type, String name, String address, String replaces, long basis, boolean isRetry) {
   /** The order of the constants is part of the format. */
   public enum Type {
     ADD_VOTER,
@@ -29,19 +32,26 @@ public record Change(Type type, String name, String address, String replaces, bo
     out.writeText(name);
     out.writeText(address);
     out.writeText(replaces);
+    out.writeVarint(basis);
     out.writeByte(isRetry ? 1 : 0);
     return out.toByteArray();
   }
 
   /** Returns this change for a further attempt. */
-  public Change retried() {
-    return new Change(type, name, address, replaces, true);
+  public Change retried(long knownBasis, boolean mayHaveBegun) {
+    return new Change(type, name, address, replaces, knownBasis, knownBasis != 0 && mayHaveBegun);
   }
 
   /** Decodes a request, or throws a {@link CodecException}. */
   public static Change decode(byte[] bytes) {
     ByteInput in = Fields.input(bytes);
     Type type = Fields.constant(Type.values(), in.readByte());
-    return new Change(type, Fields.text(in), Fields.text(in), Fields.text(in), in.readByte() != 0);
+    return new Change(
+        type,
+        Fields.text(in),
+        Fields.text(in),
+        Fields.text(in),
+        in.readVarint(),
+        in.readByte() != 0);
   }
 }

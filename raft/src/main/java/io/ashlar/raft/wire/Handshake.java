@@ -31,7 +31,7 @@ public record Handshake(
     Membership membership,
     List<Integer> connected)
     implements EngineMessage {
-  private static final byte VERSION = 3;
+  private static final byte VERSION = 4;
 
   /** Returns the sender's incarnation. */
   public int id() {

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * The outcome of one attempt at a {@link Request}.
  *
  * @param status what has happened
- * @param index the index of a committed entry, otherwise 0
+ * @param index the index of a committed entry, or the basis for a {@link Change}; otherwise 0
  * @param bytes the result, or the reason in UTF-8
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -29,6 +29,16 @@ public record Reply(Status status, long index, byte[] bytes) {
     LOST,
     /** A long poll has ended without a result. */
     PENDING
+  }
+
+  /** Takes the place of a large result for which a member has no memory at the moment. */
+  public static final Reply WITHHELD = of(Status.UNKNOWN, "too many results wait to be sent");
+
+  private static final int MAX_SMALL_BYTES = 512;
+
+  /** Returns whether the result needs much more memory than a request has reserved for it. */
+  public boolean isLarge() {
+    return bytes.length > MAX_SMALL_BYTES;
   }
 
   /** Returns a successful reply. */

@@ -142,6 +142,20 @@ public final class RaftTool {
     }
   }
 
+  @Command(description = "Deletes a key. Exits with 1 if it was absent.")
+  int delete(@Mixin ClusterOptions group, @Parameters(paramLabel = "KEY") String key) {
+    try (ReplicatedMap map = ReplicatedMap.connect(group.ofClient())) {
+      return map.delete(key) ? 0 : 1;
+    }
+  }
+
+  @Command(description = "Sets how much memory the map may use on each member.")
+  void quota(@Mixin ClusterOptions group, @Parameters(paramLabel = "BYTES") long bytes) {
+    try (ReplicatedMap map = ReplicatedMap.connect(group.ofClient())) {
+      map.setQuota(bytes);
+    }
+  }
+
   @Command(description = "Prints the keys with a prefix, and then their changes.")
   void watch(
       @Mixin ClusterOptions group,
