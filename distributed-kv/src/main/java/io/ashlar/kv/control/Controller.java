@@ -217,7 +217,7 @@ public final class Controller {
           && isAbout(heartbeat, member, topology)
           && heartbeat.progress().toCatchUp() == 0
           // Otherwise a rolling restart would stop the next voter before this one has healed.
-          && (heartbeat.votes() || !VoterSelector.includes(leader, member.name()))) {
+          && VoterSelector.hasHealed(leader, member.name(), heartbeat)) {
         draft.serve(member);
       }
     }

@@ -141,7 +141,7 @@ public final class MetadataGroup {
       Progress progress) {
     RaftNode present = member(topology);
     NodeStatus status = present == null ? null : present.status();
-    boolean votes = status != null && status.isVoter();
+    boolean votes = status != null && status.isVoter() && status.leader().isPresent();
     Cluster cluster = peers.cluster();
     return new Heartbeat(
         millis,

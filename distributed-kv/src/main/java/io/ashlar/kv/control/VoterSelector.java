@@ -1,6 +1,7 @@
 package io.ashlar.kv.control;
 
 import io.ashlar.kv.link.Links;
+import io.ashlar.kv.protocol.Heartbeat;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.raft.GroupMember;
@@ -36,6 +37,17 @@ final class VoterSelector {
 
   static boolean includes(RaftNode leader, String name) {
     return leader.members().stream().anyMatch(member -> member.name().equals(name));
+  }
+
+  /**
+   * Returns whether a node has its vote back, or needs none. Both sides must agree: a node with an
+   * old copy of its directory believes that it votes, and the leader's list may not show the
+   * restart yet.
+   */
+  static boolean hasHealed(RaftNode leader, String name, Heartbeat heartbeat) {
+    return leader.members().stream()
+        .filter(member -> member.name().equals(name))
+        .allMatch(member -> heartbeat.votes() && member.isVoter() && member.isConnected());
   }
 
   /**
