@@ -4,17 +4,20 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.raft.wire.Fields;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The most recent changes of the map, for watches and for listings at an earlier revision. It is
- * part of snapshots, so both continue after a restart.
+ * The most recent changes of the map, for watches and for listings at an earlier revision.
+ *
+ * <p>A snapshot keeps only the last revision of each recently changed key. After a restart, that is
+ * enough to prove that a watch has missed nothing.
  */
 final class ChangeHistory {
   private static final long MAX_BYTES = 16 << 20;
@@ -37,20 +40,6 @@ final class ChangeHistory {
     int size() {
       return entry.size() + (previous == null ? 0 : previous.size());
     }
-
-    void write(ByteOutput out) {
-      entry.write(out);
-      out.writeByte(isDeletion ? 1 : 0);
-      if (previous != null) {
-        previous.write(out);
-      }
-    }
-
-    /** Reads a change that ends with its input. */
-    static Change read(ByteInput in) {
-      return new Change(
-          KeyValue.read(in), in.readByte() != 0, in.remaining() > 0 ? KeyValue.read(in) : null);
-    }
   }
 
   /** Sorted by revision. Those before {@link #start} are null. */
@@ -61,6 +50,9 @@ final class ChangeHistory {
 
   /** All changes after this revision are known. */
   private long floor;
+
+  /** Of the changes up to this revision, only keys and revisions are known. */
+  private long restoredRevision;
 
   private Change changeAt(int position) {
     return Objects.requireNonNull(events.get(position));
@@ -81,12 +73,37 @@ final class ChangeHistory {
     }
   }
 
-  long floor() {
-    return floor;
+  /** Returns the oldest revision at which the map can still be listed. */
+  long oldestListable() {
+    return Math.max(floor, restoredRevision);
   }
 
-  List<Change> copy() {
-    return IntStream.range(start, events.size()).mapToObj(this::changeAt).toList();
+  /** Appends the last revision of each key, oldest first. */
+  void write(ByteOutput out) {
+    Map<String, Long> revisions = new LinkedHashMap<>();
+    for (int i = start; i < events.size(); i++) {
+      KeyValue entry = changeAt(i).entry();
+      revisions.remove(entry.key());
+      revisions.put(entry.key(), entry.revision());
+    }
+    out.writeVarint(floor);
+    Fields.writeAll(
+        out,
+        revisions.entrySet(),
+        last -> {
+          out.writeText(last.getKey());
+          out.writeVarint(last.getValue());
+        });
+  }
+
+  void restore(ByteInput in, long revision) {
+    clear(in.readVarint());
+    restoredRevision = revision;
+    for (long left = in.readVarint(); left > 0; left--) {
+      add(
+          new Change(
+              new KeyValue(Fields.text(in), new byte[0], 0, in.readVarint(), 0), false, null));
+    }
   }
 
   /** Returns the entries that existed at a revision, and have been overwritten or deleted since. */
@@ -134,7 +151,9 @@ final class ChangeHistory {
               foundBytes += event.entry().size();
             }
           }
-          if (foundBytes > maxBytes) {
+          if (!found.isEmpty() && revision <= restoredRevision) {
+            return new byte[] {LAGGED};
+          } else if (foundBytes > maxBytes) {
             return earlier == 0
                 ? new byte[] {TOO_LARGE}
                 : encode(cursor, found.subList(0, earlier));

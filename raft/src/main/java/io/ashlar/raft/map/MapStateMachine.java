@@ -393,7 +393,7 @@ public final class MapStateMachine implements TimedStateMachine {
   private byte[] list(String prefix, String after, long pinnedRevision) {
     boolean isFirst = pinnedRevision == 0;
     long listed = isFirst ? revision : pinnedRevision;
-    if (listed < history.floor() || listed > revision) {
+    if (listed < history.oldestListable() || listed > revision) {
       return page(MapFormat.Page.EXPIRED, listed, List.of());
     }
     String start = isFirst ? prefix : after;
@@ -437,7 +437,7 @@ public final class MapStateMachine implements TimedStateMachine {
     ByteOutput head = new ByteOutput(256);
     head.writeVarint(revision);
     head.writeVarint(quotaBytes);
-    head.writeVarint(history.floor());
+    history.write(head);
     Fields.writeAll(
         head,
         leases.entrySet(),
@@ -448,7 +448,7 @@ public final class MapStateMachine implements TimedStateMachine {
         });
     locks.write(head);
     List<KeyValue> entries = new ArrayList<>(values.values());
-    List<ChangeHistory.Change> changes = history.copy();
+
     return () -> {
       try (DataOutputStream out =
           new DataOutputStream(
@@ -458,11 +458,6 @@ public final class MapStateMachine implements TimedStateMachine {
         writeBlock(out, head);
         for (KeyValue entry : entries) {
           entry.write(head);
-          writeBlock(out, head);
-        }
-        out.writeInt(changes.size());
-        for (ChangeHistory.Change change : changes) {
-          change.write(head);
           writeBlock(out, head);
         }
       }
@@ -489,7 +484,7 @@ public final class MapStateMachine implements TimedStateMachine {
       revision = head.readVarint();
       appliedIndex = 0;
       quotaBytes = head.readVarint();
-      history.clear(head.readVarint());
+      history.restore(head, revision);
       leases.clear();
       for (long left = head.readVarint(); left > 0; left--) {
         long id = head.readVarint();
@@ -502,9 +497,6 @@ public final class MapStateMachine implements TimedStateMachine {
       entryBytes = 0;
       for (; entries > 0; entries--) {
         store(KeyValue.read(Fields.input(in.readNBytes(in.readInt()))));
-      }
-      for (int changes = in.readInt(); changes > 0; changes--) {
-        history.add(ChangeHistory.Change.read(Fields.input(in.readNBytes(in.readInt()))));
       }
     }
   }

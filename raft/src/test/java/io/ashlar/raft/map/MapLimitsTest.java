@@ -163,6 +163,8 @@ class MapLimitsTest {
     assertThat(group.result(resumed.nextAsync()))
         .extracting(event -> event.entry().key())
         .containsExactly("config/size");
+    assertThatThrownBy(() -> group.result(group.map("beta").watch("other", seen).nextAsync()))
+        .hasCauseInstanceOf(WatchLaggedException.class);
   }
 
   @Test

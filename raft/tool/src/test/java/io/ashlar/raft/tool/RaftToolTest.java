@@ -112,6 +112,10 @@ class RaftToolTest {
     assertThat(watch.join()).isZero();
     assertThat(run("get", "color")).isZero();
     assertThat(run("get", "size")).isOne();
+    assertThat(run("quota", "0")).isZero();
+    assertThat(run("put", "size", "large")).isOne();
+    assertThat(run("delete", "color")).isZero();
+    assertThat(run("delete", "color")).isOne();
     assertThat(out.toString()).contains("color = blue");
   }
 
