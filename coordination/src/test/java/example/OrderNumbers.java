@@ -13,7 +13,8 @@ import java.nio.file.Path;
 class OrderNumbers {
   public static void main(String[] arguments) {
     String members = arguments[0]; // alpha=localhost:7100, a group of one
-    Cluster cluster = Cluster.of("alpha", members).withDirectory(Path.of(arguments[1]));
+    Path directory = Path.of(arguments[1]);
+    Cluster cluster = Cluster.of("alpha", members).withDirectory(directory).withBootstrap();
     try (RaftNode node = RaftNode.builder(cluster).stateMachine(new MapStateMachine()).build();
         Coordinator coordinator = RaftCoordinator.of(ReplicatedMap.of(node.client()))) {
       System.out.println(coordinator.ids("orders", IdOptions.ofDefaults()).next());

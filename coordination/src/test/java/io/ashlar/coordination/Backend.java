@@ -56,7 +56,8 @@ enum Backend {
           ReplicatedMap.of(
               closedWith(
                   options,
-                  RaftClient.builder(Cluster.ofClient("only=127.0.0.1:" + port))
+                  RaftClient.builder(
+                          Cluster.ofClient("only=127.0.0.1:" + port).withFollowReplacement())
                       .timeout(options.timeout())
                       .build()));
       return RaftCoordinator.of(map, options);

@@ -38,7 +38,7 @@ class CoordinationExampleTest {
     String self = "alpha";
     String members = "alpha=localhost:" + FreePorts.next();
     // snippet: start
-    Cluster cluster = Cluster.of(self, members).withDirectory(directory);
+    Cluster cluster = Cluster.of(self, members).withDirectory(directory).withBootstrap();
     node = RaftNode.builder(cluster).stateMachine(new MapStateMachine()).serveClients().build();
     coordinator = RaftCoordinator.of(ReplicatedMap.of(node.client()));
     // end

@@ -5,9 +5,8 @@ import io.ashlar.kv.topology.Request;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import java.net.InetSocketAddress;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -51,18 +50,15 @@ public final class ClusterChange {
   }
 
   private static ClusterChange addition(String member, @Nullable String leaves) {
-    SortedMap<String, InetSocketAddress> parsed = Cluster.ofClient(member).members();
-    String name = parsed.firstKey();
-    if (parsed.size() > 1) {
-      throw new IllegalArgumentException("member=" + member + ", must be one node");
-    } else if (name.equals(leaves)) {
+    Map.Entry<String, InetSocketAddress> parsed = Cluster.parseMember(member);
+    String name = parsed.getKey();
+    if (name.equals(leaves)) {
       throw new IllegalArgumentException(
           name
               + " cannot replace itself: start it with an empty directory, and it catches up by itself");
     }
     return new ClusterChange(
-        new Request.Change(
-            Host.of(name), Addresses.format(Objects.requireNonNull(parsed.get(name))), leaves));
+        new Request.Change(Host.of(name), Addresses.format(parsed.getValue()), leaves));
   }
 
   /**

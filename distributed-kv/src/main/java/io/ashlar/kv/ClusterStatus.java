@@ -6,12 +6,14 @@ import java.util.Locale;
 /**
  * A cluster as one process sees it, at most a heartbeat old. {@link #toString} is meant to be read.
  *
+ * @param clusterId the random id that the cluster got when it was founded
  * @param epoch rises when partitions move and when a node starts
  * @param isMoving whether a change of the members is in progress
  * @param nodes the members, sorted by name
  * @param buckets the names of all buckets, sorted
  */
-public record ClusterStatus(long epoch, boolean isMoving, List<Node> nodes, List<String> buckets) {
+public record ClusterStatus(
+    long clusterId, long epoch, boolean isMoving, List<Node> nodes, List<String> buckets) {
   /**
    * A member.
    *
@@ -42,6 +44,7 @@ public record ClusterStatus(long epoch, boolean isMoving, List<Node> nodes, List
   /**
    * Copies the lists.
    *
+   * @param clusterId see the record
    * @param epoch see the record
    * @param isMoving see the record
    * @param nodes see the record

@@ -8,12 +8,14 @@ import java.util.Objects;
  * A client that holds no data, so that applications scale apart from the store.
  *
  * <pre>{@code
- * KvClient client = KvClient.connect(Cluster.ofClient("ada=host1:7000,bob=host2:7000"));
+ * KvClient client = KvClient.connect(Cluster.ofClient("host1:7000,host2:7000"));
  * client.bucket("capitals", String.class, String.class).get("France");
  * }</pre>
  *
  * <p>It learns the members and the partition table from any node, follows their changes, and gives
- * the same guarantees as a node. Values have at most 1,000,000 bytes.
+ * the same guarantees as a node. It stays with the cluster that it has found first: if another one
+ * takes its place, calls fail with a {@link KvException}, unless the client {@linkplain
+ * Cluster#withFollowReplacement follows replacements}. Values have at most 1,000,000 bytes.
  */
 public final class KvClient extends KvStore {
   KvClient(KvSettings settings) {

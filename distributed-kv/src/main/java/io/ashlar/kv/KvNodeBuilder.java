@@ -125,6 +125,8 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
    * @return the node, which must be closed
    * @throws IllegalArgumentException if the transport has several threads, or no member has a
    *     weight
+   * @throws IllegalStateException if the directory is empty and the cluster lists only this node,
+   *     without {@link Cluster#withBootstrap}
    * @throws KvException if the directory belongs to another node, or cannot be read
    * @throws java.io.UncheckedIOException if the node's address cannot be used
    */

@@ -13,7 +13,7 @@ class ClusterStatusTest {
       new Node("bob", "b:1", NodeState.CATCHING_UP, true, false, false, 0, 3, 0, 0);
 
   private static ClusterStatus status(boolean isMoving, Node... nodes) {
-    return new ClusterStatus(1, isMoving, List.of(nodes), List.of("carts"));
+    return new ClusterStatus(7, 1, isMoving, List.of(nodes), List.of("carts"));
   }
 
   @Test

@@ -274,7 +274,7 @@ class EverydayTroubleTest {
   @Test
   void clientStartsBeforeItsServersAndOutlivesTheirCluster() {
     try (LocalCluster cluster = LocalCluster.inMemory("ada")) {
-      KvClient client = cluster.connect();
+      KvClient client = cluster.connect(Cluster::withFollowReplacement);
       Bucket<String, String> capitals = capitals(client);
       CompletableFuture<?> early = capitals.putAsync("France", "Paris");
       assertThat(client.describe()).contains("the client");

@@ -53,7 +53,9 @@ final class LocalCluster implements AutoCloseable {
   Cluster cluster(String name) {
     Cluster cluster =
         Cluster.of(name, members.entrySet().stream().map(Object::toString).toArray(String[]::new));
-    return directory == null ? cluster : cluster.withDirectory(directory.resolve(name));
+    return directory == null
+        ? cluster
+        : cluster.withBootstrap().withDirectory(directory.resolve(name));
   }
 
   KvNodeBuilder builder(String name) {
@@ -90,8 +92,13 @@ final class LocalCluster implements AutoCloseable {
   }
 
   KvClient connect() {
-    String[] addresses = members.entrySet().stream().map(Object::toString).toArray(String[]::new);
-    return add(KvClient.builder(Cluster.ofClient(addresses)).timeout(PATIENCE).build());
+    return connect(UnaryOperator.identity());
+  }
+
+  KvClient connect(UnaryOperator<Cluster> change) {
+    String[] addresses = members.values().toArray(String[]::new);
+    return add(
+        KvClient.builder(change.apply(Cluster.ofClient(addresses))).timeout(PATIENCE).build());
   }
 
   <T extends KvStore> T add(T node) {

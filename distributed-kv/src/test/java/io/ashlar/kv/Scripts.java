@@ -38,17 +38,23 @@ final class Scripts {
 
   /** Runs a script on three nodes that serve. */
   static void run(BucketStorage storage, Consumer<Scripts> script) {
-    Scripts scripts = new Scripts(49, storage);
+    Scripts scripts = form(storage);
     try {
-      scripts.nodes.form();
-      scripts.put("n0", "warm", "up");
-      scripts.nodes.call("n0", at -> at.last().getAsync("warm"));
-      scripts.nodes.call("n0", at -> at.all().getAsync("warm"));
-      scripts.nodes.await("all agree", scripts.nodes::haveConverged);
       script.accept(scripts);
     } finally {
       scripts.nodes.release();
     }
+  }
+
+  /** Returns three nodes that serve. The caller must release them. */
+  static Scripts form(BucketStorage storage) {
+    Scripts scripts = new Scripts(49, storage);
+    scripts.nodes.form();
+    scripts.put("n0", "warm", "up");
+    scripts.nodes.call("n0", at -> at.last().getAsync("warm"));
+    scripts.nodes.call("n0", at -> at.all().getAsync("warm"));
+    scripts.nodes.await("all agree", scripts.nodes::haveConverged);
+    return scripts;
   }
 
   <T> T call(String node, Function<Incarnation, CompletableFuture<T>> call) {

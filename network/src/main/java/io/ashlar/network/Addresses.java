@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 public final class Addresses {
   private static final int MAX_PORT = 65_535;
   private static final Pattern ADDRESS =
-      Pattern.compile("(?:\\[([\\w:.%]+)]|([\\w.-]{1,253})):([1-9]\\d{0,4})");
+      Pattern.compile("(?:\\[([\\w:.%]{1,253})]|([\\w.-]{1,253})):([1-9]\\d{0,4})");
 
   private Addresses() {}
 

@@ -39,6 +39,12 @@ public final class Cluster {
   private final @Nullable InetSocketAddress listenAddress;
   private final @Nullable Path directory;
   private final @Nullable Tls tls;
+  private final Identity identity;
+
+  /** The options that decide which cluster of this name a process accepts or creates. */
+  private record Identity(boolean bootstraps, long expectedId, boolean followsReplacement) {
+    static final Identity DEFAULTS = new Identity(false, 0, false);
+  }
 
   private Cluster(
       String name,
@@ -46,7 +52,8 @@ public final class Cluster {
       SortedMap<String, InetSocketAddress> members,
       @Nullable InetSocketAddress listenAddress,
       @Nullable Path directory,
-      @Nullable Tls tls) {
+      @Nullable Tls tls,
+      Identity identity) {
     if (!self.equals(CLIENT) && !members.containsKey(self)) {
       throw new IllegalArgumentException(
           "self=" + self + ", must be one of the members " + members.keySet());
@@ -57,6 +64,7 @@ public final class Cluster {
     this.listenAddress = listenAddress;
     this.directory = directory;
     this.tls = tls;
+    this.identity = identity;
   }
 
   /**
@@ -70,40 +78,70 @@ public final class Cluster {
    *     twice, or if this node is not a member
    */
   public static Cluster of(String self, String... members) {
-    return new Cluster("default", requireName("self", self), parse(members), null, null, null);
+    return new Cluster(
+        "default",
+        requireName("self", self),
+        parse(self, members),
+        null,
+        null,
+        null,
+        Identity.DEFAULTS);
   }
 
   /**
    * Describes a cluster to a client, which connects to the members and accepts no connections.
    *
-   * @param members the members to connect to, as for {@link #of}
+   * @param seeds addresses at which the client first finds the cluster, each as {@code host:port}.
+   *     A string may list several, separated by commas. One is enough, and it may be a load
+   *     balancer. A prefix {@code name=} is allowed, and only labels the seed in messages
    * @return a cluster named {@code default}, without TLS
    */
-  public static Cluster ofClient(String... members) {
-    return new Cluster("default", CLIENT, parse(members), null, null, null);
+  public static Cluster ofClient(String... seeds) {
+    return new Cluster(
+        "default", CLIENT, parse(CLIENT, seeds), null, null, null, Identity.DEFAULTS);
   }
 
-  private static SortedMap<String, InetSocketAddress> parse(String... lists) {
+  private static SortedMap<String, InetSocketAddress> parse(String self, String... lists) {
     SortedMap<String, InetSocketAddress> members = new TreeMap<>();
     Map<InetSocketAddress, String> names = new HashMap<>();
     for (String member : String.join(",", lists).split(",", -1)) {
       String[] parts = member.split("=", 2);
-      if (parts.length < 2) {
+      if (parts.length < 2 && !self.equals(CLIENT)) {
         throw new IllegalArgumentException(
             "member=" + member + ", must be name=host:port, for example ada=localhost:7000");
       }
-      String name = requireName("member", parts[0].strip());
-      InetSocketAddress address = Addresses.parse(parts[1]);
+      InetSocketAddress address = Addresses.parse(parts[parts.length - 1]);
+      String name =
+          parts.length < 2 ? Addresses.format(address) : requireName("member", parts[0].strip());
       if (members.put(name, address) != null) {
         throw new IllegalArgumentException("the member " + name + " is listed twice");
       }
       String other = names.put(address, name);
       if (other != null) {
         throw new IllegalArgumentException(
-            "the members " + other + " and " + name + " have the same address " + parts[1]);
+            "the members "
+                + other
+                + " and "
+                + name
+                + " have the same address "
+                + Addresses.format(address));
       }
     }
     return Collections.unmodifiableSortedMap(members);
+  }
+
+  /**
+   * {@return the name and the unresolved address of one member}
+   *
+   * @param member as {@code name=host:port}
+   * @throws IllegalArgumentException if the string is malformed or lists several members
+   */
+  public static Map.Entry<String, InetSocketAddress> parseMember(String member) {
+    SortedMap<String, InetSocketAddress> parsed = parse("", member);
+    if (parsed.size() > 1) {
+      throw new IllegalArgumentException("member=" + member + ", must be one member");
+    }
+    return parsed.entrySet().iterator().next();
   }
 
   /**
@@ -129,7 +167,8 @@ public final class Cluster {
    * @param name the same on all nodes
    */
   public Cluster withName(String name) {
-    return new Cluster(requireName("name", name), self, members, listenAddress, directory, tls);
+    return new Cluster(
+        requireName("name", name), self, members, listenAddress, directory, tls, identity);
   }
 
   /**
@@ -138,7 +177,7 @@ public final class Cluster {
    * @param members as for {@link #of}
    */
   public Cluster withMembers(String... members) {
-    return new Cluster(name, self, parse(members), listenAddress, directory, tls);
+    return new Cluster(name, self, parse(self, members), listenAddress, directory, tls, identity);
   }
 
   /**
@@ -149,7 +188,7 @@ public final class Cluster {
    * @param address for example {@code 0.0.0.0:7000}
    */
   public Cluster withListenAddress(String address) {
-    return new Cluster(name, self, members, Addresses.parse(address), directory, tls);
+    return new Cluster(name, self, members, Addresses.parse(address), directory, tls, identity);
   }
 
   /**
@@ -160,7 +199,7 @@ public final class Cluster {
    */
   public Cluster withDirectory(Path directory) {
     Objects.requireNonNull(directory, "directory");
-    return new Cluster(name, self, members, listenAddress, directory, tls);
+    return new Cluster(name, self, members, listenAddress, directory, tls, identity);
   }
 
   /**
@@ -173,7 +212,75 @@ public final class Cluster {
   public Cluster withTls(Tls tls) {
     Tls mutual =
         tls.clientAuth() == Tls.ClientAuth.NONE ? tls.withClientAuth(Tls.ClientAuth.REQUIRED) : tls;
-    return new Cluster(name, self, members, listenAddress, directory, mutual);
+    return new Cluster(name, self, members, listenAddress, directory, mutual, identity);
+  }
+
+  /**
+   * Allows a node that lists only itself to found a new cluster in an empty directory. Without
+   * this, such a node fails to start, because it may be a member of a larger cluster that has lost
+   * its disk. Remove the option before you add members.
+   *
+   * @return the changed cluster
+   */
+  public Cluster withBootstrap() {
+    return with(new Identity(true, identity.expectedId, identity.followsReplacement));
+  }
+
+  /**
+   * Makes a client ignore all nodes with another cluster id. By default, a client pins the id that
+   * its seeds report when it starts.
+   *
+   * @param id the cluster id, which {@code describe()} of a client prints in hexadecimal; not 0
+   * @return the changed cluster
+   * @throws IllegalArgumentException if this describes a member, or a client that follows a
+   *     replacement
+   */
+  public Cluster withExpectedId(long id) {
+    if (id == 0) {
+      throw new IllegalArgumentException("id=0, which stands for no id");
+    }
+    return with(new Identity(identity.bootstraps, id, identity.followsReplacement));
+  }
+
+  /**
+   * Lets a client switch to a new cluster when no node of its own cluster is reachable and most
+   * seeds report the same new id. That happens when all nodes of a cluster in memory restart, or
+   * after a restore. The client logs a warning, and <b>the data that it has written may be
+   * gone</b>. By default, its calls fail instead.
+   *
+   * @return the changed cluster
+   * @throws IllegalArgumentException if this describes a member, or a client with an expected id
+   */
+  public Cluster withFollowReplacement() {
+    return with(new Identity(identity.bootstraps, identity.expectedId, true));
+  }
+
+  private Cluster with(Identity next) {
+    if (!isClient() && (next.expectedId != 0 || next.followsReplacement)) {
+      throw new IllegalArgumentException(
+          "only a client can expect a cluster id or follow a replacement, but "
+              + self
+              + " is a member");
+    } else if (next.expectedId != 0 && next.followsReplacement) {
+      throw new IllegalArgumentException(
+          "a client cannot both expect a cluster id and follow a replacement: choose one");
+    }
+    return new Cluster(name, self, members, listenAddress, directory, tls, next);
+  }
+
+  /** {@return whether {@link #withBootstrap} was called} */
+  public boolean bootstraps() {
+    return identity.bootstraps;
+  }
+
+  /** {@return the id of {@link #withExpectedId}, or 0} */
+  public long expectedId() {
+    return identity.expectedId;
+  }
+
+  /** {@return whether {@link #withFollowReplacement} was called} */
+  public boolean followsReplacement() {
+    return identity.followsReplacement;
   }
 
   /** {@return the name of the cluster} */
@@ -191,7 +298,10 @@ public final class Cluster {
     return self.equals(CLIENT);
   }
 
-  /** {@return the unresolved addresses of all members by name, unmodifiable} */
+  /**
+   * {@return the unresolved addresses of all members by name, unmodifiable} For a client, these are
+   * its seeds.
+   */
   public SortedMap<String, InetSocketAddress> members() {
     return members;
   }
@@ -225,7 +335,8 @@ public final class Cluster {
   }
 
   private List<@Nullable Object> values() {
-    return Arrays.<@Nullable Object>asList(name, self, members, listenAddress, directory, tls);
+    return Arrays.<@Nullable Object>asList(
+        name, self, members, listenAddress, directory, tls, identity);
   }
 
   @Override

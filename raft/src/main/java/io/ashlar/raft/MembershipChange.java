@@ -4,8 +4,7 @@ import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.wire.Change;
 import java.net.InetSocketAddress;
-import java.util.Objects;
-import java.util.SortedMap;
+import java.util.Map;
 
 /** A change of a group, for {@link RaftClient#changeAsync}. Immutable. */
 public final class MembershipChange {
@@ -44,16 +43,14 @@ public final class MembershipChange {
   }
 
   private static MembershipChange addition(Change.Type type, String member, String replaces) {
-    SortedMap<String, InetSocketAddress> parsed = Cluster.ofClient(member).members();
-    String name = parsed.firstKey();
-    if (parsed.size() > 1) {
-      throw new IllegalArgumentException("member=" + member + ", must be one member");
-    } else if (name.equals(replaces)) {
+    Map.Entry<String, InetSocketAddress> parsed = Cluster.parseMember(member);
+    String name = parsed.getKey();
+    if (name.equals(replaces)) {
       throw new IllegalArgumentException(
           name
               + " cannot replace itself: start it with an empty directory, and it heals by itself");
     }
-    String address = Addresses.format(Objects.requireNonNull(parsed.get(name)));
+    String address = Addresses.format(parsed.getValue());
     return new MembershipChange(new Change(type, name, address, replaces, 0, false));
   }
 

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <pre>{@code
  * RaftClient inside = node.client();
- * RaftClient outside = RaftClient.connect(Cluster.ofClient("alpha=host1:7100", "beta=host2:7100"));
+ * RaftClient outside = RaftClient.connect(Cluster.ofClient("host1:7100", "host2:7100"));
  * byte[] result = outside.call(command);
  * }</pre>
  *

@@ -5,6 +5,7 @@ import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.network.peer.PeersBuilder;
 import io.ashlar.raft.client.RemoteRoute;
+import io.ashlar.raft.wire.Announcement;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.util.Objects;
@@ -25,7 +26,7 @@ public final class RaftClientBuilder {
       throw new IllegalArgumentException(
           cluster + " must describe a client: Cluster.ofClient(...)");
     }
-    peers = Peers.builder(cluster);
+    peers = Peers.builder(cluster).discover(Announcement.SERVICE);
   }
 
   /**

@@ -258,6 +258,8 @@ public final class RaftNodeBuilder {
    *     the transport has several threads
    * @throws io.ashlar.storage.log.StorageException if the directory is in use or belongs to another
    *     member, or if it is corrupt and there is no other member to heal from
+   * @throws IllegalStateException if the directory is empty and the cluster lists only this member,
+   *     unless {@link Cluster#withBootstrap} or {@link #founders} allows a new group
    * @throws java.io.UncheckedIOException if the port is in use
    */
   public RaftNode build() {
@@ -272,7 +274,7 @@ public final class RaftNodeBuilder {
     }
     return new RaftNode(
         new RaftSettings(
-            cluster,
+            founders != null ? cluster.withBootstrap() : cluster,
             founders != null ? founders : List.copyOf(cluster.members().keySet()),
             group,
             isInMemory,

@@ -148,7 +148,10 @@ class ClosingTest {
   @Test
   void leaderStepsDownWhenItsPeersAreClosedFirst() {
     Peers peers =
-        Peers.open(Cluster.of("alone", LocalMembers.members("alone")).withDirectory(directory));
+        Peers.open(
+            Cluster.of("alone", LocalMembers.members("alone"))
+                .withBootstrap()
+                .withDirectory(directory));
     try (RaftNode node = RaftNode.builder(peers).build()) {
       CompletableFuture<String> task = taskOf(node);
 

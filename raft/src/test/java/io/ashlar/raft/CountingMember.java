@@ -24,6 +24,7 @@ final class CountingMember {
     RaftNode node =
         RaftNode.builder(
                 Cluster.of(arguments[0], arguments[1])
+                    .withBootstrap()
                     .withDirectory(Path.of(arguments[2], arguments[0])))
             .stateMachine(counter)
             .maxLogBytes(MAX_LOG)

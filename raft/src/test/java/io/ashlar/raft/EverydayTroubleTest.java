@@ -312,7 +312,7 @@ class EverydayTroubleTest {
     }
     Cluster alone = Cluster.of("alone", LocalMembers.members("alone"));
     try (RaftNode node =
-        RaftNode.builder(alone.withDirectory(directory.resolve("alone"))).build()) {
+        RaftNode.builder(alone.withBootstrap().withDirectory(directory.resolve("alone"))).build()) {
       CompletableFuture<Throwable> failure = new CompletableFuture<>();
       node.onFailure(failure::complete);
       assertThat(TestCluster.result(failure)).hasMessageContaining("no state machine");
@@ -382,7 +382,8 @@ class EverydayTroubleTest {
   @Test
   void fileThatIsNoBackupIsNamed() throws IOException {
     Path file = Files.writeString(directory.resolve("notes"), "not a backup");
-    Cluster alone = Cluster.of("alone", "alone=localhost:1").withDirectory(directory);
+    Cluster alone =
+        Cluster.of("alone", "alone=localhost:1").withBootstrap().withDirectory(directory);
 
     assertThatThrownBy(() -> RaftRecovery.restore(file, alone))
         .hasMessageContaining(file + " is no intact backup");
@@ -404,7 +405,8 @@ class EverydayTroubleTest {
 
   @Test
   void groupThatOnlyElectsRestartsFromItsSnapshot() {
-    Cluster alone = Cluster.of("a", LocalMembers.members("a")).withDirectory(directory);
+    Cluster alone =
+        Cluster.of("a", LocalMembers.members("a")).withBootstrap().withDirectory(directory);
     for (int start = 0; start < 2; start++) {
       try (RaftNode node = RaftNode.builder(alone).administrators("ops").build()) {
         assertThat(node.awaitLeader()).isEqualTo("a");

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 class NamedGroupTest {
   @Test
   void namedGroupRunsBesideTheUnnamedOne(@TempDir Path directory) {
-    Cluster cluster = Cluster.of("a", "a=localhost:" + FreePorts.next()).withDirectory(directory);
+    Cluster cluster =
+        Cluster.of("a", "a=localhost:" + FreePorts.next()).withBootstrap().withDirectory(directory);
     Duration patience = Duration.ofMinutes(1);
     try (Peers peers = Peers.open(cluster);
         RaftNode unnamed = RaftNode.builder(peers).timeout(patience).build();

@@ -1,6 +1,7 @@
 package io.ashlar.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -57,7 +58,7 @@ class OperationsTest {
   }
 
   private Cluster cluster(String name, String names) {
-    return Cluster.of(name, members(names)).withDirectory(directory.resolve(name));
+    return Cluster.of(name, members(names)).withBootstrap().withDirectory(directory.resolve(name));
   }
 
   private RaftNode start(String name, String names) {
@@ -79,7 +80,7 @@ class OperationsTest {
   }
 
   private RaftClient connect(String names) {
-    return RaftClient.builder(Cluster.ofClient(members(names)))
+    return RaftClient.builder(Cluster.ofClient(members(names)).withFollowReplacement())
         .timeout(Duration.ofMinutes(1))
         .build();
   }
@@ -383,5 +384,41 @@ class OperationsTest {
     return (SnapshotPiece)
         MessageFormat.decodeOther(
             ByteBuffer.wrap(caller.call(Request.Kind.BACKUP, request, caller.adminNanos()).join()));
+  }
+
+  @Test
+  void memberThatListsOnlyItselfFoundsAGroupOnlyWhenToldTo() {
+    Cluster alone = Cluster.of("a", member("a")).withDirectory(directory);
+
+    assertThatIllegalStateException()
+        .isThrownBy(RaftNode.builder(alone)::build)
+        .withMessageContaining("withBootstrap");
+    assertThat(directory).isEmptyDirectory();
+    for (Cluster start : List.of(alone.withBootstrap(), alone)) {
+      try (RaftNode node = RaftNode.builder(start).build()) {
+        assertThat(node.awaitLeader()).isEqualTo("a");
+      }
+    }
+  }
+
+  @Test
+  void clientDoesNotSwitchGroupsSilently() throws IOException {
+    start("a", "a");
+    try (RaftClient client =
+        RaftClient.builder(Cluster.ofClient(member("a"))).timeout(Duration.ofMinutes(1)).build()) {
+      ReplicatedMap map = ReplicatedMap.of(client);
+      map.put("owner", VALUE);
+      Watch watch = map.watch("", map.list("").revision());
+
+      stop("a");
+      SnapshotStore.delete(directory.resolve("a"));
+      start("a", "a");
+
+      assertThatThrownBy(() -> watch.next(Duration.ofMinutes(1)))
+          .hasMessageContaining("withFollowReplacement");
+      assertThatThrownBy(() -> map.compareAndSet("owner", null, VALUE))
+          .isInstanceOf(NoLeaderException.class)
+          .hasMessageContaining("withFollowReplacement");
+    }
   }
 }

@@ -32,7 +32,7 @@ class RaftNodeBuilderTest {
   private final String[] members = LocalMembers.members("alone");
 
   private Cluster cluster() {
-    return Cluster.of("alone", members).withDirectory(directory.resolve("alone"));
+    return Cluster.of("alone", members).withBootstrap().withDirectory(directory.resolve("alone"));
   }
 
   private RaftNodeBuilder options() {
@@ -115,7 +115,9 @@ class RaftNodeBuilderTest {
     assertThatThrownBy(() -> options().timeout(Duration.ZERO)).hasMessageContaining("timeout=PT0S");
     String[] many =
         IntStream.rangeClosed(1, 100).mapToObj(i -> "m" + i + "=host:" + i).toArray(String[]::new);
-    assertThatThrownBy(RaftNode.builder(Cluster.of("m1", many).withDirectory(directory))::build)
+    assertThatThrownBy(
+            RaftNode.builder(Cluster.of("m1", many).withBootstrap().withDirectory(directory))
+                ::build)
         .hasMessage("members=100, must be from 1 to 99");
     assertThatThrownBy(RaftNode.builder(Cluster.of("alone", members))::build)
         .hasMessageContaining("withDirectory");

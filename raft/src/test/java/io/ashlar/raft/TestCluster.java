@@ -58,7 +58,10 @@ public final class TestCluster implements AutoCloseable {
     Texts applied = new Texts();
     RaftNodeBuilder options =
         RaftNode.builder(
-                cluster.apply(Cluster.of(name, members).withDirectory(directory.resolve(name))))
+                cluster.apply(
+                    Cluster.of(name, members)
+                        .withBootstrap()
+                        .withDirectory(directory.resolve(name))))
             .stateMachine(applied);
     RaftNode node = change.apply(options).build();
     nodes.put(name, node);

@@ -85,6 +85,7 @@ class ClusterTest {
             "ashlar.cluster.self=" + self,
             "ashlar.cluster.members=" + all,
             "ashlar.cluster.timeout=1m",
+            "ashlar.cluster.bootstrap=true",
             "ashlar.cluster.directory=" + directory.resolve(self));
   }
 

@@ -204,6 +204,7 @@ class CoordinationTest {
             .withPropertyValues(
                 "ashlar.cluster.self=a",
                 "ashlar.cluster.members=a=localhost:" + FreePorts.next(),
+                "ashlar.cluster.bootstrap=true",
                 "ashlar.cluster.directory=" + folder);
 
     member.run(app ->

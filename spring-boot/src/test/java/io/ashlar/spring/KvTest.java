@@ -28,6 +28,7 @@ class KvTest {
             members,
             "ashlar.kv.self=a",
             "ashlar.kv.directory=" + directory,
+            "ashlar.kv.bootstrap=true",
             "ashlar.kv.serve-clients=true",
             "ashlar.kv.memory=16MB",
             "ashlar.kv.timeout=1m")

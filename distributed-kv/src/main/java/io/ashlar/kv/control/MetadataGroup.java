@@ -74,9 +74,12 @@ public final class MetadataGroup {
     RaftNodeBuilder builder =
         RaftNode.builder(peers)
             .group(FOLDER + topology.generation())
-            .founders(founders.toArray(String[]::new))
             .stateMachine(new TopologyRegister(onCommit))
             .maxLogBytes(MAX_LOG_BYTES);
+    // Naming a single node as the founder would bypass the check of Cluster.withBootstrap.
+    if (topology.exists() || peers.cluster().members().size() > 1) {
+      builder.founders(founders.toArray(String[]::new));
+    }
     RaftNode opened = options.apply(isInMemory() ? builder.inMemory() : builder).build();
     opened.leadership().onGained(token -> onLeader.run());
     generation = topology.generation();

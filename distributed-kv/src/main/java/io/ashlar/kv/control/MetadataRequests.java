@@ -144,9 +144,9 @@ public final class MetadataRequests {
   }
 
   /** Fails all requests. */
-  public void close(RuntimeException closed) {
+  public void failAll(RuntimeException failure) {
     List<Pending> open = List.copyOf(pending.values());
     pending.clear();
-    open.forEach(request -> request.future.completeExceptionally(closed));
+    open.forEach(request -> request.future.completeExceptionally(failure));
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.kv.coordinator;
 
+import io.ashlar.kv.KvException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.clock.HybridLogicalClock;
 import io.ashlar.kv.link.ClusterClock;
@@ -136,6 +137,17 @@ public final class Coordinator {
 
   /** Begins an admitted call. */
   public void begin(Operation<?> operation) {
+    register(operation);
+    bind(operation);
+  }
+
+  /** Fails an admitted call without sending anything. */
+  public void reject(Operation<?> operation, KvException failure) {
+    register(operation);
+    operation.fail(failure);
+  }
+
+  private void register(Operation<?> operation) {
     if (free == 0) {
       slots.add(null);
       release(slots.size() - 1);
@@ -143,7 +155,6 @@ public final class Coordinator {
     int slot = freeSlots[--free];
     slots.set(slot, operation);
     operation.number = slot;
-    bind(operation);
   }
 
   private void release(int slot) {
@@ -291,12 +302,12 @@ public final class Coordinator {
   }
 
   /** Fails all calls. */
-  public void close(RuntimeException closed) {
+  public void failAll(String circumstance, RuntimeException failure) {
     forEach(operation -> {
       if (operation instanceof QuorumOperation<?> write && write.effects > 0) {
-        write.abort(" before " + name + " was closed");
+        write.abort(circumstance);
       } else {
-        operation.fail(closed);
+        operation.fail(failure);
       }
     });
   }

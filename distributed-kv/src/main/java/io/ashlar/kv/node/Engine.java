@@ -1,5 +1,6 @@
 package io.ashlar.kv.node;
 
+import io.ashlar.kv.KvException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.control.MetadataRequests;
 import io.ashlar.kv.coordinator.Admission;
@@ -20,9 +21,12 @@ import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.peer.ClusterView;
 import io.ashlar.network.peer.PeerStatus;
 import io.ashlar.network.peer.Peers;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -31,6 +35,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +59,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
 
   /** A change of the topology may have to wait for an election. */
   static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** The name under which nodes advertise their cluster to clients. */
+  static final String SERVICE = "kv";
 
   final KvSettings settings;
   final Links links;
@@ -120,6 +128,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   private void start() {
     thread = Thread.currentThread();
     try {
+      advertise();
       links.open(server == null || server.servesClients());
       if (server != null) {
         adopt(server.storedTopology());
@@ -220,10 +229,17 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     links.updateUnsent();
     links.judge(now);
     ClusterTime time = coordinator.time();
+    peers.conflict().ifPresent(this::failAll);
     requests.tick(now);
     if (server != null) {
       server.tick(time);
     }
+  }
+
+  private void failAll(String conflict) {
+    KvException failure = new KvException(conflict + ". " + situation());
+    coordinator.failAll(" before its cluster was replaced", failure);
+    requests.failAll(failure);
   }
 
   // Calls
@@ -248,12 +264,17 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   }
 
   private void beginSubmitted() {
+    Optional<String> conflict = peers.conflict();
     for (int i = 0; i < CALLS_PER_TURN; i++) {
       Operation<?> next = submitted.poll();
       if (next == null) {
         break;
       }
-      coordinator.begin(next);
+      if (conflict.isEmpty()) {
+        coordinator.begin(next);
+      } else {
+        coordinator.reject(next, new KvException(conflict.get()));
+      }
     }
     isAwake.set(false);
     if (!submitted.isEmpty() && isAwake.compareAndSet(false, true)) {
@@ -298,7 +319,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   public void adopt(Topology next) {
     Topology last = topology;
     boolean isSameCluster = !last.exists() || last.clusterId() == next.clusterId();
-    // A cluster in memory gets a new id when all its nodes restart, and its clients follow.
+    // The peers of a client reach another cluster only if it was told to follow a replacement.
     if (isSameCluster ? !next.isNewerThan(last) : server != null || !next.exists()) {
       return;
     }
@@ -311,11 +332,21 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       links.all().forEach(neighbor -> sendTopology(neighbor, encoded));
     }
     links.setEpoch(next.epoch());
-    connectMembers(last, next);
     if (server != null) {
+      connectMembers(last, next);
+      advertise();
       server.adopted(next, encoded);
     }
     coordinator.adopt(next);
+  }
+
+  private void advertise() {
+    if (server != null && server.servesClients()) {
+      Map<String, String> addresses =
+          topology.members().stream().collect(Collectors.toMap(Member::name, Member::address));
+      peers.advertise(
+          SERVICE, new ClusterView(topology.clusterId(), topology.version(), addresses));
+    }
   }
 
   private void sendTopology(Neighbor neighbor, byte[] encoded) {
@@ -454,7 +485,10 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   public String situation() {
     StringBuilder text = new StringBuilder(settings.name()).append(' ');
     if (server == null) {
-      text.append(topology.exists() ? "knows the cluster" : "knows no cluster yet");
+      text.append(
+          topology.exists()
+              ? "knows the cluster id %016x".formatted(topology.clusterId())
+              : "knows no cluster yet");
     } else {
       text.append(server.explainState())
           .append("\n  metadata group: ")
@@ -503,8 +537,8 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
         heartbeats.cancel(false);
       }
       rejectSubmitted();
-      coordinator.close(closedException());
-      requests.close(closedException());
+      coordinator.failAll(" before " + settings.name() + " was closed", closedException());
+      requests.failAll(closedException());
       callbacks.close();
       links.close();
     }

@@ -1,6 +1,7 @@
 package io.ashlar.kv.node;
 
 import io.ashlar.kv.ClusterStatus;
+import io.ashlar.kv.KvException;
 import io.ashlar.kv.KvNode;
 import io.ashlar.kv.MovePlan;
 import io.ashlar.kv.NodeState;
@@ -24,6 +25,7 @@ import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -78,6 +80,7 @@ public final class KvRuntime {
     NodeSettings node = settings.node();
     PeersBuilder builder =
         Peers.builder(settings.cluster())
+            .discover(Engine.SERVICE)
             .tcp(options -> options.spinWhile(() -> admission.inFlight() > 0))
             .administrators(
                 node == null ? new String[0] : node.administrators().toArray(String[]::new))
@@ -252,7 +255,10 @@ public final class KvRuntime {
     long start = settings.nanos();
     long left = timeLeftNanos(start, timeoutNanos);
     while (!topology().exists() || !hasHeardMembers()) {
-      if (settings.nanos() - start > left) {
+      Optional<String> conflict = peers.conflict();
+      if (conflict.isPresent()) {
+        throw new KvException(conflict.get() + ". " + describe());
+      } else if (settings.nanos() - start > left) {
         throw new NotEnoughReplicasException(1, 0, "the cluster is not available. " + describe());
       }
       pause();

@@ -58,6 +58,7 @@ final class StatusReports {
               progress.bytes()));
     }
     return new ClusterStatus(
+        topology.clusterId(),
         topology.epoch(),
         topology.isMoving(),
         nodes,

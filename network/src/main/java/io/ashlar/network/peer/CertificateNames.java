@@ -41,4 +41,18 @@ final class CertificateNames {
       return Set.of();
     }
   }
+
+  /**
+   * Returns why a connection does not prove the name of a member, or null if it does or has no TLS.
+   */
+  static @Nullable String rejectionOf(@Nullable SSLSession session, String member) {
+    Set<String> names = of(session);
+    if (session == null || names.contains(member)) {
+      return null;
+    }
+    return names.isEmpty()
+        ? member + " has presented no certificate with a name; members need mutual TLS"
+        : "the certificate of %s is for %s; its common name or a DNS name must be %s"
+            .formatted(member, names, member);
+  }
 }

@@ -43,6 +43,17 @@ public final class Channel implements AutoCloseable {
     return !closed.getAndSet(true);
   }
 
+  /** Closes this channel because its peers have ended, and notifies the handler once. */
+  void end(ThrottledLog log) {
+    if (markClosed()) {
+      try {
+        handler.onClosed();
+      } catch (Throwable e) {
+        log.warn("the handler of the channel " + name + " has failed: " + e, e);
+      }
+    }
+  }
+
   boolean isClosed() {
     return closed.get();
   }

@@ -42,6 +42,7 @@ final class FrameFormat {
   static final byte GOODBYE = 2;
   static final byte HEARTBEAT = 3;
   static final byte CLUSTER_ID = 4;
+  static final byte VIEW = 13;
 
   // Frames of a channel
   static final byte OPEN = 5;

@@ -12,7 +12,8 @@ import java.time.Duration;
  * @param cluster the name of the cluster
  * @param clusterId its id, or 0 while the sender knows none
  * @param from the name of the sender; begins with {@code #} for a client
- * @param to the name that the sender expects the receiver to have
+ * @param to the name that the sender expects the receiver to have; empty from a client, which
+ *     accepts any member
  * @param incarnation changes whenever the sender starts
  * @param serial increases with each hello of the sender, which exposes a delayed one
  * @param timeout after this time of silence the sender ends the connection

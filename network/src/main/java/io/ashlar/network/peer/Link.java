@@ -45,7 +45,10 @@ final class Link implements ConnectionHandler, Session.Carrier {
     void onHello(Link link, Hello hello);
 
     /** The peer has learned the id of its cluster. */
-    void onClusterId(Link link);
+    default void onClusterId(Link link) {}
+
+    /** The peer has advertised the cluster of one of its services. */
+    default void onView(Link link, String service, ClusterView view) {}
 
     /** Sends what handlers have written, to all peers. */
     void flush();
@@ -59,7 +62,10 @@ final class Link implements ConnectionHandler, Session.Carrier {
 
   final Connection connection;
 
-  /** The member that this node has dialled, or null if it has accepted the connection. */
+  /**
+   * The member or the address that this node has dialled, or null if it has accepted the
+   * connection.
+   */
   final @Nullable String dialled;
 
   /** The other side, once its hello was accepted. */
@@ -125,6 +131,14 @@ final class Link implements ConnectionHandler, Session.Carrier {
     ByteOutput body = new ByteOutput(Long.BYTES);
     body.writeLong(id);
     outbox.control(FrameFormat.CLUSTER_ID, 0, body);
+    outbox.flush();
+  }
+
+  void sendView(String service, ClusterView view) {
+    ByteOutput body = new ByteOutput(256);
+    body.writeText(service);
+    view.write(body);
+    outbox.control(FrameFormat.VIEW, 0, body);
     outbox.flush();
   }
 
@@ -334,6 +348,8 @@ final class Link implements ConnectionHandler, Session.Carrier {
         clusterId = body.readLong();
         owner.onClusterId(this);
       }
+      case FrameFormat.VIEW ->
+          owner.onView(this, FrameFormat.readText(body), ClusterView.read(body));
       case FrameFormat.OPEN ->
           session(FrameFormat.readText(body)).onOpen(channel, body.readArray());
       case FrameFormat.ACCEPT, FrameFormat.REJECT -> onVerdict(kind, channel, body);

@@ -1,6 +1,10 @@
 package io.ashlar.network.peer;
 
+import io.ashlar.network.Transport;
 import java.net.InetSocketAddress;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +24,7 @@ final class Member {
   @Nullable Link attempt;
 
   /** Whether an attempt is scheduled. */
-  boolean waiting;
+  private boolean waiting;
 
   /** Read by any thread. */
   volatile PeerStatus status;
@@ -44,7 +48,7 @@ final class Member {
   }
 
   /** Returns the time until the next attempt: exponential back-off with jitter. */
-  long nextPauseMillis(RandomGenerator random) {
+  private long nextPauseMillis(RandomGenerator random) {
     long pause = pauseMillis / 2 + random.nextLong(pauseMillis / 2 + 1);
     pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
     return pause;
@@ -52,5 +56,48 @@ final class Member {
 
   void resetBackoff() {
     pauseMillis = MIN_PAUSE_MILLIS;
+  }
+
+  /** Opens a connection, unless one exists or is being opened. */
+  void dial(Transport transport, Link.Owner owner, String target, long maxUnsentBytes) {
+    if (link != null || attempt != null) {
+      return;
+    }
+    try {
+      transport.connect(
+          status.address(),
+          connection -> {
+            Link opening = new Link(owner, connection, target, maxUnsentBytes);
+            attempt = opening;
+            return opening;
+          });
+    } catch (IllegalStateException e) {
+      setState("cannot be reached: the transport is closed");
+    }
+  }
+
+  /** Runs the next attempt after the backoff, unless one is scheduled already. */
+  void retryLater(ScheduledExecutorService loop, RandomGenerator random, Runnable retry) {
+    if (!waiting) {
+      waiting = true;
+      Runnable task =
+          () -> {
+            waiting = false;
+            retry.run();
+          };
+      Future<?> unused = loop.schedule(task, nextPauseMillis(random), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Records the end of the connection or the attempt. A null cause is no failure. */
+  void onEnd(Link ended, @Nullable String cause) {
+    link = null;
+    attempt = null;
+    if (ended.wasStable()) {
+      resetBackoff();
+    }
+    if (cause != null || ended.peer != null) {
+      setState(cause == null ? "is not connected" : cause);
+    }
   }
 }

@@ -11,15 +11,16 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Two incarnations of one name</b> are a restart or a second process. The new one replaces
  * the old one only after that has fallen silent, so a stray process cannot evict a living member.
  */
-final class Mesh implements Link.Owner {
+final class Mesh implements Connector {
   /** Of accepted connections without a handshake. The oldest one makes way for a new one. */
   private static final int MAX_HANDSHAKES = 256;
 
@@ -56,6 +57,7 @@ final class Mesh implements Link.Owner {
 
   private final Set<Link> handshaking = new LinkedHashSet<>();
   private final List<Channel> channels = new ArrayList<>();
+  private final Map<String, ClusterView> views = new TreeMap<>();
 
   /** For everything that is not a member. */
   private final ThrottledLog log;
@@ -83,17 +85,18 @@ final class Mesh implements Link.Owner {
         });
   }
 
-  /** Called by any thread. */
-  PeerId self() {
+  @Override
+  public PeerId self() {
     return new PeerId(self, incarnation);
   }
 
-  /** Called by any thread. */
-  List<PeerStatus> status() {
+  @Override
+  public List<PeerStatus> status() {
     return members.values().stream().map(member -> member.status).toList();
   }
 
-  void start() {
+  @Override
+  public void start() {
     long period = settings.timeout().toNanos() / Link.MAX_SILENT_CHECKS;
     checks = loop.scheduleWithFixedDelay(this::check, period, period, TimeUnit.NANOSECONDS);
     members.values().forEach(this::dial);
@@ -130,14 +133,24 @@ final class Mesh implements Link.Owner {
     }
   }
 
-  void open(Channel channel) {
+  @Override
+  public void open(Channel channel) {
     channels.add(channel);
     established.forEach(link -> link.open(channel));
   }
 
-  void close(Channel channel) {
+  @Override
+  public void close(Channel channel) {
     channels.remove(channel);
     established.forEach(link -> link.close(channel));
+  }
+
+  void advertise(String service, ClusterView view) {
+    if (!view.equals(views.put(service, view))) {
+      established.stream()
+          .filter(link -> Objects.requireNonNull(link.peer).isClient())
+          .forEach(link -> link.sendView(service, view));
+    }
   }
 
   void setClusterId(long id) {
@@ -170,35 +183,8 @@ final class Mesh implements Link.Owner {
   }
 
   private void dial(Member member) {
-    if (closed
-        || member.link != null
-        || member.attempt != null
-        || members.get(member.name) != member) {
-      return;
-    }
-    try {
-      transport.connect(
-          member.status.address(),
-          connection -> {
-            Link attempt = new Link(this, connection, member.name, settings.maxUnsentBytes());
-            member.attempt = attempt;
-            return attempt;
-          });
-    } catch (IllegalStateException e) {
-      member.setState("cannot be reached: the transport is closed");
-    }
-  }
-
-  private void dialLater(Member member) {
-    if (!member.waiting && !closed) {
-      member.waiting = true;
-      Runnable task =
-          () -> {
-            member.waiting = false;
-            dial(member);
-          };
-      Future<?> unused =
-          loop.schedule(task, member.nextPauseMillis(settings.random()), TimeUnit.MILLISECONDS);
+    if (!closed && members.get(member.name) == member) {
+      member.dial(transport, this, member.name, settings.maxUnsentBytes());
     }
   }
 
@@ -258,7 +244,7 @@ final class Mesh implements Link.Owner {
       return otherClusterId(from, hello.clusterId());
     } else if (link.dialled != null && !from.equals(link.dialled)) {
       return from + " responds at the address of " + link.dialled;
-    } else if (!hello.to().equals(self)) {
+    } else if (!hello.isFromClient() && !hello.to().equals(self)) {
       return from + " has dialled " + hello.to() + " and reached " + self;
     } else if (hello.isFromClient()) {
       return rejectionOfClient();
@@ -267,19 +253,7 @@ final class Mesh implements Link.Owner {
     } else if (!members.containsKey(from)) {
       return from + " is not among the members that " + self + " knows";
     }
-    SSLSession session = link.connection.tlsSession();
-    Set<String> names = CertificateNames.of(session);
-    if (session == null || names.contains(from)) {
-      return null;
-    }
-    return names.isEmpty()
-        ? from + " has presented no certificate with a name; members need mutual TLS"
-        : "the certificate of "
-            + from
-            + " is for "
-            + names
-            + "; its common name or a DNS name must be "
-            + from;
+    return CertificateNames.rejectionOf(link.connection.tlsSession(), from);
   }
 
   private @Nullable String rejectionOfClient() {
@@ -335,7 +309,7 @@ final class Mesh implements Link.Owner {
 
   private void establish(Link link, PeerId peer, Hello hello) {
     handshaking.remove(link);
-    link.establish(peer, hello, audiencesOf(link, peer), peer.isClient() || cluster.isClient());
+    link.establish(peer, hello, audiencesOf(link, peer), peer.isClient());
     if (hello.timeout().compareTo(settings.timeout()) < 0) {
       link.beatFor(hello.timeout());
     }
@@ -344,6 +318,9 @@ final class Mesh implements Link.Owner {
       link.sendHello(hello.from());
     } else if (clusterId != 0) {
       link.sendClusterId(clusterId); // It may have been set after the hello was sent.
+    }
+    if (peer.isClient()) {
+      views.forEach(link::sendView);
     }
     channels.forEach(link::open);
   }
@@ -355,8 +332,7 @@ final class Mesh implements Link.Owner {
     }
     InetAddress address = link.connection.remoteAddress().getAddress();
     Set<String> names = CertificateNames.of(link.connection.tlsSession());
-    if (cluster.isClient()
-        || (address != null && address.isLoopbackAddress())
+    if ((address != null && address.isLoopbackAddress())
         || !Collections.disjoint(names, settings.administrators())) {
       audiences.add(Audience.ADMINISTRATORS);
     }
@@ -374,15 +350,10 @@ final class Mesh implements Link.Owner {
     }
     Member member = memberOf(link);
     if (member != null && (member.link == link || member.attempt == link)) {
-      member.link = null;
-      member.attempt = null;
-      if (link.wasStable()) {
-        member.resetBackoff();
+      member.onEnd(link, cause);
+      if (!closed) {
+        member.retryLater(loop, settings.random(), () -> dial(member));
       }
-      if (cause != null || link.peer != null) {
-        member.setState(cause == null ? "is not connected" : cause);
-      }
-      dialLater(member);
     }
     boolean clientHasLeft = link.peer != null && link.peer.isClient() && !link.wasRejected();
     if (cause != null && !closed && !clientHasLeft) {
@@ -406,7 +377,8 @@ final class Mesh implements Link.Owner {
     }
   }
 
-  void close() {
+  @Override
+  public void close() {
     closed = true;
     if (checks != null) {
       checks.cancel(false);
@@ -417,16 +389,8 @@ final class Mesh implements Link.Owner {
     closeChannels();
   }
 
-  /** Notifies the handlers. Called by any thread if the event loop has ended. */
-  void closeChannels() {
-    for (Channel channel : channels) {
-      if (channel.markClosed()) {
-        try {
-          channel.handler.onClosed();
-        } catch (Throwable e) {
-          log.warn("the handler of the channel " + channel.name + " has failed: " + e, e);
-        }
-      }
-    }
+  @Override
+  public void closeChannels() {
+    channels.forEach(channel -> channel.end(log));
   }
 }

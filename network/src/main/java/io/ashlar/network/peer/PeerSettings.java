@@ -5,9 +5,10 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** The settings of {@link Mesh}. The builder of the peers documents them. */
+/** The settings of a {@link Connector}. The builder of the peers documents them. */
 record PeerSettings(
     Cluster cluster,
+    String service,
     Duration timeout,
     long maxUnsentBytes,
     Set<String> administrators,

@@ -12,11 +12,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +54,7 @@ public final class Peers implements AutoCloseable {
   private final Cluster cluster;
   private final Transport transport;
   private final boolean ownsTransport;
-  private final Mesh mesh;
+  private final Connector connector;
   private final Watchdog watchdog;
   private final @Nullable Listener listener;
   private final Map<String, Channel> channels = new ConcurrentHashMap<>();
@@ -63,18 +65,21 @@ public final class Peers implements AutoCloseable {
     this.cluster = settings.cluster();
     this.transport = transport;
     this.ownsTransport = ownsTransport;
-    this.mesh = new Mesh(settings, transport);
+    this.connector =
+        cluster.isClient() ? new ClusterClient(settings, transport) : new Mesh(settings, transport);
     this.listener =
-        cluster.isClient() ? null : transport.listen(cluster.listenAddress(), mesh::accept);
+        connector instanceof Mesh mesh
+            ? transport.listen(cluster.listenAddress(), mesh::accept)
+            : null;
     this.watchdog = new Watchdog(cluster.self(), transport.executor(), settings.timeout());
     // Other transports may run in virtual time.
     if (transport instanceof TcpTransport || transport instanceof InProcessTransport) {
       watchdog.start(() -> {
         closed.set(true);
-        mesh.closeChannels();
+        connector.closeChannels();
       });
     }
-    transport.executor().execute(mesh::start);
+    transport.executor().execute(connector::start);
   }
 
   /**
@@ -105,7 +110,7 @@ public final class Peers implements AutoCloseable {
 
   /** {@return the name and the incarnation of this node} */
   public PeerId self() {
-    return mesh.self();
+    return connector.self();
   }
 
   /** {@return the transport, which has one thread} */
@@ -130,7 +135,7 @@ public final class Peers implements AutoCloseable {
       throw new IllegalArgumentException("name=" + name + " is the name of this node");
     }
     Objects.requireNonNull(address, "address");
-    execute(() -> mesh.add(name, address));
+    changeMesh(mesh -> mesh.add(name, address));
   }
 
   /**
@@ -140,7 +145,7 @@ public final class Peers implements AutoCloseable {
    */
   public void remove(String name) {
     Objects.requireNonNull(name, "name");
-    execute(() -> mesh.remove(name));
+    changeMesh(mesh -> mesh.remove(name));
   }
 
   /**
@@ -154,7 +159,31 @@ public final class Peers implements AutoCloseable {
     if (id == 0) {
       throw new IllegalArgumentException("id=0, which stands for no id");
     }
-    execute(() -> mesh.setClusterId(id));
+    changeMesh(mesh -> mesh.setClusterId(id));
+  }
+
+  /**
+   * Tells clients that {@linkplain PeersBuilder#discover discover} a service which cluster this
+   * member belongs to. Call it before you register the service's channels, and after each change.
+   *
+   * @param service the name of the service; several can share these peers
+   * @param view the cluster as this member knows it
+   * @throws IllegalStateException if this is a client
+   */
+  public void advertise(String service, ClusterView view) {
+    Mesh mesh = mesh();
+    Cluster.requireName("service", service);
+    Objects.requireNonNull(view, "view");
+    boolean unused = tryExecute(() -> mesh.advertise(service, view));
+  }
+
+  /**
+   * {@return why this client uses no cluster: its seeds disagree, or its cluster was replaced}
+   * Calls should fail meanwhile. Always empty for a member.
+   */
+  public Optional<String> conflict() {
+    return Optional.ofNullable(
+        connector instanceof ClusterClient client ? client.conflict() : null);
   }
 
   /**
@@ -179,12 +208,12 @@ public final class Peers implements AutoCloseable {
     } else if (channels.putIfAbsent(name, channel) != null) {
       throw new IllegalStateException(this + " has a channel named " + name + " already");
     }
-    execute(() -> mesh.open(channel));
+    execute(() -> connector.open(channel));
     return channel;
   }
 
   private void unregister(Channel channel) {
-    boolean unused = tryExecute(() -> mesh.close(channel));
+    boolean unused = tryExecute(() -> connector.close(channel));
     channels.remove(channel.name);
   }
 
@@ -222,7 +251,7 @@ public final class Peers implements AutoCloseable {
   /** Hands all messages to the network. Call it once after a batch of messages. */
   public void flush() {
     requireLoop();
-    mesh.flush();
+    connector.flush();
   }
 
   /**
@@ -251,7 +280,7 @@ public final class Peers implements AutoCloseable {
 
   /** {@return the state of the connection with each other member, sorted by name} */
   public List<PeerStatus> status() {
-    List<PeerStatus> members = mesh.status();
+    List<PeerStatus> members = connector.status();
     if (!watchdog.isBlocked()) {
       return members;
     }
@@ -287,6 +316,19 @@ public final class Peers implements AutoCloseable {
     return text.toString();
   }
 
+  private Mesh mesh() {
+    if (connector instanceof Mesh mesh) {
+      return mesh;
+    }
+    throw new IllegalStateException(
+        this + " is a client, which learns its members from the cluster");
+  }
+
+  private void changeMesh(Consumer<Mesh> change) {
+    Mesh mesh = mesh();
+    execute(() -> change.accept(mesh));
+  }
+
   private void execute(Runnable task) {
     if (closed.get() || !tryExecute(task)) {
       throw new IllegalStateException(this + " is closed");
@@ -316,7 +358,7 @@ public final class Peers implements AutoCloseable {
     if (listener != null) {
       listener.close();
     }
-    boolean reachesLoop = tryExecute(mesh::close);
+    boolean reachesLoop = tryExecute(connector::close);
     if (ownsTransport) {
       transport.close();
     }

@@ -23,6 +23,7 @@ public final class PeersBuilder {
 
   private final Cluster cluster;
   private @Nullable Transport transport;
+  private String service = "";
   private UnaryOperator<TcpTransportBuilder> tcp = UnaryOperator.identity();
   private Duration timeout = Hello.DEFAULT_TIMEOUT;
   private long maxUnsentBytes = 128 << 20;
@@ -125,6 +126,19 @@ public final class PeersBuilder {
   }
 
   /**
+   * Makes a client discover the members of a service, and pin its cluster id. By default, a client
+   * connects only to its seeds.
+   *
+   * @param service the name under which the members {@linkplain Peers#advertise advertise} their
+   *     cluster; has no effect on a member
+   * @return this builder
+   */
+  public PeersBuilder discover(String service) {
+    this.service = Cluster.requireName("service", service);
+    return this;
+  }
+
+  /**
    * Listens and begins to connect.
    *
    * @return the peers, which must be closed
@@ -134,7 +148,7 @@ public final class PeersBuilder {
     RandomGenerator source =
         random != null ? random : new SplittableRandom(new SecureRandom().nextLong());
     PeerSettings settings =
-        new PeerSettings(cluster, timeout, maxUnsentBytes, administrators, source);
+        new PeerSettings(cluster, service, timeout, maxUnsentBytes, administrators, source);
     if (transport != null) {
       return new Peers(settings, transport, false);
     }

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -127,6 +128,11 @@ public final class Caller {
     generation++;
     admit();
     session.reset();
+  }
+
+  /** Returns why the client can use no group, if so. */
+  public Optional<String> conflict() {
+    return route.conflict();
   }
 
   /** Describes the group. */
@@ -292,6 +298,12 @@ public final class Caller {
   public boolean hasOpenCommands() {
     return !added.isEmpty()
         || timeouts.countOpen(call -> ((ClientCall) call).kind == Request.Kind.SESSION) > 0;
+  }
+
+  /** Fails the open calls without waiting for their timeouts. Called in the event loop. */
+  void failAll(String reason) {
+    admit();
+    timeouts.open().forEach(call -> ((ClientCall) call).fail(reason));
   }
 
   /** Fails all calls. Called in the event loop, or after it has ended. */

@@ -94,6 +94,12 @@ final class ClientCall implements Timeouts.Call {
     return () -> {};
   }
 
+  /** Fails the call because its group cannot be used. */
+  void fail(String reason) {
+    result.completeExceptionally(
+        maybeExecuted() ? new UnknownOutcomeException(reason) : new NoLeaderException(reason));
+  }
+
   /** Fails the call because its client has ended. */
   void abort(String reason) {
     result.completeExceptionally(

@@ -1,13 +1,11 @@
 package io.ashlar.raft.client;
 
-import io.ashlar.network.Addresses;
 import io.ashlar.network.peer.Audience;
 import io.ashlar.network.peer.Channel;
 import io.ashlar.network.peer.PeerHandler;
 import io.ashlar.network.peer.PeerId;
 import io.ashlar.network.peer.PeerStatus;
 import io.ashlar.network.peer.Peers;
-import io.ashlar.raft.core.Member;
 import io.ashlar.raft.wire.Announcement;
 import io.ashlar.raft.wire.EngineMessage;
 import io.ashlar.raft.wire.MessageFormat;
@@ -16,13 +14,12 @@ import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.Response;
 import io.ashlar.resilience.concurrent.CallbackExecutor;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
@@ -37,9 +34,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connections of a client outside the group.
  *
- * <p>The client connects to every member that it learns of. Members announce their leader, and
+ * <p>Its {@link Peers} connect to the members of one group. Members announce their leader, and
  * requests go to the leader of the newest term. If the client cannot reach it, they go to a member
- * that can, which forwards them.
+ * that can, which forwards them. Administrative requests go to any member that admits this client
+ * as an administrator.
  *
  * <p>Confined to the event loop, except where {@link Route} says otherwise.
  */
@@ -62,19 +60,19 @@ public final class RemoteRoute implements Route {
   /** The last announcement of each connected member. Read by any thread. */
   private final SortedMap<String, Announcement> views = new ConcurrentSkipListMap<>();
 
-  /** The members that were announced and are not configured. */
-  private final Map<String, String> discovered = new TreeMap<>();
-
   /** Opened by the first administrative request, because most clients have no permission. */
   private @Nullable Channel adminChannel;
 
-  private final Set<String> adminConnections = new HashSet<>();
+  private final Set<String> adminConnections = new LinkedHashSet<>();
 
   /** The member that gets the requests, or empty. */
   private String target = "";
 
-  /** That of the last target's group, or 0. */
-  private long clusterId;
+  /**
+   * The id of the group, or 0. It changes only if the client follows a replacement. Read by any
+   * thread.
+   */
+  private volatile long clusterId;
 
   /** Connects to the members, over peers that this route owns. */
   public RemoteRoute(
@@ -108,6 +106,7 @@ public final class RemoteRoute implements Route {
   private void check() {
     callbacks.check();
     caller.sweep();
+    peers.conflict().ifPresent(conflict -> caller.failAll(conflict + ". " + describe()));
     pump();
   }
 
@@ -130,7 +129,7 @@ public final class RemoteRoute implements Route {
   public boolean isReady(Request.Kind kind) {
     if (target.isEmpty()) {
       return false;
-    } else if (kind.isAdministrative() && !adminConnections.contains(target)) {
+    } else if (kind.isAdministrative() && adminTarget().isEmpty()) {
       return isDenied();
     }
     return peers.unsentBytes(target, channel) < MAX_UNSENT_BYTES;
@@ -142,19 +141,33 @@ public final class RemoteRoute implements Route {
           peers.register(Announcement.ADMIN_CHANNEL, Audience.CLIENTS, new Handler(true));
     }
     return peers.status(adminChannel).stream()
-        .anyMatch(link -> link.name().equals(target) && link.state().contains("administration"));
+        .filter(link -> views.containsKey(link.name()))
+        .allMatch(link -> link.state().contains("administration"));
+  }
+
+  /**
+   * Prefers the oldest connection, so that a backup stays with the member that has its snapshot.
+   */
+  private Optional<String> adminTarget() {
+    return adminConnections.stream()
+        .filter(name -> {
+          Announcement view = views.get(name);
+          return view != null && !view.leader().isEmpty();
+        })
+        .findFirst();
   }
 
   @Override
   public void send(Request.Kind kind, byte[] bytes, Consumer<Reply> onReply) {
     Channel used = kind.isAdministrative() ? Objects.requireNonNull(adminChannel) : channel;
-    if (kind.isAdministrative() && !adminConnections.contains(target)) {
+    if (kind.isAdministrative() && adminTarget().isEmpty()) {
       String reason =
-          target + " permits administration only over loopback or with a listed certificate";
+          "the members permit administration only over loopback or with a listed certificate";
       caller.schedule(() -> onReply.accept(Reply.of(Reply.Status.REJECTED, reason)), 0);
     } else {
+      String member = kind.isAdministrative() ? adminTarget().orElseThrow() : target;
       peers.send(
-          target, used, ByteBuffer.wrap(outstanding.add(target, kind, bytes, onReply).toBytes()));
+          member, used, ByteBuffer.wrap(outstanding.add(member, kind, bytes, onReply).toBytes()));
     }
   }
 
@@ -177,6 +190,7 @@ public final class RemoteRoute implements Route {
   @Override
   public String describe() {
     StringBuilder text = new StringBuilder(caller.settings().name());
+    text.append(clusterId == 0 ? "" : ", cluster id %016x".formatted(clusterId));
     for (PeerStatus link : peers.status(channel)) {
       Announcement view = views.get(link.name());
       text.append("\n  ").append(link).append(view == null ? "" : ": " + view.summary());
@@ -184,6 +198,11 @@ public final class RemoteRoute implements Route {
     return text.indexOf("no channel for clients") < 0
         ? text.toString()
         : text + "\n  Members need RaftNodeBuilder.serveClients()";
+  }
+
+  @Override
+  public Optional<String> conflict() {
+    return peers.conflict();
   }
 
   private void chooseTarget() {
@@ -202,7 +221,7 @@ public final class RemoteRoute implements Route {
       outstanding.abandon(peer -> true, "the leader has changed");
     }
     Announcement chosen = views.get(target);
-    long id = chosen == null ? 0 : chosen.membership().clusterId();
+    long id = chosen == null ? 0 : chosen.clusterId();
     if (id != 0 && id != clusterId) {
       if (clusterId != 0) {
         caller.beginGeneration();
@@ -210,26 +229,6 @@ public final class RemoteRoute implements Route {
       clusterId = id;
     }
     wake();
-  }
-
-  /** Follows the membership, so that the client outlives all members that it was given. */
-  private void discover(String from, Announcement view) {
-    Set<String> names = new HashSet<>();
-    for (Member member : view.membership().members()) {
-      names.add(member.name());
-      if (!peers.cluster().members().containsKey(member.name())
-          && !member.address().equals(discovered.put(member.name(), member.address()))) {
-        peers.add(member.name(), Addresses.parse(member.address()));
-      }
-    }
-    if (view.leader().equals(from)) {
-      for (String name : List.copyOf(discovered.keySet())) {
-        if (!names.contains(name) && !name.equals(from)) {
-          discovered.remove(name);
-          peers.remove(name);
-        }
-      }
-    }
   }
 
   /** Waits a moment for open commands, and disconnects. Called by any thread. */
@@ -266,7 +265,7 @@ public final class RemoteRoute implements Route {
         outstanding.complete(peer.name(), response);
       } else if (message instanceof Announcement view && !closing.get()) {
         views.put(peer.name(), view);
-        discover(peer.name(), view);
+
         chooseTarget();
       }
     }

@@ -2,6 +2,7 @@ package io.ashlar.raft.client;
 
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The way from a {@link Caller} to the group. Confined to the event loop. */
@@ -24,4 +25,9 @@ public interface Route {
 
   /** Describes the group as seen from here. Called by any thread. */
   String describe();
+
+  /** Returns why the client can use no group, if so. Called by any thread. */
+  default Optional<String> conflict() {
+    return Optional.empty();
+  }
 }

@@ -97,6 +97,12 @@ public final class Timeouts {
     return calls.stream().map(Timed::call).filter(condition).count();
   }
 
+  /** Returns a copy of the calls that are not complete. */
+  List<Call> open() {
+    removeDone();
+    return calls.stream().map(Timed::call).toList();
+  }
+
   /** Releases completed calls and their results. */
   public void removeDone() {
     calls.removeIf(timed -> timed.call.isDone());

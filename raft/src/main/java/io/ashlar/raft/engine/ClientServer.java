@@ -3,6 +3,7 @@ package io.ashlar.raft.engine;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.peer.Audience;
 import io.ashlar.network.peer.Channel;
+import io.ashlar.network.peer.ClusterView;
 import io.ashlar.network.peer.PeerHandler;
 import io.ashlar.network.peer.PeerId;
 import io.ashlar.network.peer.Peers;
@@ -14,7 +15,9 @@ import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.Response;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,7 +38,7 @@ final class ClientServer {
   private final Runnable onRead;
   private final List<Handler> handlers = List.of(new Handler(false), new Handler(true));
   private final Set<String> clients = new TreeSet<>();
-  private Announcement announced = new Announcement(0, "", "", Membership.NONE);
+  private Announcement announced = new Announcement(0, "", "", 0);
   private long openBytes;
 
   ClientServer(Peers peers, Requests requests, Runnable onRead) {
@@ -59,6 +62,14 @@ final class ClientServer {
       announced = next;
       clients.forEach(client -> handlers.get(0).send(client, next));
     }
+  }
+
+  /** Tells clients the id and the members of the group. */
+  void advertise(Membership membership, long index) {
+    Map<String, String> addresses = new HashMap<>();
+    membership.members().forEach(member -> addresses.put(member.name(), member.address()));
+    peers.advertise(
+        Announcement.SERVICE, new ClusterView(membership.clusterId(), index, addresses));
   }
 
   void close() {

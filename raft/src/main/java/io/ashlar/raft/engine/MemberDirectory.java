@@ -69,6 +69,9 @@ record MemberDirectory(
               + own,
           null);
     }
+    if (!Files.exists(own)) {
+      requireMayStartEmpty(settings.cluster()); // before any file exists that would block a restore
+    }
     try {
       return read(settings, own, !Files.exists(aside));
     } catch (CorruptionException e) {
@@ -105,6 +108,9 @@ record MemberDirectory(
       } else if (Files.exists(own.resolve(SNAPSHOTS))) {
         throw new CorruptionException("the log in " + own + " is missing");
       }
+      if (storage.stored().snapshotIndex() == 0 && storage.stored().entries().isEmpty()) {
+        requireMayStartEmpty(settings.cluster());
+      }
       MemberRecord record =
           (stored != null ? stored : newRecord(settings)).withStart(settings.random().nextLong());
       storage.write(record);
@@ -118,6 +124,14 @@ record MemberDirectory(
     } catch (Throwable e) {
       storage.close();
       throw e;
+    }
+  }
+
+  private static void requireMayStartEmpty(Cluster cluster) {
+    if (cluster.members().size() == 1 && !cluster.bootstraps()) {
+      throw new IllegalStateException(
+          cluster.self()
+              + " has an empty directory and lists only itself. If it has lost its disk, list the other members. To found a new cluster, set the bootstrap option (Cluster.withBootstrap)");
     }
   }
 

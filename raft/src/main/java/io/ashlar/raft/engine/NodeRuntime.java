@@ -110,7 +110,9 @@ public final class NodeRuntime {
 
   /** With an emptied directory, such a member would found a second group. */
   private void warnIfAlone(List<String> members) {
-    if (members.size() > 1 && settings.founders().equals(List.of(name))) {
+    if (members.size() > 1
+        && (settings.cluster().bootstraps() || settings.isInMemory())
+        && settings.founders().equals(List.of(name))) {
       LOG.atWarn()
           .addKeyValue("name", settings.label())
           .log(

@@ -231,6 +231,7 @@ final class RaftEngine implements Network.Inputs {
     guarded(() -> {
       network.open();
       if (settings.servesClients()) {
+        clients.advertise(core.membership(), core.membershipIndex());
         clients.open();
       }
       snapshots.begin();
@@ -306,7 +307,7 @@ final class RaftEngine implements Network.Inputs {
               core.term(),
               description.reachableLeader(),
               description.summary(),
-              core.membership()));
+              core.membership().clusterId()));
     }
   }
 
@@ -382,6 +383,9 @@ final class RaftEngine implements Network.Inputs {
   private void noteMembership() {
     if (membership != core.membership()) {
       membership = core.membership();
+      if (settings.servesClients()) {
+        clients.advertise(membership, core.membershipIndex());
+      }
       network.announce();
       peersChanged();
       publishMembers();

@@ -1,6 +1,7 @@
 package io.ashlar.raft.map;
 
 import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.raft.RaftException;
 import io.ashlar.raft.client.Caller;
 import io.ashlar.raft.wire.Fields;
 import io.ashlar.resilience.Deadline;
@@ -72,7 +73,8 @@ public final class Watch implements AutoCloseable {
       } else if (reply != null && end == null) {
         decode(Fields.input(reply));
       } else if (failure instanceof IllegalArgumentException
-          || failure instanceof IllegalStateException) {
+          || failure instanceof IllegalStateException
+          || (failure instanceof RaftException && caller.conflict().isPresent())) {
         end = (RuntimeException) failure;
       }
       ready = queue.isEmpty() && end == null ? null : signal;

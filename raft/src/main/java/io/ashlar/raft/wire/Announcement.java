@@ -2,7 +2,6 @@ package io.ashlar.raft.wire;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
-import io.ashlar.raft.core.Membership;
 import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 
@@ -12,10 +11,13 @@ import java.util.function.IntFunction;
  * @param term the member's term
  * @param leader the name of a leader that the member can reach, or empty
  * @param summary who leads, or why no member does
- * @param membership the members with their addresses
+ * @param clusterId the id of the group, or 0
  */
-public record Announcement(long term, String leader, String summary, Membership membership)
+public record Announcement(long term, String leader, String summary, long clusterId)
     implements EngineMessage {
+  /** The name under which members advertise their group to clients. */
+  public static final String SERVICE = "raft";
+
   /** The channel of outside clients. */
   public static final String CLIENT_CHANNEL = "raft-client";
 
@@ -33,13 +35,12 @@ public record Announcement(long term, String leader, String summary, Membership 
     out.writeLong(term);
     out.writeText(leader);
     out.writeText(summary);
-    out.writeArray(membership.encode());
+    out.writeLong(clusterId);
     target.apply(out.size()).put(out.array(), 0, out.size());
   }
 
   static Announcement decode(ByteBuffer body) {
     ByteInput in = Fields.input(Fields.rest(body));
-    return new Announcement(
-        in.readLong(), Fields.text(in), Fields.text(in), Fields.membership(Fields.array(in)));
+    return new Announcement(in.readLong(), Fields.text(in), Fields.text(in), in.readLong());
   }
 }

@@ -1,7 +1,10 @@
 package io.ashlar.raft.wire;
 
+import io.ashlar.network.Addresses;
+import io.ashlar.network.Cluster;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
 
 /**
  * An operator's request to the leader. It is idempotent: the client repeats it until the committed
@@ -46,12 +49,27 @@ public record Change(
   public static Change decode(byte[] bytes) {
     ByteInput in = Fields.input(bytes);
     Type type = Fields.constant(Type.values(), in.readByte());
-    return new Change(
-        type,
-        Fields.text(in),
-        Fields.text(in),
-        Fields.text(in),
-        in.readVarint(),
-        in.readByte() != 0);
+    Change change =
+        new Change(
+            type,
+            Fields.text(in),
+            Fields.text(in),
+            Fields.text(in),
+            in.readVarint(),
+            in.readByte() != 0);
+    try {
+      // A malformed member would stop every node that tries to connect to it.
+      Cluster.requireName("name", change.name);
+      if (!change.replaces.isEmpty()) {
+        Cluster.requireName("replaces", change.replaces);
+      }
+      if ((type == Type.ADD_VOTER || type == Type.ADD_LEARNER)
+          && !Addresses.format(Addresses.parse(change.address)).equals(change.address)) {
+        throw new CodecException("the address of " + change.name + " is malformed");
+      }
+    } catch (IllegalArgumentException e) {
+      throw new CodecException("a membership change names a malformed member", e);
+    }
+    return change;
   }
 }

@@ -81,6 +81,8 @@ class CoordinationExampleTest {
   /** A new group gives out the same ids of sessions and leases, and the same revisions, again. */
   @Test
   void clientThatOutlivesItsGroupLosesItsLeasesAndWatches() {
+    map.close();
+    map = ReplicatedMap.connect(Cluster.ofClient(members).withFollowReplacement());
     Lease old = map.lease(Duration.ofHours(1));
     map.put("key", ONE);
     Watch watch = map.watch("", map.list("").revision());
@@ -139,14 +141,13 @@ class CoordinationExampleTest {
   @Test
   void sizesAreLimited() {
     ReplicatedMap inside = ReplicatedMap.of(node.client());
-    inside.put("large", new byte[5 << 20]);
+    inside.put("large", new byte[990_000]);
 
     assertThatThrownBy(() -> map.put("key", new byte[1 << 20]))
         .hasMessageContaining("must be from 1 to 1000000");
-    assertThatThrownBy(() -> map.get("large"))
-        .hasMessageContaining("exceeds the maximum of 1000000");
-    assertThatThrownBy(() -> inside.append("large", new byte[5 << 20]))
-        .hasMessageContaining("would exceed");
+    assertThat(map.get("large")).hasSize(990_000);
+    assertThatThrownBy(() -> inside.append("large", new byte[990_000]))
+        .hasMessageContaining("must be from 0 to 990000");
     assertThatThrownBy(() -> map.lease(Duration.ZERO)).hasMessageContaining("timeToLive=PT0S");
     assertThatThrownBy(() -> map.watch("", -1)).hasMessageContaining("afterRevision=-1");
     inside.close();

@@ -145,8 +145,8 @@ class MessageFormatTest {
 
   @Test
   void rejectsOtherVersions() {
-    assertThatThrownBy(() -> Handshake.decode(new byte[] {4}))
-        .hasMessage("version 4 of the raft protocol was offered, 3 is supported");
+    assertThatThrownBy(() -> Handshake.decode(new byte[] {5}))
+        .hasMessage("version 5 of the raft protocol was offered, 4 is supported");
   }
 
   private static byte[] encode(MessageWriter writer, Message message) {

@@ -95,6 +95,7 @@ class AshlarClusterAutoConfiguration {
           Cluster.of(properties.self(), properties.members().toArray(String[]::new))
               .withName(properties.name())
               .withDirectory(Path.of(properties.directory()));
+      cluster = properties.bootstrap() ? cluster.withBootstrap() : cluster;
       Cluster listening =
           Optional.ofNullable(properties.listenAddress())
               .map(cluster::withListenAddress)

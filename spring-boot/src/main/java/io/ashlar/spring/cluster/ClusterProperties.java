@@ -18,6 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param electionTimeout Time without a leader after which members elect one. Default: 1 second.
  * @param timeout Time for a call, unless the caller's deadline is shorter. Default: 10 seconds.
  * @param serveClients Whether clients outside the group may connect.
+ * @param bootstrap Whether a member that lists only itself may found a group in an empty directory.
  */
 @ConfigurationProperties(prefix = "ashlar.cluster", ignoreUnknownFields = false)
 record ClusterProperties(
@@ -29,4 +30,5 @@ record ClusterProperties(
     @Nullable String sslBundle,
     @Nullable Duration electionTimeout,
     @Nullable Duration timeout,
-    boolean serveClients) {}
+    boolean serveClients,
+    boolean bootstrap) {}

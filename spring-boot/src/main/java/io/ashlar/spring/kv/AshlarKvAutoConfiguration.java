@@ -81,6 +81,8 @@ class AshlarKvAutoConfiguration {
     Cluster cluster =
         (self == null ? Cluster.ofClient(members) : Cluster.of(self, members))
             .withName(properties.name());
+    cluster = properties.bootstrap() ? cluster.withBootstrap() : cluster;
+    cluster = properties.followReplacement() ? cluster.withFollowReplacement() : cluster;
     cluster =
         Optional.ofNullable(properties.directory())
             .map(Path::of)

@@ -10,7 +10,7 @@ import org.springframework.util.unit.DataSize;
 /**
  * The properties of this instance as a node or a client of the key-value store.
  *
- * @param members The nodes, each as name=host:port.
+ * @param members The nodes, each as name=host:port. A client needs no names.
  * @param self Name of this node. Without it, this instance is a client and holds no data.
  * @param name Name of the cluster.
  * @param directory Directory of this node. Without it, all buckets are in memory.
@@ -19,6 +19,8 @@ import org.springframework.util.unit.DataSize;
  * @param timeout Time for a call, unless the caller's deadline is shorter. Default: 3 seconds.
  * @param memory Budget for calls, messages and buckets in memory. Default: a quarter of the heap.
  * @param serveClients Whether clients may connect to this node.
+ * @param bootstrap Whether a node that lists only itself may found a cluster in an empty directory.
+ * @param followReplacement Whether a client switches to a new cluster that has replaced its own.
  */
 @ConfigurationProperties(prefix = "ashlar.kv", ignoreUnknownFields = false)
 record KvProperties(
@@ -30,4 +32,6 @@ record KvProperties(
     @Nullable String sslBundle,
     @Nullable Duration timeout,
     @Nullable DataSize memory,
-    boolean serveClients) {}
+    boolean serveClients,
+    boolean bootstrap,
+    boolean followReplacement) {}

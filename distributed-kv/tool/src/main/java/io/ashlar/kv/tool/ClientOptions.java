@@ -5,6 +5,8 @@ import io.ashlar.network.Cluster;
 import io.ashlar.network.Tls;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options by which a command reaches a cluster. */
@@ -12,11 +14,17 @@ final class ClientOptions {
   @Option(
       names = "--members",
       required = true,
-      description = "Some nodes, as a=host1:7000,b=host2:7000.")
+      description = "Some nodes, as host1:7000,host2:7000.")
   String members = "";
 
   @Option(names = "--cluster", description = "The name of the cluster. Default: default.")
   String name = "default";
+
+  @Option(
+      names = "--cluster-id",
+      paramLabel = "HEX",
+      description = "Makes a client ignore nodes with another cluster id.")
+  Optional<String> id = Optional.empty();
 
   @Option(
       names = "--tls",
@@ -26,7 +34,9 @@ final class ClientOptions {
   Path[] tls = {};
 
   KvClient connect() {
-    Cluster cluster = Cluster.ofClient(members).withName(name);
+    Cluster seeds = Cluster.ofClient(members).withName(name);
+    Cluster cluster =
+        id.map(HexFormat::fromHexDigitsToLong).map(seeds::withExpectedId).orElse(seeds);
     return KvClient.builder(
             tls.length == 0
                 ? cluster

@@ -152,6 +152,7 @@ public final class KvTool {
     try (KvClient client = cluster.connect()) {
       ClusterStatus status = client.status();
       out.println(status);
+      out.printf("cluster id %016x%n", status.clusterId());
       return status.isHealthy() ? 0 : 1;
     }
   }

@@ -34,6 +34,7 @@ final class ServerConfig {
               "members",
               "cluster",
               "directory",
+              "bootstrap",
               "listen",
               "http",
               "partitions",
@@ -87,6 +88,14 @@ final class ServerConfig {
         .orElseThrow(() -> invalid(key + " is required"));
   }
 
+  private boolean flag(String key) {
+    String value = optional(key).orElse("false");
+    if (!value.matches("true|false")) {
+      throw invalid(key + "=" + value + ", must be true or false");
+    }
+    return value.equals("true");
+  }
+
   private Optional<Long> number(String key) {
     return optional(key)
         .map(value -> {
@@ -121,6 +130,7 @@ final class ServerConfig {
         required("directory").equals("none")
             ? cluster
             : cluster.withDirectory(Path.of(required("directory")));
+    cluster = flag("bootstrap") ? cluster.withBootstrap() : cluster;
     cluster = optional("listen").map(cluster::withListenAddress).orElse(cluster);
     if (values.keySet().stream().anyMatch(key -> key.startsWith("tls-"))) {
       Tls identity =

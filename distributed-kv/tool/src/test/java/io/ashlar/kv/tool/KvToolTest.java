@@ -123,7 +123,12 @@ class KvToolTest {
 
   @Test
   void nodeJoinsAndLeaves() throws Exception {
-    serve("self=a", "members=" + a, "directory=" + directory.resolve("a"), "store-memory=8MiB");
+    serve(
+        "self=a",
+        "members=" + a,
+        "directory=" + directory.resolve("a"),
+        "store-memory=8MiB",
+        "bootstrap=true");
     serve(
         "self=b",
         "members=" + a + "," + b,

@@ -13,6 +13,7 @@ final class Master implements Node {
   Master(Settings settings) {
     Cluster cluster =
         Cluster.of(settings.text("NODE"), settings.text("MASTERS"))
+            .withBootstrap()
             .withDirectory(settings.directory());
     Namespace namespace = new Namespace();
     raft =

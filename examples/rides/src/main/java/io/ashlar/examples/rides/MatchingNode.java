@@ -51,6 +51,7 @@ final class MatchingNode implements Node, Dispatch {
     prices = new Prices(locations, clock);
     Cluster cluster =
         Cluster.of(settings.text("NODE"), settings.text("MEMBERS"))
+            .withBootstrap()
             .withDirectory(settings.directory());
     MapStateMachine state = new MapStateMachine();
     raft = RaftNode.builder(cluster).stateMachine(state).timeout(settings.timeout()).build();

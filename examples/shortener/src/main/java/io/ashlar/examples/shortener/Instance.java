@@ -51,7 +51,9 @@ final class Instance implements Node {
   Instance(Settings settings) {
     String name = settings.text("NODE");
     Cluster cluster =
-        Cluster.of(name, settings.text("MEMBERS")).withDirectory(settings.directory());
+        Cluster.of(name, settings.text("MEMBERS"))
+            .withBootstrap()
+            .withDirectory(settings.directory());
     String host = requireNonNull(cluster.members().get(name)).getHostString();
     URI publicUrl = publicUrl(settings);
     Duration timeout = settings.timeout();

@@ -4,7 +4,9 @@ import io.ashlar.network.Cluster;
 import io.ashlar.network.Tls;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options that describe a group. */
@@ -12,11 +14,17 @@ final class ClusterOptions {
   @Option(
       names = "--members",
       required = true,
-      description = "The members, as a=host1:7100,b=host2:7100.")
+      description = "The members, as a=host1:7100,b=host2:7100. A client needs no names.")
   String members = "";
 
   @Option(names = "--cluster", description = "The name of the group. Default: default.")
   String name = "default";
+
+  @Option(
+      names = "--cluster-id",
+      paramLabel = "HEX",
+      description = "Makes a client ignore nodes with another cluster id.")
+  Optional<String> id = Optional.empty();
 
   @Option(
       names = "--tls",
@@ -27,7 +35,8 @@ final class ClusterOptions {
   List<Path> tls = new ArrayList<>();
 
   Cluster ofClient() {
-    return complete(Cluster.ofClient(members));
+    Cluster seeds = complete(Cluster.ofClient(members));
+    return id.map(HexFormat::fromHexDigitsToLong).map(seeds::withExpectedId).orElse(seeds);
   }
 
   Cluster ofMember(String self, Path directory) {

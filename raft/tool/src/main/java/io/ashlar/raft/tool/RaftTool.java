@@ -105,8 +105,13 @@ public final class RaftTool {
               names = "--administrators",
               defaultValue = "",
               description = "Certificate names that may administer remotely.")
-          String administrators) {
-    Cluster cluster = group.ofMember(self, directory);
+          String administrators,
+      @Option(
+              names = "--bootstrap",
+              description = "Lets a member that lists only itself found a new group.")
+          boolean bootstraps) {
+    Cluster member = group.ofMember(self, directory);
+    Cluster cluster = bootstraps ? member.withBootstrap() : member;
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
     try (RaftNode node =
         RaftNode.builder(listen.map(cluster::withListenAddress).orElse(cluster))

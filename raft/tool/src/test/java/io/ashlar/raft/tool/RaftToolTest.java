@@ -90,6 +90,7 @@ class RaftToolTest {
                 "server",
                 "--self",
                 name,
+                "--bootstrap",
                 "--members",
                 members,
                 "--directory",
@@ -177,7 +178,7 @@ class RaftToolTest {
 
   @Test
   void watchWithoutTlsPrintsADeletion() {
-    Cluster cluster = Cluster.of("a", a).withDirectory(directory.resolve("a"));
+    Cluster cluster = Cluster.of("a", a).withBootstrap().withDirectory(directory.resolve("a"));
     try (RaftNode node =
         RaftNode.builder(cluster).stateMachine(new MapStateMachine()).serveClients().build()) {
       ReplicatedMap map = ReplicatedMap.of(node.client());

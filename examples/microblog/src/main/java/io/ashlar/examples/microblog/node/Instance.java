@@ -92,7 +92,9 @@ public final class Instance implements Node {
     name = settings.text("NODE");
     timeouts = new Timeouts(settings.timeout());
     Cluster cluster =
-        Cluster.of(name, settings.text("MEMBERS")).withDirectory(settings.directory());
+        Cluster.of(name, settings.text("MEMBERS"))
+            .withBootstrap()
+            .withDirectory(settings.directory());
     String host = requireNonNull(cluster.members().get(name)).getHostString();
     int port = settings.number("PORT", 8080, 65_534);
     boolean allowsFaults = settings.choice("FAULTS", Switch.OFF) == Switch.ON;

@@ -16,7 +16,8 @@ final class Registry {
 
   /** Runs the member. The arguments are its address and its directory. */
   public static void main(String[] arguments) throws InterruptedException {
-    Cluster cluster = Cluster.of("registry", arguments[0]).withDirectory(Path.of(arguments[1]));
+    Cluster cluster =
+        Cluster.of("registry", arguments[0]).withBootstrap().withDirectory(Path.of(arguments[1]));
     try (RaftNode node =
         RaftNode.builder(cluster).stateMachine(new MapStateMachine()).serveClients().build()) {
       LoggerFactory.getLogger(Registry.class).info("{} is running", node);

@@ -137,7 +137,9 @@ final class ModuleWorkload implements AutoCloseable {
 
   private void addCluster(Path data) {
     Cluster group =
-        Cluster.of("a", "a=localhost:" + FreePorts.next()).withDirectory(data.resolve("raft"));
+        Cluster.of("a", "a=localhost:" + FreePorts.next())
+            .withBootstrap()
+            .withDirectory(data.resolve("raft"));
     RaftNode raft = own(RaftNode.builder(group).stateMachine(new MapStateMachine()).build());
     Coordinator coordinator = own(RaftCoordinator.of(ReplicatedMap.of(raft.client())));
     KvNode kv =

@@ -1,0 +1,437 @@
+package io.ashlar.network.peer;
+
+import io.ashlar.network.Addresses;
+import io.ashlar.network.Cluster;
+import io.ashlar.network.Transport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections of a client. It finds its cluster in four steps:
+ *
+ * <ol>
+ *   <li>It dials its seeds. Each node responds with its name and its {@link ClusterView}.
+ *   <li>When all seeds have responded or failed, it pins their cluster id. If they disagree, it
+ *       pins nothing and reports a conflict.
+ *   <li>It opens its channels on one connection with each node of that id. Other nodes never see a
+ *       request.
+ *   <li>It dials the advertised address of each member that no seed has led to, and follows later
+ *       views.
+ * </ol>
+ *
+ * <p>Seeds are dialled for the client's whole life, so it finds a cluster whose members have all
+ * moved. Confined to the event loop, except where a field says otherwise.
+ */
+final class ClusterClient implements Connector {
+  private static final int MAX_LOG_LINES = 32;
+
+  /** How long a silent seed can delay the start: about 0.75 seconds with the default timeout. */
+  private static final int SEED_GRACE_CHECKS = 3;
+
+  /**
+   * How often a client without members redials its seeds, so that a load balancer picks another
+   * node.
+   */
+  private static final int REDIAL_CHECKS = 8;
+
+  /** The view of every node for a client that discovers no service. */
+  private static final ClusterView ANY_CLUSTER = new ClusterView(-1, 0, Map.of());
+
+  /** One address, and the node that has responded there. */
+  private static final class Endpoint {
+    final Member dialer;
+    final boolean isSeed;
+
+    /** The name of the last node that has responded, or else the expected one. */
+    String name;
+
+    /** The view on the current connection, or null. */
+    @Nullable ClusterView view;
+
+    /**
+     * The cluster id that was last seen here. It outlasts a deliberate redial, but not a failure.
+     */
+    long clusterId;
+
+    /** Whether a node has responded, or an attempt has failed. */
+    boolean isSettled;
+
+    /** Whether the channels are open on its connection. */
+    boolean isActive;
+
+    Endpoint(Member dialer, boolean isSeed) {
+      this.dialer = dialer;
+      this.isSeed = isSeed;
+      this.name = dialer.name;
+    }
+  }
+
+  private final PeerSettings settings;
+  private final Cluster cluster;
+  private final Transport transport;
+  private final PeerId self;
+  private final ThrottledLog log;
+  private final List<Channel> channels = new ArrayList<>();
+
+  /** By address, with the seeds first. */
+  private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
+
+  /** The links that carry the channels. Replaced, so that callbacks can change it. */
+  private List<Link> active = List.of();
+
+  private ClusterView newest = ClusterView.NONE;
+  private long pinnedId;
+  private int checks;
+  private int checksSinceFirstView;
+  private @Nullable Future<?> timer;
+  private boolean closed;
+
+  // The following are read by any thread.
+
+  private volatile @Nullable String conflict;
+  private volatile List<PeerStatus> status = List.of();
+
+  ClusterClient(PeerSettings settings, Transport transport) {
+    this.settings = settings;
+    this.cluster = settings.cluster();
+    this.transport = transport;
+    this.self = new PeerId(cluster.self(), settings.random().nextLong());
+    this.log = new ThrottledLog(cluster.self(), MAX_LOG_LINES);
+    this.pinnedId = settings.service().isEmpty() ? ANY_CLUSTER.clusterId() : cluster.expectedId();
+    cluster
+        .members()
+        .forEach((label, address) ->
+            endpoints.put(
+                Addresses.format(address),
+                new Endpoint(new Member(cluster.self(), label, address), true)));
+    publishStatus();
+  }
+
+  @Override
+  public PeerId self() {
+    return self;
+  }
+
+  @Override
+  public List<PeerStatus> status() {
+    return status;
+  }
+
+  @Nullable String conflict() {
+    return conflict;
+  }
+
+  @Override
+  public void start() {
+    long period = settings.timeout().toNanos() / Link.MAX_SILENT_CHECKS;
+    timer =
+        transport
+            .executor()
+            .scheduleWithFixedDelay(this::check, period, period, TimeUnit.NANOSECONDS);
+    List.copyOf(endpoints.keySet()).forEach(this::dial);
+  }
+
+  private void check() {
+    log.check();
+    endpoints.values().forEach(endpoint -> endpoint.dialer.log.check());
+    links().forEach(Link::check);
+    checksSinceFirstView =
+        seedIds().isEmpty() ? 0 : Math.min(SEED_GRACE_CHECKS, checksSinceFirstView + 1);
+    reconcile();
+    if (++checks % REDIAL_CHECKS == 0 && active.isEmpty()) {
+      links().stream().filter(Link::wasStable).forEach(Link::defer);
+    }
+  }
+
+  private List<Link> links() {
+    return endpoints.values().stream()
+        .flatMap(endpoint -> Stream.of(endpoint.dialer.link, endpoint.dialer.attempt))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  private void dial(String address) {
+    Endpoint endpoint = endpoints.get(address);
+    if (!closed && endpoint != null) {
+      endpoint.dialer.dial(transport, this, address, settings.maxUnsentBytes());
+    }
+  }
+
+  // Choosing the cluster and the connections
+
+  private void reconcile() {
+    if (closed) {
+      return;
+    }
+    chooseCluster();
+    List.copyOf(endpoints.values()).forEach(this::activate);
+    followMembers();
+    publishStatus();
+  }
+
+  private List<Long> seedIds() {
+    return endpoints.values().stream()
+        .filter(endpoint -> endpoint.isSeed && endpoint.clusterId != 0)
+        .map(endpoint -> endpoint.clusterId)
+        .toList();
+  }
+
+  private boolean isOwn(Endpoint endpoint) {
+    return pinnedId != 0 && endpoint.clusterId == pinnedId;
+  }
+
+  private boolean hasHeardSeeds() {
+    return checksSinceFirstView == SEED_GRACE_CHECKS
+        || endpoints.values().stream().allMatch(endpoint -> endpoint.isSettled);
+  }
+
+  private void chooseCluster() {
+    List<Long> ids = seedIds();
+
+    boolean needsChoice =
+        pinnedId == 0
+            ? !ids.isEmpty()
+            : 2 * ids.size() > cluster.members().size()
+                && endpoints.values().stream().noneMatch(this::isOwn);
+    if (!hasHeardSeeds() || !needsChoice) {
+      conflict = null;
+    } else if (Set.copyOf(ids).size() > 1) {
+      reportConflict(
+          "the seeds belong to different clusters. Stop the stray node, or choose a cluster with Cluster.withExpectedId");
+    } else if (pinnedId == 0 || cluster.followsReplacement()) {
+      pin(ids.get(0));
+    } else {
+      reportConflict(
+          "the client belongs to the cluster id %016x, but its seeds have %016x. If the cluster was replaced on purpose, create a new client, or use Cluster.withFollowReplacement"
+              .formatted(pinnedId, ids.get(0)));
+    }
+  }
+
+  private void reportConflict(String text) {
+    conflict = text;
+    log.warn(text, null);
+  }
+
+  private void pin(long id) {
+    if (pinnedId != 0) {
+      log.warn(
+          "follows the cluster id %016x, which has replaced %016x. Earlier data may be gone"
+              .formatted(id, pinnedId),
+          null);
+    }
+    pinnedId = id;
+    newest = ClusterView.NONE;
+    conflict = null;
+  }
+
+  private @Nullable Endpoint routeTo(String name) {
+    return endpoints.values().stream()
+        .filter(endpoint -> endpoint.isActive && endpoint.name.equals(name))
+        .findAny()
+        .orElse(null);
+  }
+
+  /** Opens the channels on a connection with a member that has no other route. */
+  private void activate(Endpoint endpoint) {
+    Link link = endpoint.dialer.link;
+    if (link != null
+        && endpoint.view != null
+        && isOwn(endpoint)
+        && routeTo(endpoint.name) == null) {
+      endpoint.isActive = true;
+      active = Stream.concat(active.stream(), Stream.of(link)).toList();
+      channels.forEach(link::open);
+    }
+  }
+
+  /**
+   * Dials the members that have no route yet, and drops the addresses that no view lists any more.
+   */
+  private void followMembers() {
+    if (!hasHeardSeeds() && newest.members().isEmpty()) {
+      return; // A seed may be the better route, such as loopback for an administrator.
+    }
+    List<ClusterView> views = new ArrayList<>();
+    for (Endpoint endpoint : endpoints.values()) {
+      if (endpoint.view != null && isOwn(endpoint)) {
+        views.add(endpoint.view);
+        newest = endpoint.view.version() >= newest.version() ? endpoint.view : newest;
+      }
+    }
+    views.add(newest);
+    Map<String, String> wanted = new TreeMap<>();
+    views.forEach(view ->
+        view.members()
+            .forEach((name, address) -> {
+              Endpoint route = routeTo(name);
+              if (route == null || route.equals(endpoints.get(address))) {
+                wanted.put(address, name);
+              }
+            }));
+
+    List<Link> links = links();
+    endpoints
+        .entrySet()
+        .removeIf(entry -> !entry.getValue().isSeed && !wanted.containsKey(entry.getKey()));
+    links.stream().filter(link -> !endpoints.containsKey(link.dialled)).forEach(Link::defer);
+    wanted.forEach((address, name) -> {
+      if (!endpoints.containsKey(address)) {
+        endpoints.put(
+            address,
+            new Endpoint(new Member(cluster.self(), name, Addresses.parse(address)), false));
+        dial(address);
+      }
+    });
+  }
+
+  private void publishStatus() {
+    status =
+        endpoints.values().stream()
+            .filter(endpoint -> endpoint.isActive || routeTo(endpoint.name) == null)
+            .map(endpoint ->
+                new PeerStatus(
+                    endpoint.name,
+                    endpoint.dialer.status.address(),
+                    endpoint.isActive,
+                    stateOf(endpoint)))
+            .sorted(Comparator.comparing(PeerStatus::name))
+            .toList();
+  }
+
+  private String stateOf(Endpoint endpoint) {
+    if (endpoint.isActive) {
+      return PeerStatus.CONNECTED;
+    } else if (endpoint.clusterId != 0 && !isOwn(endpoint)) {
+      return "is not used: it has the cluster id %016x".formatted(endpoint.clusterId);
+    }
+    return endpoint.dialer.status.state();
+  }
+
+  // Events of the links
+
+  private @Nullable Endpoint endpointOf(Link link) {
+    Endpoint endpoint = endpoints.get(link.dialled);
+    return endpoint != null && (endpoint.dialer.link == link || endpoint.dialer.attempt == link)
+        ? endpoint
+        : null;
+  }
+
+  @Override
+  public Hello helloTo(String address) {
+    return new Hello(cluster.name(), 0, self.name(), "", self.incarnation(), 0, settings.timeout());
+  }
+
+  @Override
+  public void onHello(Link link, Hello hello) {
+    Endpoint endpoint = endpointOf(link);
+    String rejection = CertificateNames.rejectionOf(link.connection.tlsSession(), hello.from());
+    if (endpoint == null || rejection != null) {
+      link.reject(Objects.requireNonNullElse(rejection, "the client no longer needs this address"));
+      return;
+    }
+    endpoint.name = hello.from();
+    endpoint.dialer.attempt = null;
+    endpoint.dialer.link = link;
+    endpoint.dialer.setState(
+        "belongs to no " + settings.service() + " cluster yet, or does not serve its clients");
+    link.establish(
+        new PeerId(hello.from(), hello.incarnation()), hello, EnumSet.allOf(Audience.class), true);
+    if (hello.timeout().compareTo(settings.timeout()) < 0) {
+      link.beatFor(hello.timeout());
+    }
+    if (settings.service().isEmpty()) {
+      onView(link, "", ANY_CLUSTER);
+    }
+  }
+
+  @Override
+  public void onView(Link link, String service, ClusterView view) {
+    Endpoint endpoint = endpointOf(link);
+    if (endpoint == null || !service.equals(settings.service())) {
+      return;
+    } else if (endpoint.isActive && view.clusterId() != pinnedId) {
+      link.reset("has left the cluster of this client");
+      return;
+    }
+    endpoint.view = view;
+    endpoint.clusterId = view.clusterId();
+    endpoint.isSettled = true;
+    reconcile();
+  }
+
+  @Override
+  public void onEnd(Link link, @Nullable String cause) {
+    active = active.stream().filter(other -> other != link).toList();
+    Endpoint endpoint = endpointOf(link);
+    if (endpoint == null || closed) {
+      return;
+    }
+    if (cause != null) {
+      warn(link, cause, null);
+      endpoint.clusterId = 0;
+    }
+    endpoint.view = null;
+    endpoint.isActive = false;
+    endpoint.isSettled = true;
+    endpoint.dialer.onEnd(link, cause);
+    endpoint.dialer.retryLater(
+        transport.executor(), settings.random(), () -> dial(Objects.requireNonNull(link.dialled)));
+    // Another route to the node is opened at the next check, after the handlers have seen this one
+    // end.
+    publishStatus();
+  }
+
+  @Override
+  public void warn(Link link, String text, @Nullable Throwable failure) {
+    Endpoint endpoint = endpointOf(link);
+    if (endpoint != null) {
+      endpoint.dialer.log.warn(endpoint.name + " (" + link.dialled + ") " + text, failure);
+    }
+  }
+
+  @Override
+  public void flush() {
+    for (int i = 0; i < active.size(); i++) {
+      active.get(i).flush();
+    }
+  }
+
+  @Override
+  public void open(Channel channel) {
+    channels.add(channel);
+    active.forEach(link -> link.open(channel));
+  }
+
+  @Override
+  public void close(Channel channel) {
+    channels.remove(channel);
+    active.forEach(link -> link.close(channel));
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    if (timer != null) {
+      timer.cancel(false);
+    }
+    links().forEach(Link::shutDown);
+    status = List.of();
+    closeChannels();
+  }
+
+  @Override
+  public void closeChannels() {
+    channels.forEach(channel -> channel.end(log));
+  }
+}

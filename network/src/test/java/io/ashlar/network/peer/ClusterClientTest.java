@@ -1,0 +1,161 @@
+package io.ashlar.network.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.network.simulation.SimulatedTransport;
+import io.ashlar.testkit.simulation.CrashKind;
+import io.ashlar.testkit.simulation.Simulation;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How a client finds its cluster and stays with it, in virtual time. */
+class ClusterClientTest {
+  private static final String SERVICE = "orders";
+
+  private final Simulation simulation = Simulation.of(1);
+  private final Map<String, Peers> machines = new HashMap<>();
+  private final Set<String> connected = new TreeSet<>();
+
+  private Peers start(String machine, Cluster cluster, PeerHandler handler) {
+    simulation.addNode(
+        machine,
+        node -> {
+          Peers peers =
+              Peers.builder(cluster)
+                  .discover(SERVICE)
+                  .transport(SimulatedTransport.of(node))
+                  .random(node.random())
+                  .build();
+          peers.register(SERVICE, Audience.CLIENTS, handler);
+          machines.put(machine, peers);
+        });
+    settle();
+    return machines.get(machine);
+  }
+
+  private void serve(String machine, String name, ClusterView view) {
+    start(machine, Cluster.of(name, name + "=" + machine + ":7000"), (peer, message) -> {});
+    advertise(machine, view);
+  }
+
+  private void advertise(String machine, ClusterView view) {
+    machines.get(machine).advertise(SERVICE, view);
+    settle();
+  }
+
+  private Peers connect(Cluster seeds) {
+    return start(
+        "app",
+        seeds,
+        new PeerHandler() {
+          @Override
+          public void onConnected(PeerId peer) {
+            connected.add(peer.name());
+          }
+
+          @Override
+          public void onMessage(PeerId peer, ByteBuffer message) {}
+
+          @Override
+          public void onDisconnected(PeerId peer) {
+            connected.remove(peer.name());
+          }
+        });
+  }
+
+  private void kill(String machine) {
+    simulation.node(machine).crash(CrashKind.PROCESS_KILL);
+    settle();
+  }
+
+  private void settle() {
+    simulation.runFor(Duration.ofSeconds(5));
+  }
+
+  private static ClusterView clusterWithId(long id) {
+    return new ClusterView(id, 1, Map.of());
+  }
+
+  @Test
+  void oneUnnamedSeedLeadsToAllMembersAndToTheirNewAddresses() {
+    ClusterView first = new ClusterView(7, 1, Map.of("ada", "hidden:7000", "bob", "old:7000"));
+    serve("service", "ada", first);
+    serve("old", "bob", first);
+    Peers client = connect(Cluster.ofClient("service:7000"));
+    assertThat(connected).containsExactly("ada", "bob");
+
+    kill("old");
+    ClusterView second = new ClusterView(7, 2, Map.of("ada", "hidden:7000", "bob", "new:7000"));
+    serve("new", "bob", second);
+    advertise("service", second);
+
+    assertThat(client.status())
+        .map(PeerStatus::toString)
+        .containsExactly("ada (service:7000) is connected", "bob (new:7000) is connected");
+  }
+
+  @Test
+  void seedsThatDisagreeAreAConflictUntilTheStrayNodeStops() {
+    serve("one", "ada", clusterWithId(7));
+    serve("two", "bob", clusterWithId(8));
+
+    Peers client = connect(Cluster.ofClient("one:7000,two:7000"));
+
+    assertThat(client.conflict().orElseThrow()).contains("different clusters");
+    assertThat(connected).isEmpty();
+    kill("two");
+    assertThat(client.conflict()).isEmpty();
+    assertThat(connected).containsExactly("ada");
+  }
+
+  @Test
+  void strayNodeIsNotUsedEvenWhileTheExpectedClusterIsDown() {
+    serve("one", "ada", clusterWithId(7));
+    serve("two", "ada", clusterWithId(8));
+    Peers client = connect(Cluster.ofClient("one:7000,two:7000").withExpectedId(8));
+    assertThat(client.describe()).contains("ada (two:7000) is connected");
+
+    kill("two");
+
+    assertThat(connected).isEmpty();
+    assertThat(client.describe()).contains("it has the cluster id 0000000000000007");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replacementIsFollowedOnlyOnRequest(boolean follows) {
+    serve("one", "ada", clusterWithId(7));
+    Cluster seeds = Cluster.ofClient("one:7000");
+    Peers client = connect(follows ? seeds.withFollowReplacement() : seeds);
+
+    advertise("one", ClusterView.NONE);
+    assertThat(connected).isEmpty();
+    advertise("one", clusterWithId(8));
+
+    assertThat(connected.contains("ada")).isEqualTo(follows);
+    assertThat(client.conflict().isEmpty()).isEqualTo(follows);
+  }
+
+  @Test
+  void contradictoryOptionsAreRejected() {
+    Cluster seeds = Cluster.ofClient("one:7000");
+
+    assertThatIllegalArgumentException().isThrownBy(() -> seeds.withExpectedId(0));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> seeds.withExpectedId(7).withFollowReplacement());
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Cluster.of("ada", "ada=one:7000").withBootstrap().withExpectedId(7));
+    assertThatIllegalArgumentException().isThrownBy(() -> Cluster.parseMember("one:7000"));
+    assertThatIllegalStateException().isThrownBy(() -> connect(seeds).remove("ada"));
+  }
+}
