@@ -6,7 +6,10 @@ import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.raft.GroupMember;
 import io.ashlar.raft.MembershipChange;
+import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.RaftNode;
+import io.ashlar.resilience.Deadline;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class VoterSelector {
-  /** The group's list of members is half a second old, and a change may be stuck on a dead node. */
+  /** The group's list of members is half a second old, so changes keep this distance. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
 
-  private static final long CHANGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+  /** A request that lingered could remove a voter long after the reason for that has passed. */
+  private static final Duration CHANGE_TIMEOUT = Duration.ofMillis(500);
 
   private static final int MIN_FAULT_TOLERANT_VOTERS = 3;
 
@@ -54,8 +58,9 @@ final class VoterSelector {
    * Starts the next change. Additions come first, so that the group never tolerates fewer failures.
    */
   void adjust(RaftNode leader, Topology topology, long now) {
-    if (change != null
-        && now - changeNanos < (change.isDone() ? PAUSE_NANOS : CHANGE_TIMEOUT_NANOS)) {
+    NodeStatus status = leader.status();
+    boolean isSettled = status.isVoter() && status.commitIndex() == status.lastIndex();
+    if (!isSettled || (change != null && (!change.isDone() || now - changeNanos < PAUSE_NANOS))) {
       return;
     }
     Set<String> voters = new TreeSet<>();
@@ -77,7 +82,9 @@ final class VoterSelector {
                     .findFirst()
                     .map(MembershipChange::remove));
     if (next.isPresent()) {
-      change = leader.client().changeAsync(next.get());
+      change =
+          Deadline.after(CHANGE_TIMEOUT, () -> now)
+              .callAsync(() -> leader.client().changeAsync(next.get()));
       changeNanos = now;
     }
   }
