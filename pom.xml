@@ -1014,6 +1014,15 @@
         <ashlar.excludedGroups/>
         <ashlar.tier.argLine/>
       </properties>
+      <dependencies>
+        <dependency>
+          <!-- Coverage-guided fuzzing, which tests start in a JVM of its own. -->
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer</artifactId>
+          <version>0.30.0</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
 
     <profile>

@@ -1,0 +1,279 @@
+package io.ashlar.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.conventions.Fuzzing;
+import io.ashlar.kv.protocol.Fields;
+import io.ashlar.kv.protocol.Handshake;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Lane;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.storage.Shard;
+import io.ashlar.kv.topology.BucketDefinition;
+import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.topology.Request;
+import io.ashlar.kv.topology.Topology;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.kv.version.SiblingSet;
+import io.ashlar.network.Cluster;
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.Transport;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.simulation.SimulatedTransport;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.raft.wire.Request.Kind;
+import io.ashlar.raft.wire.SessionCommand;
+import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * No frames from an anonymous client stop a node of the store or a member of a replicated map. The
+ * frames get correct checksums and follow a valid handshake, so that they reach the protocols.
+ */
+public class PeerFrameFuzzTest {
+  private static final String MAP = "map";
+  private static final int PORT = 7000;
+  private static final int MAX_CHANNEL_ID = 4;
+
+  // The kinds of frames, from docs/formats/peers.md.
+  private static final byte HELLO = 1;
+  private static final byte OPEN = 5;
+  private static final byte ACCEPT = 6;
+  private static final byte MESSAGE = 9;
+
+  private static final FuzzedCluster CLUSTER =
+      new FuzzedCluster(PeerFrameFuzzTest::addMapAndAttacker);
+  private static RaftNode map;
+  private static Transport attacker;
+
+  @AfterAll
+  static void release() {
+    CLUSTER.checkAndRelease();
+  }
+
+  @Seeds(1)
+  void mutatedInputsStopNothing(SeededRandom random) {
+    Fuzzing.mutate(
+        PeerFrameFuzzTest::fuzzerTestOneInput, samples(), random, Tier.select(50, 500, 5_000));
+  }
+
+  @Test
+  @Tag("soak")
+  void jazzerStopsNothing() throws IOException, InterruptedException {
+    Fuzzing.withJazzer(getClass(), samples());
+  }
+
+  private static void addMapAndAttacker(Scripts script) {
+    script.simulation.addNode(
+        MAP,
+        node ->
+            map =
+                RaftNode.builder(
+                        Cluster.of(MAP, SimulatedNodes.member(MAP))
+                            .withBootstrap()
+                            .withDirectory(node.fileSystem().getPath("/")))
+                    .stateMachine(new MapStateMachine())
+                    .serveClients()
+                    .transport(SimulatedTransport.of(node))
+                    .executors(node::executor)
+                    .ticker(node.clock().ticker())
+                    .random(node.random())
+                    .build());
+    script.simulation.addNode("attacker", node -> attacker = SimulatedTransport.of(node));
+    script.runFor(3_000);
+  }
+
+  @Test
+  void framesReachBothProtocols() {
+    CLUSTER.checkAndRelease();
+    Scripts script = CLUSTER.next();
+    long entries = map.status().lastIndex();
+
+    samples().forEach(PeerFrameFuzzTest::fuzzerTestOneInput);
+
+    assertThat(map.status().lastIndex()).isGreaterThan(entries);
+    assertThat(script.nodes.server("n0").shards().stream().mapToLong(Shard::values).sum())
+        .isGreaterThan(1);
+    assertThat(script.nodes.server("n0").shards())
+        .as("shards after forged counters")
+        .allMatch(shard -> shard.high() < 1 << 25);
+  }
+
+  private static List<byte[]> samples() {
+    Topology topology = CLUSTER.next().nodes.topology();
+    SiblingSet siblings = SiblingSet.EMPTY.with(7, 5, new byte[2]);
+    List<byte[]> samples = new ArrayList<>();
+    for (BucketDefinition bucket : topology.buckets()) {
+      byte[] key = KeyLayout.of(bucket.id(), topology.partitions(), new byte[] {2, 'k'});
+      for (MessageType type : MessageType.values()) {
+        samples.add(
+            batch(
+                Lane.MEMORY,
+                topology,
+                type,
+                key,
+                Fields.encode(out -> {
+                  siblings.context().write(out);
+                  out.writeArray(new byte[2]);
+                })));
+      }
+      for (long counter : new long[] {5, 1L << 62}) {
+        Cell cell =
+            bucket.model() == Model.SIBLINGS
+                ? Cell.siblings(counter, siblings)
+                : Cell.value(new byte[1], Cell.NEVER).stamp(counter, 1, 0);
+        samples.add(batch(Lane.MEMORY, topology, MessageType.STORE, key, cell.toByteArray()));
+      }
+      Request define =
+          new Request.Define("new", bucket.model(), null, 0, bucket.key(), bucket.key());
+      samples.add(
+          batch(Lane.CONTROL, topology, MessageType.REQUEST, key, Fields.encode(define::write)));
+    }
+    byte[] grant = {1, 1, 1, 100, 0};
+    for (Kind kind : Kind.values()) {
+      for (byte[] content :
+          List.of(
+              grant,
+              SessionCommand.OPEN.encode(),
+              new SessionCommand(3, 1, 1, false, grant).encode())) {
+        samples.add(message(new io.ashlar.raft.wire.Request(1, kind, content).toBytes()));
+      }
+    }
+    return samples;
+  }
+
+  private static byte[] batch(
+      Lane lane, Topology topology, MessageType type, byte[] key, byte[] body) {
+    return message(
+        Fields.encode(out -> {
+          Fields.writeEnum(out, lane);
+          out.writeVarint(topology.epoch());
+          Message.write(out, type, 1, key, 0, body);
+        }));
+  }
+
+  private static byte[] message(byte[] body) {
+    return ByteBuffer.allocate(3 + body.length)
+        .put(MESSAGE)
+        .put((byte) 1)
+        .put((byte) body.length)
+        .put(body)
+        .array();
+  }
+
+  /**
+   * The input is a series of frames: one byte each for kind, channel and length, and then the body.
+   */
+  public static void fuzzerTestOneInput(byte[] input) {
+    Scripts script = CLUSTER.next();
+    script.nodes.execute(
+        "attacker",
+        () -> {
+          attack("n0", "kv", input);
+          attack(MAP, "raft-client", input);
+        });
+    script.runFor(10);
+
+    assertThat(map.failure()).isEmpty();
+    assertThat(script.nodes.areHealthy()).as("all nodes serve").isTrue();
+  }
+
+  private static void attack(String host, String channel, byte[] input) {
+    ByteOutput stream = handshake(channel);
+    for (ByteBuffer in = ByteBuffer.wrap(input); in.remaining() >= 3; ) {
+      byte kind = in.get();
+      int channelId = in.get();
+      byte[] body = new byte[Math.min(in.get() & 0xFF, in.remaining())];
+      in.get(body);
+      frame(stream, kind, channelId, out -> out.writeBytes(body, 0, body.length));
+    }
+    attacker.connect(
+        InetSocketAddress.createUnresolved(host, PORT),
+        connection -> new Sender(connection, stream));
+  }
+
+  private static ByteOutput handshake(String channel) {
+    ByteOutput stream = new ByteOutput(256);
+    stream.writeBytes("ASHP".getBytes(UTF_8), 0, 4);
+    frame(
+        stream,
+        HELLO,
+        0,
+        out -> {
+          out.writeByte(1);
+          out.writeByte(1);
+          out.writeText("default");
+          out.writeLong(0);
+          out.writeText("#client");
+          out.writeText("");
+          out.writeLong(1);
+          out.writeLong(1);
+        });
+    frame(
+        stream,
+        OPEN,
+        1,
+        out -> {
+          out.writeText(channel);
+          out.writeArray(new Handshake(0, false, "").encode());
+        });
+    IntStream.rangeClosed(1, MAX_CHANNEL_ID)
+        .forEach(id ->
+            frame(
+                stream,
+                ACCEPT,
+                1,
+                out -> {
+                  out.writeInt(id);
+                  out.writeText("");
+                }));
+    return stream;
+  }
+
+  private static void frame(
+      ByteOutput stream, byte kind, int channel, Consumer<ByteOutput> writer) {
+    byte[] body = Fields.encode(writer);
+    byte[] checked =
+        ByteBuffer.allocate(5 + body.length).put(kind).putInt(channel).put(body).array();
+    CRC32C checksum = new CRC32C();
+    checksum.update(checked);
+    stream.writeInt(body.length);
+    stream.writeInt((int) checksum.getValue());
+    stream.writeBytes(checked, 0, checked.length);
+  }
+
+  private record Sender(Connection connection, ByteOutput stream) implements ConnectionHandler {
+    @Override
+    public void onOpen() {
+      connection.write(stream.array(), 0, stream.size());
+      connection.flush();
+      connection.executor().schedule(connection::close, 5, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void onRead(ByteBuffer bytes) {
+      bytes.position(bytes.limit());
+    }
+
+    @Override
+    public void onClosed(@Nullable IOException cause) {}
+  }
+}
