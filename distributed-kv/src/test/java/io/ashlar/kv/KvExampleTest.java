@@ -77,6 +77,10 @@ class KvExampleTest {
     String name = "ada";
     String members = name + "=" + LocalCluster.freeAddress();
     MeterRegistry registry = new SimpleMeterRegistry();
+    // A node that lists only itself must be told once to found its cluster.
+    LocalCluster.awaitServing(
+            KvNode.builder(Cluster.of(name, members).withDirectory(home).withBootstrap()).build())
+        .close();
     // snippet: production
     // Without a directory, everything is in memory.
     KvNode node =
