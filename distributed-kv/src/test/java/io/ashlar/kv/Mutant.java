@@ -16,7 +16,7 @@ enum Mutant {
       "return stored.counter() > incomingFloor ? stored : incoming;",
       "return incoming == null ? stored : incoming;"),
   STAMPS_A_WRITE_TWICE(
-      simulated(29, Workload.REVIVAL),
+      simulated(31, Workload.REVIVAL),
       "coordinator/WriteOperation",
       "      succeed(null);\n    } else {",
       // After its quorum, the write overtakes any newer one.
@@ -105,7 +105,10 @@ enum Mutant {
   KEEPS_THE_SIBLINGS_THAT_WERE_READ(
       simulated(0, "was replaced"), "replica/CallServer", "known.merge(0, context, 0)", "known"),
   CHECKS_THE_EPOCH_ONLY_WHEN_A_PULL_STARTS(
-      simulated(46, ColdKeys.INVARIANT),
+      scripted(
+          BucketStorage.OS_BUFFERED,
+          Scripts::lostDiskDuringAJoinLosesNoKey,
+          "values of the new replica"),
       "replica/AntiEntropy",
       "return response.number == pull.report.incarnation();\n  }\n\n"
           + "  private void start(HeldShard held, HeldShard.Source source) {",
@@ -113,7 +116,7 @@ enum Mutant {
           + "private void start(HeldShard held, HeldShard.Source source) {\n"
           + "if (source.due != null && source.due.epoch() != local.topology.epoch()) source.due = null;"),
   EXPIRES_BY_ITS_OWN_CLOCK(
-      simulated(0, ColdKeys.INVARIANT),
+      simulated(2, ColdKeys.INVARIANT),
       "replica/TombstonePurger",
       "time().get().confirmedMillis()",
       "clock().millis()");
