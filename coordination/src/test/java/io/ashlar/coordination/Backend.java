@@ -40,8 +40,10 @@ enum Backend {
   RAFT {
     @Override
     AutoCloseable start(int port) {
+      // Nothing listens at the advertised address, so a client cannot bypass a cable that is cut.
       RaftNode node =
-          RaftNode.builder(Cluster.of("only", "only=127.0.0.1:" + port))
+          RaftNode.builder(
+                  Cluster.of("only", "only=127.0.0.1:1").withListenAddress("127.0.0.1:" + port))
               .inMemory()
               .stateMachine(new MapStateMachine())
               .serveClients()
