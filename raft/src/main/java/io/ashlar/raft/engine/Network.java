@@ -261,7 +261,7 @@ final class Network implements PeerHandler {
    * time.
    */
   private boolean isSuperseded(Handshake peer) {
-    return core.membership().find(id()) != null
+    return witnesses.isIdFromEarlierStart()
         && peer.membership().find(id()) == null
         && peer.witness().committed() > core.lastIndex();
   }

@@ -20,6 +20,7 @@ final class Witnesses {
   private final DiskWriter disk;
   private final SortedMap<String, Witness> seen;
   private MemberRecord record;
+  private boolean hasReincarnated;
 
   Witnesses(RaftCore core, DiskWriter disk, MemberRecord record) {
     this.core = core;
@@ -30,6 +31,11 @@ final class Witnesses {
 
   int id() {
     return record.id();
+  }
+
+  /** Returns whether the id was read from the directory, which may be an old copy. */
+  boolean isIdFromEarlierStart() {
+    return record.run() > 1 && !hasReincarnated;
   }
 
   Progress own() {
@@ -93,6 +99,7 @@ final class Witnesses {
   /** Gives this member a new id, and calls back when that is durable. */
   void reincarnate(int id, Runnable durable) {
     record = record.withId(id);
+    hasReincarnated = true;
     core.reincarnate(id);
     store(durable);
   }
