@@ -24,7 +24,7 @@ final class FuzzedCluster {
       checkAndRelease();
     }
     if (cluster == null) {
-      cluster = Scripts.form(BucketStorage.MEMORY);
+      cluster = Scripts.form(BucketStorage.MEMORY, Scripts.PARTITIONS);
       setup.accept(cluster);
     }
     return cluster;

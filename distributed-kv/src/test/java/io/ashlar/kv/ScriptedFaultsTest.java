@@ -12,6 +12,8 @@ import io.ashlar.testkit.simulation.CrashKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -331,6 +333,32 @@ class ScriptedFaultsTest {
           script.restart("n1", CrashKind.DISK_LOSS);
 
           assertThat(script.get("n1", "warm")).isEqualTo("up");
+        });
+  }
+
+  /**
+   * Others do not pull from a node that is catching up, so its extra writes keep the roots apart.
+   */
+  @Test
+  void nodeThatIsAheadCatchesUpOverSlowLinks() {
+    Scripts.run(
+        BucketStorage.OS_BUFFERED,
+        64,
+        script -> {
+          script.simulation.network().partition(List.of("n0"), List.of("n1", "n2"));
+          script.runFor(5_000);
+          IntStream.range(0, 30)
+              .forEach(key ->
+                  script.call("n0", at -> at.last().withQuorums(1, 1).putAsync("k" + key, "v")));
+          script.stop("n0", CrashKind.PROCESS_KILL);
+          script.simulation.network().heal();
+          Stream.of("n1", "n2")
+              .forEach(
+                  name -> script.simulation.network().conditions(name, "n0", Scripts.delay(300)));
+
+          script.start("n0");
+
+          script.nodes.await("all agree", script.nodes::haveConverged);
         });
   }
 }

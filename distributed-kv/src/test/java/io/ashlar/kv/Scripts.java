@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * on mistakes.
  */
 final class Scripts {
+  static final int PARTITIONS = 4;
+
   final Simulation simulation;
   final SimulatedNodes nodes;
 
@@ -38,7 +40,11 @@ final class Scripts {
 
   /** Runs a script on three nodes that serve. */
   static void run(BucketStorage storage, Consumer<Scripts> script) {
-    Scripts scripts = form(storage);
+    run(storage, PARTITIONS, script);
+  }
+
+  static void run(BucketStorage storage, int partitions, Consumer<Scripts> script) {
+    Scripts scripts = form(storage, partitions);
     try {
       script.accept(scripts);
     } finally {
@@ -47,8 +53,9 @@ final class Scripts {
   }
 
   /** Returns three nodes that serve. The caller must release them. */
-  static Scripts form(BucketStorage storage) {
+  static Scripts form(BucketStorage storage, int partitions) {
     Scripts scripts = new Scripts(49, storage);
+    scripts.nodes.partitions = partitions;
     scripts.nodes.form();
     scripts.put("n0", "warm", "up");
     scripts.nodes.call("n0", at -> at.last().getAsync("warm"));
@@ -174,7 +181,7 @@ final class Scripts {
     assertThat(get("n0", "k")).isNull();
   }
 
-  private static LinkConditions delay(int millis) {
+  static LinkConditions delay(int millis) {
     return LinkConditions.ofDefaults().withLatency(Latency.constant(Duration.ofMillis(millis)));
   }
 

@@ -232,9 +232,9 @@ final class AntiEntropy {
     while (pulls < MAX_PULLS && allowance > 0 && !queue.isEmpty()) {
       HeldShard held = queue.remove();
       held.isScheduled = false;
-      // Partitions start with different sources, which spreads the load of a large transfer.
+
       for (int i = 0; i < held.sources.size() && !held.isScheduled && local.holds(held); i++) {
-        start(held, held.sources.get((held.partition + i) % held.sources.size()));
+        start(held, held.nextSource());
       }
     }
   }

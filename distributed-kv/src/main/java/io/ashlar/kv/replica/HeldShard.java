@@ -57,6 +57,8 @@ final class HeldShard {
   /** Whether the shard is being pulled, or waits for that. Pulls of one shard never overlap. */
   boolean isScheduled;
 
+  private int lastSource;
+
   /** The counter to seal next, and since when all replicas have been beyond it. */
   long sealCandidate;
 
@@ -65,10 +67,21 @@ final class HeldShard {
   HeldShard(BucketDefinition bucket, int partition, Shard shard, ReplicaSet replicas, int self) {
     this.bucket = bucket;
     this.partition = partition;
+    this.lastSource = partition;
     this.shard = shard;
     this.replicas = replicas;
     this.isCurrent = replicas.isCurrent(self);
     replicas.current().stream().filter(id -> id != self).forEach(id -> sources.add(new Source(id)));
+  }
+
+  /**
+   * Returns the sources in turn. If one came first every time, a lasting difference with it could
+   * starve the others. Partitions start with different sources, which spreads the load of a large
+   * transfer.
+   */
+  Source nextSource() {
+    lastSource = (lastSource + 1) % sources.size();
+    return sources.get(lastSource);
   }
 
   @Nullable Source source(int member) {
