@@ -375,9 +375,15 @@ final class SimulatedNodes implements NodeProgram {
             .add(shard.tree.root());
       }
     }
-    int replicas = Math.min(3, topology.members().size());
-    return roots.values().stream()
-        .allMatch(each -> each.size() == replicas && Set.copyOf(each).size() == 1);
+    Map<Integer, Integer> replicas = new HashMap<>();
+    topology
+        .buckets()
+        .forEach(bucket ->
+            replicas.put(bucket.id(), Math.min(bucket.replicas(), topology.members().size())));
+    return roots.entrySet().stream()
+        .allMatch(shard ->
+            shard.getValue().size() == replicas.getOrDefault(shard.getKey().getInt(0), 0)
+                && Set.copyOf(shard.getValue()).size() == 1);
   }
 
   long tombstones() {

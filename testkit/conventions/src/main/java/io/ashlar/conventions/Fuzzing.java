@@ -1,11 +1,14 @@
 package io.ashlar.conventions;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs a fuzz target: a public class with a method {@code public static void
@@ -62,7 +65,7 @@ public final class Fuzzing {
                 "-XX:+UseSerialGC",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-cp",
-                System.getProperty("java.class.path"),
+                smallClassPath(),
                 "com.code_intelligence.jazzer.Jazzer",
                 "--target_class=" + target.getName(),
                 "--instrumentation_includes=io.ashlar.**",
@@ -81,5 +84,16 @@ public final class Fuzzing {
     } finally {
       jazzer.destroyForcibly();
     }
+  }
+
+  /** Jazzer indexes all classes when it starts, and those of all test libraries exceed the heap. */
+  private static String smallClassPath() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+        .filter(entry ->
+            !entry.endsWith(".jar")
+                || new File(entry)
+                    .getName()
+                    .matches("(ashlar|jazzer|slf4j-api|assertj|opentest4j|jctools).*"))
+        .collect(Collectors.joining(File.pathSeparator));
   }
 }
