@@ -118,7 +118,6 @@
     <!-- Tests and measurements -->
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <embedded-redis.version>1.4.3</embedded-redis.version>
     <hikaricp.version>6.3.3</hikaricp.version>
     <postgres-binaries.version>17.5.0</postgres-binaries.version>
     <!-- The system for which PostgreSQL is downloaded; profiles below set it for others. -->
@@ -313,18 +312,6 @@
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.codemonstur</groupId>
-        <artifactId>embedded-redis</artifactId>
-        <version>${embedded-redis.version}</version>
-        <exclusions>
-          <exclusion>
-            <!-- Of the library only the binaries are used. -->
-            <groupId>redis.clients</groupId>
-            <artifactId>jedis</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.zonky.test.postgres</groupId>

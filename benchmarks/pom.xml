@@ -131,11 +131,6 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <!-- A redis-server where none is installed. -->
-      <groupId>com.github.codemonstur</groupId>
-      <artifactId>embedded-redis</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>
@@ -579,7 +574,7 @@
                   <goal>copy-dependencies</goal>
                 </goals>
                 <configuration>
-                  <includeArtifactIds>jmh-core,jopt-simple,commons-math3,HdrHistogram,ashlar-testkit,embedded-redis</includeArtifactIds>
+                  <includeArtifactIds>jmh-core,jopt-simple,commons-math3,HdrHistogram,ashlar-testkit</includeArtifactIds>
                   <outputDirectory>${project.build.directory}/lib/fork</outputDirectory>
                 </configuration>
               </execution>

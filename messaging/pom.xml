@@ -111,11 +111,6 @@
       <artifactId>kafka_2.13</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>com.github.codemonstur</groupId>
-      <artifactId>embedded-redis</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

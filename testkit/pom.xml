@@ -26,13 +26,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- A redis-server for machines without one. -->
-      <groupId>com.github.codemonstur</groupId>
-      <artifactId>embedded-redis</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <!-- Unpacks the binaries of PostgreSQL. -->
       <groupId>org.tukaani</groupId>
       <artifactId>xz</artifactId>

@@ -89,8 +89,7 @@ enum Backend {
               Files.createTempDirectory("consul"),
               () -> request(port, "GET", "catalog/nodes", new byte[0]).contains("Address"),
               Duration.ofMinutes(1),
-              "KILL",
-              List.of()));
+              "KILL"));
     }
 
     @Override

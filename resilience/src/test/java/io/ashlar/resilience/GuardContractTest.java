@@ -2,6 +2,7 @@ package io.ashlar.resilience;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
 import io.ashlar.resilience.breaker.CircuitBreaker;
@@ -56,6 +57,13 @@ class GuardContractTest {
       this(name, guard, () -> 0);
     }
 
+    /** Returns the guard, or skips this row of the test if the guard needs a missing Redis. */
+    @Override
+    public Guard guard() {
+      assumeTrue(guard != null, () -> RedisServer.missing().orElseThrow());
+      return guard;
+    }
+
     @Override
     public String toString() {
       return name;
@@ -64,17 +72,21 @@ class GuardContractTest {
 
   @BeforeAll
   static void start() {
-    server = RedisServer.start();
-    client = RedisClient.create(server.uri());
-    redis = client.connect().async();
+    if (RedisServer.missing().isEmpty()) {
+      server = RedisServer.start();
+      client = RedisClient.create(server.uri());
+      redis = client.connect().async();
+    }
     scheduler = Executors.newScheduledThreadPool(1);
   }
 
   @AfterAll
   static void stop() {
     scheduler.shutdownNow();
-    client.shutdown();
-    server.close();
+    if (server != null) {
+      client.shutdown();
+      server.close();
+    }
   }
 
   private static Stream<Subject> guards() {
@@ -99,7 +111,10 @@ class GuardContractTest {
         new Subject("rate limiter with two limits", RateLimiter.of(LIMIT, LIMIT)),
         new Subject("key", KeyedLimiter.builder(LIMIT).build().forKey("a")),
         new Subject(
-            "key in redis", RedisLimiter.builder(redis, "contract", LIMIT).build().forKey("a")),
+            "key in redis",
+            redis == null
+                ? null
+                : RedisLimiter.builder(redis, "contract", LIMIT).build().forKey("a")),
         new Subject("nested", Guard.none().around(innermost), innermost::inFlight),
         new Subject(
             "pipeline",
@@ -123,13 +138,13 @@ class GuardContractTest {
   @ParameterizedTest
   @MethodSource("guards")
   void returnsTheResult(Subject subject) throws Exception {
+    Guard guard = subject.guard();
     AtomicInteger runs = new AtomicInteger();
 
-    assertThat(subject.guard.call(() -> 7)).isEqualTo(7);
-    assertThat(subject.guard.<String, RuntimeException>call(() -> null)).isNull();
-    subject.guard.run(runs::incrementAndGet);
-    assertThat(subject.guard.callAsync(() -> CompletableFuture.completedFuture(7)).get())
-        .isEqualTo(7);
+    assertThat(guard.call(() -> 7)).isEqualTo(7);
+    assertThat(guard.<String, RuntimeException>call(() -> null)).isNull();
+    guard.run(runs::incrementAndGet);
+    assertThat(guard.callAsync(() -> CompletableFuture.completedFuture(7)).get()).isEqualTo(7);
 
     assertThat(runs).hasValue(1);
     assertReturns(subject);
@@ -139,21 +154,21 @@ class GuardContractTest {
   @ParameterizedTest
   @MethodSource("guards")
   void throwsWhatTheCallThrows(Subject subject) {
+    Guard guard = subject.guard();
     IOException checked = new IOException("down");
     AssertionError error = new AssertionError("broken");
 
     assertThatThrownBy(() ->
-            subject.guard.call(() -> {
+            guard.call(() -> {
               throw checked;
             }))
         .isSameAs(checked);
     assertThatThrownBy(() ->
-            subject.guard.run(() -> {
+            guard.run(() -> {
               throw error;
             }))
         .isSameAs(error);
-    assertThatThrownBy(
-            () -> subject.guard.callAsync(() -> CompletableFuture.failedFuture(checked)).get())
+    assertThatThrownBy(() -> guard.callAsync(() -> CompletableFuture.failedFuture(checked)).get())
         .cause()
         .isSameAs(checked);
 
@@ -164,13 +179,14 @@ class GuardContractTest {
   @ParameterizedTest
   @MethodSource("guards")
   void failsTheFutureAndNeverThrows(Subject subject) {
+    Guard guard = subject.guard();
     IOException checked = new IOException("down");
 
     CompletableFuture<Integer> failed =
-        subject.guard.callAsync(() -> {
+        guard.callAsync(() -> {
           throw checked;
         });
-    CompletableFuture<Integer> none = subject.guard.callAsync(() -> null);
+    CompletableFuture<Integer> none = guard.callAsync(() -> null);
 
     assertThatThrownBy(failed::get).cause().isSameAs(checked);
     assertThatThrownBy(none::get).hasCauseInstanceOf(NullPointerException.class);
@@ -180,11 +196,12 @@ class GuardContractTest {
   @ParameterizedTest
   @MethodSource("guards")
   void reportsAnInterruptAndKeepsTheFlag(Subject subject) throws Exception {
+    Guard guard = subject.guard();
     CountDownLatch begun = new CountDownLatch(1);
     Background<Boolean> caller =
         Background.run(() -> {
           try {
-            return subject.guard.call(() -> {
+            return guard.call(() -> {
               begun.countDown();
               new CountDownLatch(1).await();
               return false;
@@ -205,11 +222,12 @@ class GuardContractTest {
   @ParameterizedTest
   @MethodSource("guards")
   void leavesTheCallsFutureAloneWhenTheCallerCompletesItsOwn(Subject subject) {
+    Guard guard = subject.guard();
     int before = subject.inFlight.getAsInt();
     CompletableFuture<Integer> shared = new CompletableFuture<>();
     AtomicInteger started = new AtomicInteger();
     CompletableFuture<Integer> future =
-        subject.guard.callAsync(() -> {
+        guard.callAsync(() -> {
           started.incrementAndGet();
           return shared;
         });
@@ -231,10 +249,11 @@ class GuardContractTest {
   @ParameterizedTest
   @MethodSource("guards")
   void cancelsAFutureThatMayBeCancelled(Subject subject) {
+    Guard guard = subject.guard();
     CompletableFuture<Integer> own = new CompletableFuture<>();
     AtomicInteger started = new AtomicInteger();
     CompletableFuture<Integer> future =
-        subject.guard.callAsync(
+        guard.callAsync(
             Call.cancellable(() -> {
               started.incrementAndGet();
               return own;
@@ -253,15 +272,16 @@ class GuardContractTest {
   @ParameterizedTest
   @MethodSource("guards")
   void makesTheCallInTheCallersContext(Subject subject) throws Exception {
+    Guard guard = subject.guard();
     AtomicReference<List<Object>> there = new AtomicReference<>();
     Deadline deadline = Deadline.after(Duration.ofSeconds(30));
     MDC.put("request", "7");
     try {
       List<Object> here =
-          deadline.call(() -> subject.guard.call(() -> List.of(MDC.get("request"), left())));
+          deadline.call(() -> guard.call(() -> List.of(MDC.get("request"), left())));
       deadline
           .callAsync(() ->
-              subject.guard.callAsync(() -> {
+              guard.callAsync(() -> {
                 there.set(List.of(MDC.get("request"), left()));
                 return CompletableFuture.completedFuture(1);
               }))
@@ -282,7 +302,8 @@ class GuardContractTest {
   @ParameterizedTest
   @MethodSource("guards")
   void mayBeNestedInItself(Subject subject) throws Exception {
-    Guard twice = subject.guard.around(subject.guard);
+    Guard guard = subject.guard();
+    Guard twice = guard.around(guard);
 
     assertThat(twice.call(() -> 7)).isEqualTo(7);
     assertThat(twice.callAsync(() -> CompletableFuture.completedFuture(7)).get()).isEqualTo(7);
@@ -292,11 +313,11 @@ class GuardContractTest {
   @ParameterizedTest
   @MethodSource("guards")
   void rejectsNullImmediately(Subject subject) {
-    assertThatThrownBy(() -> subject.guard.call(null)).isInstanceOf(NullPointerException.class);
-    assertThatThrownBy(() -> subject.guard.run(null)).isInstanceOf(NullPointerException.class);
-    assertThatThrownBy(() -> subject.guard.callAsync(null))
-        .isInstanceOf(NullPointerException.class);
-    assertThatThrownBy(() -> subject.guard.around(null)).isInstanceOf(NullPointerException.class);
+    Guard guard = subject.guard();
+    assertThatThrownBy(() -> guard.call(null)).isInstanceOf(NullPointerException.class);
+    assertThatThrownBy(() -> guard.run(null)).isInstanceOf(NullPointerException.class);
+    assertThatThrownBy(() -> guard.callAsync(null)).isInstanceOf(NullPointerException.class);
+    assertThatThrownBy(() -> guard.around(null)).isInstanceOf(NullPointerException.class);
     assertReturns(subject);
   }
 }

@@ -145,8 +145,7 @@ public final class KafkaServer implements AutoCloseable {
     command.add("-Dlogback.configurationFile=" + folder.resolve("logback.xml"));
     command.addAll(List.of("@classpath", "kafka.Kafka", "server.properties"));
     ServerProcess.Launch launch =
-        new ServerProcess.Launch(
-            command, folder, () -> responds(port), TIME_LIMIT, "KILL", List.of());
+        new ServerProcess.Launch(command, folder, () -> responds(port), TIME_LIMIT, "KILL");
     return new KafkaServer(port, ServerProcess.start(launch));
   }
 

@@ -232,8 +232,7 @@ public final class PostgresServer implements AutoCloseable {
       command.add("--" + setting);
     }
     // SIGQUIT is an immediate shutdown. Unlike SIGKILL, it frees the shared memory.
-    return new ServerProcess.Launch(
-        command, folder, () -> responds(port), TIME_LIMIT, "QUIT", List.of());
+    return new ServerProcess.Launch(command, folder, () -> responds(port), TIME_LIMIT, "QUIT");
   }
 
   /**

@@ -20,11 +20,10 @@ import org.junit.jupiter.api.Assumptions;
 /**
  * A real Redis server on a free loopback port.
  *
- * <p>The server is the {@code redis-server} found on the {@code PATH}, if its version is 6 or
- * newer; otherwise the one that the optional library {@code embedded-redis} carries for Linux and
- * macOS. It persists nothing unless its options say so, keeps its files in a temporary folder, and
- * ends with this JVM at the latest, on Unix even if that is killed. Clients are the caller's
- * choice.
+ * <p>The server is the {@code redis-server} or {@code valkey-server} on the {@code PATH}, which
+ * must have version 6 or newer. It persists nothing unless its options say so, keeps its files in a
+ * temporary folder, and ends with this JVM at the latest, on Unix even if that is killed. Clients
+ * are the caller's choice.
  *
  * <p>A server can be killed and started again on the same port. Used by one thread at a time.
  */
@@ -52,7 +51,8 @@ public final class RedisServer implements AutoCloseable {
    */
   public static Optional<String> missing() {
     return Optional.of(
-            "no redis-server runs here: install the package redis-server, version 6 or newer")
+            "no redis-server runs here: install Redis 6 or newer, or Valkey, for example with"
+                + " 'apt-get install redis-server' or 'brew install valkey'")
         .filter(reason -> RedisBinary.find().isEmpty());
   }
 
@@ -105,7 +105,7 @@ public final class RedisServer implements AutoCloseable {
           List.of(
               "port " + port,
               "bind 127.0.0.1",
-              "dir " + folder,
+              "dir \"" + folder + "\"",
               "sentinel monitor main 127.0.0.1 " + primary.port + " 2",
               "sentinel down-after-milliseconds main 500",
               "sentinel failover-timeout main 3000"));
@@ -125,9 +125,8 @@ public final class RedisServer implements AutoCloseable {
     Path folder = unchecked(() -> Files.createTempDirectory("redis-" + port + "-"));
     List<String> command = new ArrayList<>(List.of(binary));
     command.addAll(unchecked(() -> arguments.of(port, folder)));
-    List<String> litter = RedisBinary.unpackedInto(binary).stream().toList();
     ServerProcess.Launch launch =
-        new ServerProcess.Launch(command, folder, () -> responds(port), TIME_LIMIT, "KILL", litter);
+        new ServerProcess.Launch(command, folder, () -> responds(port), TIME_LIMIT, "KILL");
     return new RedisServer(port, ServerProcess.start(launch));
   }
 

@@ -9,7 +9,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,15 +47,13 @@ public final class ServerProcess implements AutoCloseable {
    * @param ready returns whether the server accepts requests
    * @param timeLimit the longest wait for it to become ready
    * @param finalSignal the name of the signal that ends it for good, such as {@code KILL}
-   * @param litter further folders to delete if this JVM is killed
    */
   public record Launch(
       List<String> command,
       Path folder,
       BooleanSupplier ready,
       Duration timeLimit,
-      String finalSignal,
-      List<String> litter) {}
+      String finalSignal) {}
 
   /**
    * A step that touches files or processes.
@@ -151,9 +148,8 @@ public final class ServerProcess implements AutoCloseable {
       return () -> {};
     }
     String script = "read -r line; kill -" + launch.finalSignal() + " \"$0\"; rm -rf \"$@\"";
-    List<String> arguments = new ArrayList<>(List.of("sh", "-c", script));
-    arguments.addAll(List.of(Long.toString(server.pid()), launch.folder().toString()));
-    arguments.addAll(launch.litter());
+    List<String> arguments =
+        List.of("sh", "-c", script, Long.toString(server.pid()), launch.folder().toString());
     return unchecked(new ProcessBuilder(arguments)::start)::destroyForcibly;
   }
 

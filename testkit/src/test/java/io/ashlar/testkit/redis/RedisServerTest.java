@@ -22,8 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A test gets a real Redis with one call, whether one is installed or not. */
+/** A test gets a real Redis with one call if one is installed. */
 class RedisServerTest {
   private static final int REPLY_LIMIT_MILLIS = 20_000;
 
@@ -108,26 +110,20 @@ class RedisServerTest {
         .withMessageContaining("no-such-option");
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"redis-server", "valkey-server"})
   @DisabledOnOs(OS.WINDOWS)
-  void usesAnInstalledServerUnlessItIsTooOld(@TempDir Path folder) throws IOException {
-    Path installed = folder.resolve("redis-server");
+  void usesAnInstalledServerUnlessItIsTooOld(String name, @TempDir Path folder) throws IOException {
+    Path installed = folder.resolve(name);
     Files.writeString(installed, "#!/bin/sh\necho 'Redis server v=6.0.16 sha=0'\n");
 
-    assertThat(RedisBinary.search(folder.toString())).isNotEqualTo(Optional.of(installed + ""));
+    assertThat(RedisBinary.search(folder.toString())).isEmpty();
     assertThat(installed.toFile().setExecutable(true)).isTrue();
     assertThat(RedisBinary.search(folder.toString())).hasValue(installed.toString());
     Files.writeString(installed, "#!/bin/sh\necho 'Redis server v=5.0.14 sha=0'\n");
-    assertThat(RedisBinary.search(folder.toString())).isNotEqualTo(Optional.of(installed + ""));
+    assertThat(RedisBinary.search(folder.toString())).isEmpty();
     Files.write(installed, new byte[] {0x7f, 'E', 'L', 'F'}); // made for another system
-    assertThat(RedisBinary.search(folder.toString())).isNotEqualTo(Optional.of(installed + ""));
-  }
-
-  /** The folder of an installed program is not ours to delete. */
-  @Test
-  void onlyAProgramOfTheLibraryHasATemporaryFolder() {
-    assertThat(RedisBinary.unpackedInto("/usr/bin/redis-server")).isEmpty();
-    assertThat(RedisBinary.unpackedInto("/tmp/redis-1/redis-server-6.2")).hasValue("/tmp/redis-1");
+    assertThat(RedisBinary.search(folder.toString())).isEmpty();
   }
 
   @Test

@@ -26,8 +26,7 @@ class ServerProcessTest {
       throws IOException {
     Path folder = Files.createDirectory(parent.resolve("server"));
     return ServerProcess.start(
-        new ServerProcess.Launch(
-            List.of("sh", "-c", script), folder, ready, limit, "KILL", List.of()));
+        new ServerProcess.Launch(List.of("sh", "-c", script), folder, ready, limit, "KILL"));
   }
 
   @Test

@@ -66,7 +66,7 @@ public final class Servers {
     Object unused =
         ServerProcess.start(
             new ServerProcess.Launch(
-                command, folder, () -> listens(port), Duration.ofMinutes(1), "KILL", List.of()));
+                command, folder, () -> listens(port), Duration.ofMinutes(1), "KILL"));
   }
 
   private static List<String> java(String classPath, String... arguments) {
