@@ -6,6 +6,7 @@ import io.ashlar.testkit.process.ChildProcessException;
 import io.ashlar.testkit.server.ServerProcess;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * system. It keeps its files in a temporary folder, and ends with this JVM at the latest, on Unix
  * even if that is killed. PostgreSQL refuses to run as root, so for root it runs as {@code nobody}.
  *
+ * <p>Every user of the machine can reach a loopback port, so each server has a random password,
+ * which is part of {@link #jdbcUrl}. A replica has the password of its primary.
+ *
  * <p>A server can be killed and started again on the same port, by one thread at a time. The other
  * methods are thread-safe.
  */
@@ -39,7 +44,10 @@ public final class PostgresServer implements AutoCloseable {
   /** The longest wait for a server to respond, or to end. */
   public static final Duration TIME_LIMIT = Duration.ofSeconds(90);
 
-  private static final String NOBODY = "65534";
+  private static final int NOBODY = 65_534;
+
+  /** Lies in the data folder, which only its owner can read and which replicas copy. */
+  private static final String PASSWORD_FILE = "ashlar-password";
 
   /** Guarded by the class. */
   private static @Nullable PostgresServer shared;
@@ -49,6 +57,9 @@ public final class PostgresServer implements AutoCloseable {
   private final Path data;
   private final List<String> settings;
   private final AtomicInteger databases = new AtomicInteger();
+
+  /** Changes only when this server follows another primary. */
+  private volatile String password;
 
   /** Fills the data folder of a new server. */
   private interface Origin {
@@ -60,6 +71,7 @@ public final class PostgresServer implements AutoCloseable {
     this.settings = settings;
     this.port = port;
     this.process = process;
+    this.password = readPassword(data);
   }
 
   /**
@@ -157,6 +169,7 @@ public final class PostgresServer implements AutoCloseable {
       primary.backUp(data);
       return true;
     });
+    password = primary.password;
     restart();
   }
 
@@ -176,9 +189,30 @@ public final class PostgresServer implements AutoCloseable {
   private static void initdb(Path programs, List<String> launcher, Path data) throws IOException {
     List<String> initdb = new ArrayList<>(launcher);
     initdb.addAll(List.of(programs.resolve("initdb").toString(), "-D", data.toString()));
-    initdb.addAll(
-        List.of("--no-sync", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale"));
-    PostgresBinaries.run(initdb, data.resolveSibling(""), InputStream.nullInputStream());
+    initdb.addAll(List.of("--no-sync", "-U", "postgres", "-E", "UTF8", "--no-locale"));
+    // A random password needs no key stretching, which would slow down every new connection.
+    initdb.addAll(List.of("-A", "scram-sha-256", "-c", "scram_iterations=1"));
+    Path home = data.resolveSibling("");
+    Path password = Files.createTempFile(home, "password", ""); // readable by its owner alone
+    Files.writeString(password, UUID.randomUUID().toString());
+    if (launcher.contains("setpriv")) {
+      Files.setAttribute(password, "unix:uid", NOBODY);
+    }
+    initdb.add("--pwfile=" + password);
+    PostgresBinaries.run(initdb, home, InputStream.nullInputStream());
+    Files.move(password, data.resolve(PASSWORD_FILE));
+  }
+
+  private static String readPassword(Path data) {
+    try {
+      return Files.readString(data.resolve(PASSWORD_FILE));
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "Cannot read the password of the database in "
+              + data
+              + ". Use an empty directory, or one that PostgresServer has created.",
+          e);
+    }
   }
 
   /** The binaries have no {@code pg_basebackup}, so this copies the files within a backup. */
@@ -200,7 +234,11 @@ public final class PostgresServer implements AutoCloseable {
     Files.writeString(copy.resolve("standby.signal"), "");
     Files.writeString(
         copy.resolve("postgresql.auto.conf"),
-        "primary_conninfo = 'host=127.0.0.1 port=" + port + " user=postgres'\n");
+        "primary_conninfo = 'host=127.0.0.1 port="
+            + port
+            + " user=postgres password="
+            + password
+            + "'\n");
   }
 
   private static void copyTree(Path from, Path to) throws IOException {
@@ -218,9 +256,14 @@ public final class PostgresServer implements AutoCloseable {
   private static ServerProcess.Launch initialize(
       URL archive, int port, Path folder, Path home, Origin origin, List<String> settings)
       throws IOException {
-    Path programs = PostgresBinaries.unpack(archive, Path.of(System.getProperty("java.io.tmpdir")));
+    Path cache = PostgresBinaries.privateCache(folder);
+    Path programs = PostgresBinaries.unpack(archive, cache);
     String data = Files.createDirectories(home).resolve("data").toString();
     List<String> launcher = launcher(System.getProperty("user.name"), home, "unshare");
+    if (launcher.contains("setpriv")) {
+      Files.setAttribute(home, "unix:uid", NOBODY);
+      cache.toFile().setExecutable(true, false);
+    }
     origin.fill(programs, launcher, Path.of(data));
 
     List<String> command = new ArrayList<>(launcher);
@@ -232,7 +275,12 @@ public final class PostgresServer implements AutoCloseable {
       command.add("--" + setting);
     }
     // SIGQUIT is an immediate shutdown. Unlike SIGKILL, it frees the shared memory.
-    return new ServerProcess.Launch(command, folder, () -> responds(port), TIME_LIMIT, "QUIT");
+    return new ServerProcess.Launch(
+        command,
+        folder,
+        () -> responds(url(port, "postgres", readPassword(Path.of(data)))),
+        TIME_LIMIT,
+        "QUIT");
   }
 
   /**
@@ -247,15 +295,11 @@ public final class PostgresServer implements AutoCloseable {
       PostgresBinaries.run(List.of(unshare, "-U", "true"), folder, InputStream.nullInputStream());
       return List.of(unshare, "-U");
     } catch (IOException | ChildProcessException forbidden) {
-      folder.toFile().setReadable(true, false);
-      folder.toFile().setWritable(true, false);
-      folder.toFile().setExecutable(true, false);
       return List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups");
     }
   }
 
-  private static boolean responds(int port) {
-    String url = url(port, "postgres");
+  private static boolean responds(String url) {
     try {
       DriverManager.getConnection(url + "&loginTimeout=10").close();
       return true;
@@ -264,19 +308,26 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
-  private static String url(int port, String database) {
-    return "jdbc:postgresql://127.0.0.1:" + port + "/" + database + "?user=postgres";
+  private static String url(int port, String database, String password) {
+    return "jdbc:postgresql://127.0.0.1:"
+        + port
+        + "/"
+        + database
+        + "?user=postgres&password="
+        + password;
   }
 
-  /** {@return the JDBC URL of the database {@code postgres}, including the user} */
+  /**
+   * {@return the JDBC URL of the database {@code postgres}, including the user and the password}
+   */
   public String jdbcUrl() {
-    return url(port, "postgres");
+    return url(port, "postgres", password);
   }
 
   /**
    * Creates an empty database.
    *
-   * @return its JDBC URL, including the user
+   * @return its JDBC URL, including the user and the password
    * @throws IllegalStateException if the server is not running
    */
   public String createDatabase() {
@@ -287,7 +338,7 @@ public final class PostgresServer implements AutoCloseable {
     } catch (SQLException e) {
       throw new IllegalStateException("cannot create a database in " + this, e);
     }
-    return url(port, name);
+    return url(port, name, password);
   }
 
   /** Kills all processes of this server, as {@code kill -9} does. */

@@ -16,6 +16,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,14 +86,59 @@ class PostgresServerTest {
         .hasMessageContaining("unrecognized configuration parameter");
   }
 
+  /** Without a password, any local user could run programs through {@code COPY FROM PROGRAM}. */
   @Test
-  void unpacksTheArchiveOnce(@TempDir Path folder) throws IOException {
+  void rejectsAClientThatDoesNotKnowThePassword() {
+    String url = PostgresServer.shared().jdbcUrl().replaceAll("&password=.*", "");
+
+    assertThatThrownBy(() -> query(url, "SELECT 1")).hasMessageContaining("password");
+    assertThatThrownBy(() -> query(url + "&password=postgres", "SELECT 1"))
+        .hasMessageContaining("password authentication failed");
+  }
+
+  /** Cleaners of the temporary folder delete old files and leave their folders behind. */
+  @Test
+  void unpacksTheArchiveAgainOnlyIfTheCacheIsDamaged(@TempDir Path cache) throws IOException {
     URL archive = PostgresBinaries.archive().orElseThrow();
+    Path programs = PostgresBinaries.unpack(archive, cache);
+    Path program = programs.toFile().listFiles()[0].toPath();
+    Path marker = Files.createDirectory(programs.resolve("marker"));
 
-    Path programs = PostgresBinaries.unpack(archive, folder);
-    Files.createFile(programs.resolve("marker"));
+    PostgresBinaries.unpack(archive, cache);
+    assertThat(marker).exists();
 
-    assertThat(PostgresBinaries.unpack(archive, folder).resolve("marker")).exists();
+    Files.delete(program);
+    PostgresBinaries.unpack(archive, cache);
+    assertThat(program).isNotEmptyFile();
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void ignoresACacheThatOthersCanWriteToOrThatIsALink(@TempDir Path temporary) throws IOException {
+    Path server = Files.createTempDirectory(temporary, "server");
+    Path cache = PostgresBinaries.privateCache(server);
+    assertThat(PostgresBinaries.privateCache(server)).isEqualTo(cache).isNotEqualTo(server);
+
+    cache.toFile().setWritable(true, false);
+    assertThat(PostgresBinaries.privateCache(server)).isEqualTo(server);
+
+    Files.delete(cache);
+    Files.createSymbolicLink(cache, Files.createTempDirectory(temporary, "elsewhere"));
+    assertThat(PostgresBinaries.privateCache(server)).isEqualTo(server);
+  }
+
+  /** Another user could plant an {@code initdb} under the cache's predictable name. */
+  @Test
+  @EnabledIfSystemProperty(
+      named = "user.name",
+      matches = "root",
+      disabledReason = "only root can create a folder for another user")
+  void ignoresACacheOfAnotherUser(@TempDir Path temporary) throws IOException {
+    Path server = Files.createTempDirectory(temporary, "server");
+
+    Files.setAttribute(PostgresBinaries.privateCache(server), "unix:uid", 12_345);
+
+    assertThat(PostgresBinaries.privateCache(server)).isEqualTo(server);
   }
 
   @Test
@@ -101,7 +148,7 @@ class PostgresServerTest {
     assertThatThrownBy(() -> PostgresBinaries.unpack(archive, folder))
         .isInstanceOf(IOException.class);
 
-    assertThat(folder.toFile().list()).containsExactly("broken");
+    assertThat(folder.toFile().list()).containsOnly("broken", "lock");
   }
 
   @Test

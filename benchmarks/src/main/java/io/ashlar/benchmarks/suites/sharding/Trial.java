@@ -61,8 +61,10 @@ public interface Trial {
   /** Returns a pool for a database of the server with some URL. */
   static HikariDataSource pool(String url, String database) {
     HikariDataSource pool = new HikariDataSource();
-    pool.setJdbcUrl(url.replace("/postgres?user=postgres", "/" + database));
+    pool.setJdbcUrl(url.replace("/postgres?", "/" + database + "?"));
+    // ShardingSphere reads the credentials from the pool instead of the URL.
     pool.setUsername("postgres");
+    pool.setPassword(url.replaceAll(".*&password=", ""));
     pool.setMinimumIdle(1);
     return pool;
   }

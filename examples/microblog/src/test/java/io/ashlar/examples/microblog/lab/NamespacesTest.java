@@ -14,6 +14,9 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -153,7 +156,7 @@ class NamespacesTest {
 
   /** Stands in for a container image: testkit's server on loopback, behind the usual port. */
   static final class Server {
-    public static void main(String[] host) throws IOException {
+    public static void main(String[] host) throws IOException, SQLException {
       boolean isKafka = host[0].equals("kafka");
       int port =
           isKafka
@@ -162,7 +165,7 @@ class NamespacesTest {
                           + KafkaServer.start("advertised.listeners=PLAINTEXT://kafka:9092")
                               .bootstrapServers())
                   .getPort()
-              : PostgresServer.start().port();
+              : startPostgres();
       try (ServerSocket listener = new ServerSocket(isKafka ? 9092 : 5432)) {
         while (true) {
           Socket outside = listener.accept();
@@ -171,6 +174,15 @@ class NamespacesTest {
           new Thread(() -> forward(inside, outside)).start();
         }
       }
+    }
+
+    /** Starts a server with the password that the Compose file sets, and returns its port. */
+    private static int startPostgres() throws SQLException {
+      PostgresServer server = PostgresServer.start();
+      try (Connection connection = DriverManager.getConnection(server.jdbcUrl())) {
+        connection.createStatement().execute("ALTER USER postgres PASSWORD 'microblog'");
+      }
+      return server.port();
     }
 
     private static void forward(Socket from, Socket to) {
