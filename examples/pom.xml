@@ -61,7 +61,6 @@
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
       <version>${project.version}</version>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>

@@ -177,12 +177,6 @@
 
     <!-- The servers that the launcher starts. A deployment would leave them out. -->
     <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-testkit</artifactId>
-      <version>${project.version}</version>
-      <scope>compile</scope>
-    </dependency>
-    <dependency>
       <groupId>io.zonky.test.postgres</groupId>
       <artifactId>embedded-postgres-binaries-${ashlar.postgres.platform}</artifactId>
       <scope>runtime</scope>

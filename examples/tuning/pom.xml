@@ -21,12 +21,6 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-testkit</artifactId>
-      <version>${project.version}</version>
-      <scope>compile</scope>
-    </dependency>
-    <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
     </dependency>

@@ -2,7 +2,7 @@ package example;
 
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.ashlar.conventions.FreePorts;
+import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,7 +2,7 @@ package example;
 
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.ashlar.conventions.FreePorts;
+import io.ashlar.testkit.process.FreePorts;
 import org.junit.jupiter.api.Test;
 
 /** Runs the complete program of the README. */

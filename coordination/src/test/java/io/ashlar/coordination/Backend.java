@@ -2,7 +2,6 @@ package io.ashlar.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.coordination.consul.ConsulCoordinator;
 import io.ashlar.coordination.raft.RaftCoordinator;
 import io.ashlar.coordination.redis.RedisLocks;
@@ -12,6 +11,7 @@ import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.redis.RedisServer;
 import io.ashlar.testkit.server.ServerProcess;
 import io.lettuce.core.RedisClient;

@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.conventions.FreePorts;
+import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,6 @@ import static io.ashlar.coordination.Clients.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.coordination.raft.RaftCoordinator;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.LoadBalancer;
@@ -16,6 +15,7 @@ import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
+import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.Callable;

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.proxy.ProxyConfig;
 import io.ashlar.loadbalancer.proxy.ReverseProxy;
@@ -13,6 +12,7 @@ import io.ashlar.rpc.Idempotent;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

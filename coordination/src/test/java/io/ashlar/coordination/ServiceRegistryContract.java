@@ -5,8 +5,8 @@ import static io.ashlar.coordination.Clients.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.testkit.process.FreePorts;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;

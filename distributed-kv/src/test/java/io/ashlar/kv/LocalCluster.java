@@ -2,8 +2,8 @@ package io.ashlar.kv;
 
 import static org.awaitility.Awaitility.await;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.network.Cluster;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Tls;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.FreePorts;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;

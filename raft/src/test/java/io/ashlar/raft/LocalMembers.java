@@ -1,6 +1,6 @@
 package io.ashlar.raft;
 
-import io.ashlar.conventions.FreePorts;
+import io.ashlar.testkit.process.FreePorts;
 import java.util.stream.Stream;
 
 /** Addresses of members on this machine. */

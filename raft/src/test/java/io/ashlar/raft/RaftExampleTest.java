@@ -2,8 +2,8 @@ package io.ashlar.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.network.Cluster;
+import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

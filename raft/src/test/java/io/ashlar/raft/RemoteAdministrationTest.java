@@ -3,12 +3,12 @@ package io.ashlar.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Connection;
 import io.ashlar.network.HandlerFactory;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Transport;
+import io.ashlar.testkit.process.FreePorts;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;

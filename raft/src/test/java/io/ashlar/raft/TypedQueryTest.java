@@ -3,8 +3,8 @@ package io.ashlar.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.network.Cluster;
+import io.ashlar.testkit.process.FreePorts;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package io.ashlar.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.raft.RaftNode;
+import io.ashlar.testkit.process.FreePorts;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.coordination.ConfigOptions;
 import io.ashlar.coordination.ConfigStore;
 import io.ashlar.coordination.Coordinator;
@@ -18,6 +17,7 @@ import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.spring.http.BalancingInterceptor;
 import io.ashlar.spring.rpc.RpcClients;
+import io.ashlar.testkit.process.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;

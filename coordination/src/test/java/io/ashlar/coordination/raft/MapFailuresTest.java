@@ -3,7 +3,6 @@ package io.ashlar.coordination.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.coordination.CoordinationOptions;
 import io.ashlar.coordination.UnknownUpdateOutcomeException;
@@ -24,6 +23,7 @@ import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.raft.map.Transaction;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.testkit.process.FreePorts;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package io.ashlar.network.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
+import io.ashlar.testkit.process.FreePorts;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

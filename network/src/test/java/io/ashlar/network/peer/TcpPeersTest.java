@@ -2,9 +2,9 @@ package io.ashlar.network.peer;
 
 import static org.awaitility.Awaitility.await;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Transport;
+import io.ashlar.testkit.process.FreePorts;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

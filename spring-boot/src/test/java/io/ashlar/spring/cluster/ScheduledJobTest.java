@@ -2,11 +2,11 @@ package io.ashlar.spring.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.testkit.process.FreePorts;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;

@@ -3,6 +3,7 @@ package io.ashlar.testkit.kafka;
 import static io.ashlar.testkit.server.ServerProcess.unchecked;
 
 import io.ashlar.testkit.process.ChildProcessException;
+import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.server.ServerProcess;
 import java.io.DataInputStream;
 import java.io.File;
@@ -130,7 +131,7 @@ public final class KafkaServer implements AutoCloseable {
    * @throws ChildProcessException as {@link #start(String...)}
    */
   public static KafkaServer start(List<String> jvmOptions, String... settings) {
-    int port = ServerProcess.freePort();
+    int port = FreePorts.next();
     Path folder = unchecked(() -> configure(port, settings));
     // The broker runs in its own folder, and a class path can be too long for a command line.
     String classPath =
@@ -151,7 +152,7 @@ public final class KafkaServer implements AutoCloseable {
 
   private static Path configure(int port, String... settings) throws IOException {
     Path folder = Files.createTempDirectory("kafka-" + port + "-");
-    String controller = "127.0.0.1:" + ServerProcess.freePort();
+    String controller = "127.0.0.1:" + FreePorts.next();
     String addresses =
         "listeners=PLAINTEXT://127.0.0.1:%d,CONTROLLER://%s\ncontroller.quorum.voters=1@%s\n"
             .formatted(port, controller, controller);

@@ -3,6 +3,7 @@ package io.ashlar.testkit.postgres;
 import static io.ashlar.testkit.server.ServerProcess.unchecked;
 
 import io.ashlar.testkit.process.ChildProcessException;
+import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.server.ServerProcess;
 import java.io.IOException;
 import java.io.InputStream;
@@ -178,7 +179,7 @@ public final class PostgresServer implements AutoCloseable {
     URL archive =
         PostgresBinaries.archive()
             .orElseThrow(() -> new IllegalStateException(missing().orElse("")));
-    int port = ServerProcess.freePort();
+    int port = FreePorts.next();
     Path folder = unchecked(() -> Files.createTempDirectory("postgres-" + port + "-"));
     Path home = directory == null ? folder : directory.toAbsolutePath();
     ServerProcess.Launch launch =

@@ -1,15 +1,21 @@
 package io.ashlar.testkit.process;
 
+import io.ashlar.testkit.os.Signals;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -18,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A running child JVM with the same Java and the same class path as this one.
@@ -31,43 +38,61 @@ import java.util.concurrent.TimeoutException;
  * JVM is itself killed the child notices and halts. A process the child has started is not
  * followed.
  *
- * <p>Used by one thread at a time.
+ * <p>Thread-safe.
  */
 public final class ChildJvm implements AutoCloseable {
   private static final int MAX_ERROR_LINES = 400;
-  private static final int LINES_TOLD = 20;
+  private static final int REPORTED_LINES = 20;
 
   /** The exit code of a killed process: of signal 9 on Unix, of TerminateProcess on Windows. */
   private static final int KILLED = File.separatorChar == '/' ? 128 + 9 : 1;
 
-  /** Children running, to be killed when this JVM shuts down. */
-  private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
+  /** The running children, which end when this JVM shuts down. */
+  private static final Set<ChildJvm> RUNNING = ConcurrentHashMap.newKeySet();
 
   static {
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(() -> RUNNING.forEach(Process::destroyForcibly), "child JVM killer"));
+    Runtime.getRuntime().addShutdownHook(new Thread(ChildJvm::endAll, "child JVM killer"));
   }
 
   private final Process process;
   private final String command;
   private final Duration timeLimit;
   private final long timeLimitNanos;
+  private final @Nullable Path log;
+  private final boolean terminatesOnShutdown;
   private final OutputStream input;
   private final Executor feeder;
   private final LineCollector output;
   private final LineCollector errors;
 
-  private ChildJvm(Process process, String command, Duration timeLimit) {
+  private ChildJvm(Process process, String command, Builder options) {
     this.process = process;
     this.command = command;
-    this.timeLimit = timeLimit;
+    timeLimit = options.timeLimit;
+    log = options.log;
+    terminatesOnShutdown = options.terminatesOnShutdown;
     timeLimitNanos = TimeUnit.NANOSECONDS.convert(timeLimit);
     input = process.getOutputStream();
     String name = "child JVM " + process.pid();
     feeder = oneThread(name + " input");
     output = new LineCollector(process.getInputStream(), name + " output", Integer.MAX_VALUE);
     errors = new LineCollector(process.getErrorStream(), name + " errors", MAX_ERROR_LINES);
+  }
+
+  private static void endAll() {
+    RUNNING.stream().map(ChildJvm::endOnShutdown).toList().forEach(CompletableFuture::join);
+  }
+
+  /** Begins to end this child, so that all children use their grace periods at the same time. */
+  CompletableFuture<Process> endOnShutdown() {
+    if (!terminatesOnShutdown) {
+      return CompletableFuture.completedFuture(process.destroyForcibly());
+    }
+    terminate();
+    return process
+        .onExit()
+        .completeOnTimeout(process, timeLimitNanos, TimeUnit.NANOSECONDS)
+        .thenApply(Process::destroyForcibly);
   }
 
   /** One daemon thread, which ends by itself when there is nothing to do. */
@@ -221,6 +246,54 @@ public final class ChildJvm implements AutoCloseable {
     }
   }
 
+  /**
+   * Asks the child to end, by SIGTERM on Unix, so that its shutdown hooks run. This does not wait:
+   * call {@link #awaitExit} for that.
+   */
+  public void terminate() {
+    process.toHandle().destroy();
+  }
+
+  /**
+   * Stops all threads of the child, as a long garbage collection does. Its connections stay open.
+   *
+   * @throws ChildProcessException if the child has ended, or this system is not a Unix
+   */
+  public void suspend() {
+    signal("STOP");
+  }
+
+  /**
+   * Resumes the child after {@link #suspend}.
+   *
+   * @throws ChildProcessException if the child has ended, or this system is not a Unix
+   */
+  public void resume() {
+    signal("CONT");
+  }
+
+  private void signal(String name) {
+    requireAlive();
+    try {
+      Signals.send(name, process);
+    } catch (IOException e) {
+      throw new ChildProcessException("sending SIG" + name + " needs a Unix shell", e);
+    }
+  }
+
+  /**
+   * Checks that the child still runs. Call this while waiting for a server, to fail early if its
+   * start has failed.
+   *
+   * @throws ChildProcessException with the exit code and the last output if the child has ended
+   */
+  public void requireAlive() {
+    if (!process.isAlive()) {
+      drain();
+      throw new ChildProcessException(report("is no longer running"));
+    }
+  }
+
   /** Kills the child if it runs. Idempotent. */
   @Override
   public void close() {
@@ -228,7 +301,7 @@ public final class ChildJvm implements AutoCloseable {
   }
 
   private void drain() {
-    RUNNING.remove(process);
+    RUNNING.remove(this);
     if (!uninterrupted(() -> output.awaitEnd(deadline()) && errors.awaitEnd(deadline()))) {
       throw new ChildProcessException(describe("ended, but a process it started holds its output"));
     }
@@ -258,21 +331,25 @@ public final class ChildJvm implements AutoCloseable {
 
   private String report(String what) {
     String state = process.isAlive() ? "runs" : "has exited with " + process.exitValue();
-    return "child "
-        + what
-        + "; it "
-        + state
-        + "\ncommand: "
-        + command
-        + "\noutput:\n"
-        + tail(output.lines())
-        + "errors:\n"
-        + tail(errors.lines());
+    return "child " + what + "; it " + state + "\ncommand: " + command + "\n" + lastOutput();
+  }
+
+  private String lastOutput() {
+    if (log == null) {
+      return "output:\n" + tail(output.lines()) + "errors:\n" + tail(errors.lines());
+    }
+    try {
+      return log
+          + ":\n"
+          + tail(new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList());
+    } catch (IOException e) {
+      return "cannot read its log: " + e;
+    }
   }
 
   private static String tail(List<String> lines) {
     StringBuilder tail = new StringBuilder();
-    int from = Math.max(0, lines.size() - LINES_TOLD);
+    int from = Math.max(0, lines.size() - REPORTED_LINES);
     if (from > 0) {
       tail.append("  ... ").append(from).append(" lines, then\n");
     }
@@ -289,7 +366,10 @@ public final class ChildJvm implements AutoCloseable {
     private final Class<?> mainClass;
     private final List<String> jvmArguments = new ArrayList<>();
     private final List<String> arguments = new ArrayList<>();
+    private final Map<String, String> environment = new HashMap<>();
     private Duration timeLimit = Duration.ofSeconds(30);
+    private @Nullable Path log;
+    private boolean terminatesOnShutdown;
 
     private Builder(Class<?> mainClass) {
       this.mainClass = Objects.requireNonNull(mainClass, "mainClass");
@@ -314,6 +394,40 @@ public final class ChildJvm implements AutoCloseable {
      */
     public Builder arguments(String... values) {
       arguments.addAll(List.of(values));
+      return this;
+    }
+
+    /**
+     * Adds environment variables to those that the child inherits from this JVM.
+     *
+     * @param variables the values by name
+     * @return this builder
+     */
+    public Builder environment(Map<String, String> variables) {
+      environment.putAll(variables);
+      return this;
+    }
+
+    /**
+     * Appends both outputs of the child to a file instead of keeping them in memory. Use this for a
+     * server that runs for a long time. Such a child acknowledges no lines.
+     *
+     * @param file created if it is absent; its folder must exist
+     * @return this builder
+     */
+    public Builder logTo(Path file) {
+      log = Objects.requireNonNull(file, "file");
+      return this;
+    }
+
+    /**
+     * Lets the child stop gracefully when this JVM shuts down: it is {@linkplain ChildJvm#terminate
+     * terminated}, and killed only after the time limit. By default, it is killed immediately.
+     *
+     * @return this builder
+     */
+    public Builder terminateOnShutdown() {
+      terminatesOnShutdown = true;
       return this;
     }
 
@@ -347,12 +461,16 @@ public final class ChildJvm implements AutoCloseable {
       words.addAll(arguments);
       String command = String.join(" ", words);
       ProcessBuilder builder = new ProcessBuilder(words);
+      if (log != null) {
+        builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log.toFile()));
+      }
+      builder.environment().putAll(environment);
       // Not as an argument: it may be long, and would drown the command in messages.
       builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
       try {
-        Process process = builder.start();
-        RUNNING.add(process);
-        return new ChildJvm(process, command, timeLimit);
+        ChildJvm child = new ChildJvm(builder.start(), command, this);
+        RUNNING.add(child);
+        return child;
       } catch (IOException e) {
         throw new ChildProcessException("cannot start " + command, e);
       }

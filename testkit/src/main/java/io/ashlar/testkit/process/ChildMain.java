@@ -3,8 +3,7 @@ package io.ashlar.testkit.process;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The first code of a child JVM: it ends the child together with its parent, however that dies, and
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ChildMain {
   private static final int PARENT_IS_GONE = 86;
+  private static final long POLL_NANOS = 200_000_000;
 
   private ChildMain() {}
 
@@ -34,13 +34,31 @@ final class ChildMain {
 
   /** The parent may have died while this JVM started, and then the child is another's already. */
   private static void dieWith(long parentPid) {
-    Runnable halt = () -> Runtime.getRuntime().halt(PARENT_IS_GONE);
-    Optional<ProcessHandle> parent =
-        ProcessHandle.current().parent().filter(handle -> handle.pid() == parentPid);
-    if (parent.isPresent()) {
-      CompletableFuture<Void> unused = parent.get().onExit().thenRun(halt);
-    } else {
-      halt.run();
-    }
+    Runnable check =
+        () -> {
+          if (ProcessHandle.current()
+              .parent()
+              .filter(parent -> parent.pid() == parentPid)
+              .isEmpty()) {
+            Runtime.getRuntime().halt(PARENT_IS_GONE);
+          }
+        };
+    check.run();
+    // ProcessHandle.onExit polls only every five seconds, and a restarted parent needs our ports.
+    Thread watcher =
+        new Thread(
+            () -> {
+              while (true) {
+                LockSupport.parkNanos(POLL_NANOS);
+                try {
+                  check.run();
+                } catch (OutOfMemoryError e) {
+                  // A test may fill the heap on purpose. The next check can succeed again.
+                }
+              }
+            },
+            "parent watcher");
+    watcher.setDaemon(true);
+    watcher.start();
   }
 }

@@ -3,10 +3,10 @@ package io.ashlar.testkit.redis;
 import static io.ashlar.testkit.server.ServerProcess.unchecked;
 
 import io.ashlar.testkit.process.ChildProcessException;
+import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.server.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -132,16 +133,10 @@ public final class RedisServer implements AutoCloseable {
 
   /** Returns a port that is free together with its cluster port. */
   private static int freePort() {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    while (true) {
-      try (ServerSocket socket = new ServerSocket(0, 1, loopback);
-          ServerSocket cluster =
-              new ServerSocket(socket.getLocalPort() + CLUSTER_PORT_OFFSET, 1, loopback)) {
-        return cluster.getLocalPort() - CLUSTER_PORT_OFFSET;
-      } catch (IOException | IllegalArgumentException e) {
-        // The cluster port is taken or above 65,535: try another pair.
-      }
-    }
+    return IntStream.generate(FreePorts::next)
+        .filter(port -> FreePorts.isFree(port + CLUSTER_PORT_OFFSET))
+        .findFirst()
+        .orElseThrow();
   }
 
   /**

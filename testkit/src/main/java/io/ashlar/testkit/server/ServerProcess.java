@@ -1,11 +1,10 @@
 package io.ashlar.testkit.server;
 
+import io.ashlar.testkit.os.Signals;
 import io.ashlar.testkit.process.ChildProcessException;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -181,8 +180,7 @@ public final class ServerProcess implements AutoCloseable {
     if (target == null) {
       throw new IllegalStateException("the server is stopped: " + launch.folder());
     }
-    awaitEnd(
-        unchecked(new ProcessBuilder("sh", "-c", "kill -" + name + " " + target.pid())::start));
+    unchecked(() -> Signals.send(name, target));
   }
 
   /** {@return whether the server was started and not killed since} */
@@ -214,15 +212,6 @@ public final class ServerProcess implements AutoCloseable {
       Stream.of(files).forEach(ServerProcess::delete);
     }
     file.delete();
-  }
-
-  /** {@return a loopback port that is free now} */
-  public static int freePort() {
-    return unchecked(() -> {
-      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
-      }
-    });
   }
 
   /**

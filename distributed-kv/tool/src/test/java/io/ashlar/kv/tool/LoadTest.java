@@ -3,10 +3,10 @@ package io.ashlar.kv.tool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.kv.Bucket;
 import io.ashlar.kv.KvNode;
 import io.ashlar.network.Cluster;
+import io.ashlar.testkit.process.FreePorts;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

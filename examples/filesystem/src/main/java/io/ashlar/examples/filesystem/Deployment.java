@@ -2,7 +2,6 @@ package io.ashlar.examples.filesystem;
 
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,7 +28,7 @@ final class Deployment implements Node {
 
   Deployment(Launcher launcher, Settings given) {
     this.launcher = launcher;
-    int port = Ports.requireFree(given.port(PORT), PORTS);
+    int port = given.freePorts(PORT, PORTS);
     for (int i = 1; i <= 6; i++) {
       names.put("127.0.0.1:" + (port + 2 + i), "s" + i);
       launcher.start("s" + i, ChunkServer.class, given.with("PORT", port + 2 + i));

@@ -3,12 +3,12 @@ package io.ashlar.examples.filesystem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.launcher.Waits;
 import io.ashlar.raft.StaleTokenException;
 import io.ashlar.rpc.CloseableIterator;
 import io.ashlar.rpc.RpcException;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -49,7 +49,7 @@ class FileSystemExampleTest {
           .with("FILE_KIB", 1_300);
 
   private final Launcher launcher = new Launcher(SMALL.with("MODE", "threads"));
-  private final int port = Ports.findFree(Deployment.PORTS);
+  private final int port = FreePorts.nextRange(Deployment.PORTS);
   private Deployment system;
   private Client client;
 

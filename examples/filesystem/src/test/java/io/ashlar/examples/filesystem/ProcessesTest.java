@@ -3,8 +3,8 @@ package io.ashlar.examples.filesystem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.examples.launcher.Console;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.testkit.process.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Timeout;
 class ProcessesTest {
   @Test
   void everyFileIsWholeAfterTwoServersAndTheLeaderAreKilled() {
-    Settings settings = FileSystemExampleTest.SMALL.with("PORT", Ports.findFree(Deployment.PORTS));
+    Settings settings =
+        FileSystemExampleTest.SMALL.with("PORT", FreePorts.nextRange(Deployment.PORTS));
 
     String printed =
         Console.script(

@@ -1,5 +1,6 @@
 package io.ashlar.examples.launcher;
 
+import io.ashlar.testkit.process.ChildJvm;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -38,11 +39,13 @@ final class InProcess implements Incarnation {
   }
 
   @Override
-  public void signal(String name) {
-    if (!name.equals("TERM")) {
-      throw new UnsupportedOperationException("only a process can be suspended and resumed");
-    }
+  public void terminate() {
     kill();
+  }
+
+  @Override
+  public ChildJvm process() {
+    throw new UnsupportedOperationException("only a process can be suspended and resumed");
   }
 
   @Override

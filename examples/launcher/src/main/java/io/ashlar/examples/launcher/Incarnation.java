@@ -1,11 +1,13 @@
 package io.ashlar.examples.launcher;
 
+import io.ashlar.testkit.process.ChildJvm;
+
 /** One run of a node, from its start to its end. */
 interface Incarnation {
   /**
    * Returns whether the node has finished its start.
    *
-   * @throws IllegalStateException if the start has failed
+   * @throws RuntimeException if the start has failed
    */
   boolean isReady();
 
@@ -14,6 +16,9 @@ interface Incarnation {
   /** Begins to end the node, as abruptly as possible. */
   void kill();
 
-  /** Sends a signal, such as {@code STOP}. */
-  void signal(String name);
+  /** Begins to end the node gracefully. */
+  void terminate();
+
+  /** Returns the node's process, or throws if the node runs in this JVM. */
+  ChildJvm process();
 }

@@ -84,7 +84,7 @@ public final class Launcher implements AutoCloseable {
       throw new IllegalStateException(isClosed ? "the launcher is closed" : name + " is running");
     }
     Settings own = settings.with("NODE", name).with("DIRECTORY", directory.resolve(name));
-    List<String> options = List.of(own.text("JAVA_OPTIONS", JAVA_OPTIONS).split(" +"));
+    String[] options = own.text("JAVA_OPTIONS", JAVA_OPTIONS).split(" +", -1);
     Incarnation incarnation =
         mode == Mode.THREADS ? new InProcess(type, own) : new ChildProcess(type, own, options);
     entries.put(name, new Entry(type, own, incarnation));
@@ -103,7 +103,7 @@ public final class Launcher implements AutoCloseable {
   /**
    * Waits until all nodes that were not killed are ready.
    *
-   * @throws IllegalStateException with the end of its log, as soon as one of them has failed
+   * @throws RuntimeException with the end of its log, as soon as one of them has failed
    */
   public void awaitReady() {
     Waits.until("all nodes in " + directory + " are ready", this::allAreReady);
@@ -130,12 +130,12 @@ public final class Launcher implements AutoCloseable {
 
   /** Stops all threads of a node, as a long garbage collection does. Unix only. */
   public void suspend(String name) {
-    entry(name).incarnation.signal("STOP");
+    entry(name).incarnation.process().suspend();
   }
 
   /** Resumes a suspended node. */
   public void resume(String name) {
-    entry(name).incarnation.signal("CONT");
+    entry(name).incarnation.process().resume();
   }
 
   /** {@return whether a node of this name runs or is suspended} */
@@ -170,7 +170,7 @@ public final class Launcher implements AutoCloseable {
     List<Incarnation> alive =
         entries.values().stream().map(Entry::incarnation).filter(Incarnation::isAlive).toList();
     if (!isTemporary) {
-      alive.forEach(node -> node.signal("TERM"));
+      alive.forEach(Incarnation::terminate);
       awaitEnd(alive);
     }
     alive.forEach(Incarnation::kill);

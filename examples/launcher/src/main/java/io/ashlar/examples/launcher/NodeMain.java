@@ -1,7 +1,6 @@
 package io.ashlar.examples.launcher;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
@@ -23,9 +22,6 @@ public final class NodeMain {
    * @param arguments the class of the node, and the file to create when it is ready
    */
   public static void main(String[] arguments) throws ClassNotFoundException, IOException {
-    Thread watcher = new Thread(NodeMain::exitWithParent, "parent");
-    watcher.setDaemon(true);
-    watcher.start();
     start(Class.forName(arguments[0]).asSubclass(Node.class));
     Files.createFile(Path.of(arguments[1]));
     Waits.forever();
@@ -65,15 +61,5 @@ public final class NodeMain {
     } catch (ReflectiveOperationException e) {
       throw new IllegalArgumentException(type + " needs a constructor that takes Settings", e);
     }
-  }
-
-  /** Standard input is a pipe from the launcher, which ends even if the launcher is killed. */
-  private static void exitWithParent() {
-    try {
-      System.in.transferTo(OutputStream.nullOutputStream());
-    } catch (IOException e) {
-      System.err.println("the pipe from the launcher broke: " + e);
-    }
-    System.exit(0);
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.examples.launcher;
 
+import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -84,6 +85,23 @@ public final class Settings {
   /** {@return the variable {@code PORT}} */
   public int port(int defaultValue) {
     return number("PORT", defaultValue, 65_535);
+  }
+
+  /**
+   * {@return the variable {@code PORT}, as the first of {@code count} consecutive ports}
+   *
+   * @throws IllegalStateException if one of these ports is in use
+   */
+  public int freePorts(int defaultValue, int count) {
+    int first = port(defaultValue);
+    for (int port = first; port < first + count; port++) {
+      if (!FreePorts.isFree(port)) {
+        throw new IllegalStateException(
+            "port %s is not available; set PORT to the first of %s free ports"
+                .formatted(port, count));
+      }
+    }
+    return first;
   }
 
   /** {@return the variable {@code DIRECTORY}, which must be set} */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -210,10 +211,10 @@ class LauncherTest {
 
   @Test
   void portInUseIsNamed() throws IOException {
-    int port = Ports.findFree(2);
+    int port = FreePorts.nextRange(2);
     try (ServerSocket taken = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
-      assertThat(Ports.requireFree(port, 1)).isEqualTo(port);
-      assertThatThrownBy(() -> Ports.requireFree(port, 2))
+      assertThat(Settings.none().freePorts(port, 1)).isEqualTo(port);
+      assertThatThrownBy(() -> Settings.none().freePorts(port, 2))
           .hasMessageStartingWith("port " + taken.getLocalPort() + " is not available; set PORT");
     }
   }

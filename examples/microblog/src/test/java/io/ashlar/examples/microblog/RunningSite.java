@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.microblog.lab.Client;
 import io.ashlar.examples.microblog.node.Gateway;
@@ -14,6 +13,7 @@ import io.ashlar.kv.KvClient;
 import io.ashlar.network.Cluster;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.testkit.postgres.PostgresServer;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.sql.SQLException;
@@ -112,7 +112,7 @@ public final class RunningSite implements AutoCloseable {
   private final AtomicInteger users = new AtomicInteger();
 
   RunningSite() throws IOException {
-    int port = Ports.findFree(7);
+    int port = FreePorts.nextRange(7);
     PostgresServer postgres = PostgresServer.shared();
     databases = List.of(postgres.createDatabase(), postgres.createDatabase());
     Settings settings =

@@ -2,9 +2,9 @@ package io.ashlar.examples.redis;
 
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Load;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.launcher.Waits;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -47,7 +47,7 @@ final class BreakIt {
   static Result run(Launcher launcher, Settings settings, Persistence persistence)
       throws IOException {
     String name = persistence.name().toLowerCase(Locale.ROOT) + "-" + System.currentTimeMillis();
-    int port = Ports.findFree(1);
+    int port = FreePorts.next();
     launcher.start(
         name,
         Server.class,

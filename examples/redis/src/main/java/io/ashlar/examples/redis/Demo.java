@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
 import java.io.IOException;
 import java.util.Locale;
@@ -26,7 +25,7 @@ public final class Demo {
 
   static Node start(Console console, Launcher launcher, Settings given) {
     Settings settings = given.with("JAVA_OPTIONS", given.text("JAVA_OPTIONS", JAVA_OPTIONS));
-    int port = Ports.requireFree(settings.port(6379), 1);
+    int port = settings.freePorts(6379, 1);
     launcher.start("redis", Server.class, settings);
     launcher.awaitReady();
     console.print("A small Redis is ready: redis-cli -p " + port);

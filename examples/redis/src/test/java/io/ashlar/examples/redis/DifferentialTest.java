@@ -2,9 +2,9 @@ package io.ashlar.examples.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.redis.RedisServer;

@@ -2,7 +2,6 @@ package io.ashlar.examples.rides;
 
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
@@ -47,7 +46,7 @@ final class City implements Node {
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
   City(Launcher launcher, Settings settings) {
-    port = Ports.requireFree(settings.port(8400), PORTS);
+    port = settings.freePorts(8400, PORTS);
     String members =
         IntStream.range(0, NAMES.size())
             .mapToObj(i -> NAMES.get(i) + "=127.0.0.1:" + (port + 4 + i))

@@ -3,13 +3,13 @@ package io.ashlar.examples.rides;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.examples.rides.Dispatch.Decision;
 import io.ashlar.examples.rides.Dispatch.Request;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.testkit.process.FreePorts;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 class RidesExampleTest {
   private static Settings small() {
     return Settings.none()
-        .with("PORT", Ports.findFree(City.PORTS))
+        .with("PORT", FreePorts.nextRange(City.PORTS))
         .with("TIMEOUT_SECONDS", 60)
         .with("DRIVERS", 2_000)
         .with("VISITORS", 300)

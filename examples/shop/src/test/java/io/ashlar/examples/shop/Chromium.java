@@ -2,8 +2,8 @@ package io.ashlar.examples.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.examples.shop.attack.Visitor;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

@@ -5,10 +5,10 @@ import static io.ashlar.examples.shop.RunningShop.awaitStatus;
 import static io.ashlar.examples.shop.RunningShop.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.examples.shop.attack.Visitor;
 import io.ashlar.examples.shop.attack.Visitor.Reply;
 import io.ashlar.examples.shop.launch.Deployment;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,12 +2,12 @@ package io.ashlar.examples.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.examples.shop.attack.Visitor;
 import io.ashlar.examples.shop.attack.Visitor.Reply;
 import io.ashlar.examples.shop.launch.TestTokens;
 import io.ashlar.examples.shop.standin.StandIns;
 import io.ashlar.testkit.postgres.PostgresServer;
+import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.redis.RedisServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,13 +3,13 @@ package io.ashlar.examples.shop;
 import static io.ashlar.examples.shop.RunningShop.RELAXED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.examples.shop.attack.Visitor;
 import io.ashlar.examples.shop.launch.Service;
 import io.ashlar.examples.shop.launch.TestTokens;
 import io.ashlar.loadbalancer.proxy.ProxyConfig;
 import io.ashlar.loadbalancer.proxy.ReverseProxy;
 import io.ashlar.testkit.postgres.PostgresServer;
+import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.redis.RedisServer;
 import java.io.IOException;
 import java.net.URI;

@@ -2,7 +2,6 @@ package io.ashlar.examples.shortener;
 
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.kv.KvClient;
 import io.ashlar.network.Cluster;
@@ -30,7 +29,7 @@ final class Deployment implements Node {
 
   Deployment(Launcher launcher, Settings given) throws IOException {
     this.launcher = launcher;
-    port = Ports.requireFree(given.port(8100), PORTS);
+    port = given.freePorts(8100, PORTS);
     settings = given.with("PUBLIC_URL", url()).with("FOUNDERS", FOUNDERS);
     membersFile = launcher.directory().resolve("members");
     String saved = Files.exists(membersFile) ? Files.readString(membersFile) : FOUNDERS;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -29,7 +29,7 @@ class ShortenerExampleTest {
 
   @BeforeAll
   void start() throws IOException {
-    service = new Deployment(launcher, SMALL.with("PORT", Ports.findFree(Deployment.PORTS)));
+    service = new Deployment(launcher, SMALL.with("PORT", FreePorts.nextRange(Deployment.PORTS)));
     visitor = new BreakIt(service);
   }
 

@@ -3,7 +3,6 @@ package io.ashlar.examples.microblog.lab;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.launcher.Waits;
 import io.ashlar.examples.microblog.node.Firewall;
@@ -65,7 +64,7 @@ final class Deployment implements AutoCloseable {
 
   Deployment(Launcher launcher, Settings given, Consumer<String> progress) throws IOException {
     this.launcher = launcher;
-    port = Ports.requireFree(given.port(8200), PORTS);
+    port = given.freePorts(8200, PORTS);
     // A wrong setting should fail before the servers start.
     Object unused =
         List.of(

@@ -2,11 +2,11 @@ package io.ashlar.examples.microblog.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.microblog.platform.PostId;
 import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.kv.KvNode;
 import io.ashlar.network.Cluster;
+import io.ashlar.testkit.process.FreePorts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,7 +50,7 @@ class TimelineTest {
   @Test
   void concurrentPushesLoseNothingAndPostsFromBeforeTheStoreArePulled() {
     try (KvNode store =
-        KvNode.builder(Cluster.of("n1", "n1=127.0.0.1:" + Ports.findFree(1)))
+        KvNode.builder(Cluster.of("n1", "n1=127.0.0.1:" + FreePorts.next()))
             .partitions(1)
             .timeout(Duration.ofMinutes(2))
             .build()) {

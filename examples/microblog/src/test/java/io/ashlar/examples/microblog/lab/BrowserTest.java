@@ -3,8 +3,8 @@ package io.ashlar.examples.microblog.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ class BrowserTest {
   @Test
   void imageArrivesInAnotherFeedAndEachButtonWorks() throws IOException {
     Chromium.find();
-    Settings settings = Settings.ofEnvironment().with("PORT", Ports.findFree(Lab.PORTS));
+    Settings settings = Settings.ofEnvironment().with("PORT", FreePorts.nextRange(Lab.PORTS));
     try (Launcher launcher = new Launcher(settings);
         Lab lab = new Lab(launcher, settings, line -> {});
         Chromium author = new Chromium(folder.resolve("author"));

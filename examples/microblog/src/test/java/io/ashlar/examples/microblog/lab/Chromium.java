@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Waits;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,7 +47,7 @@ final class Chromium implements AutoCloseable, WebSocket.Listener {
   }
 
   Chromium(Path profile) throws IOException {
-    int port = Ports.findFree(1);
+    int port = FreePorts.next();
     String options =
         "--headless --no-sandbox --disable-gpu --no-first-run --hide-scrollbars --disable-background-networking --disable-component-update";
     ProcessBuilder builder =

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.testkit.postgres.PostgresServer;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -29,7 +29,7 @@ class ProcessesTest {
     PostgresServer.missing().ifPresent(Assumptions::abort);
     Settings settings =
         Settings.none()
-            .with("PORT", Ports.findFree(Lab.PORTS))
+            .with("PORT", FreePorts.nextRange(Lab.PORTS))
             .with("FANS", 500)
             .with("PULL_THRESHOLD", 50)
             .with("FAULT_SECONDS", 1)

@@ -3,8 +3,8 @@ package io.ashlar.examples.microblog.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.examples.launcher.Launcher;
-import io.ashlar.examples.launcher.Ports;
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.testkit.process.FreePorts;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class RandomFaultsTest {
   @Test
   void noAcknowledgedPostIsLostOrDuplicated() throws Exception {
-    Settings settings = Settings.ofEnvironment().with("PORT", Ports.findFree(Lab.PORTS));
+    Settings settings = Settings.ofEnvironment().with("PORT", FreePorts.nextRange(Lab.PORTS));
     try (Launcher launcher = new Launcher(settings);
         Lab lab = new Lab(launcher, settings, System.out::println)) {
       System.out.println(lab.breakAtRandom(List.of("20")));

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import io.ashlar.examples.shop.standin.StandIns;
 import io.ashlar.testkit.kafka.KafkaServer;
 import io.ashlar.testkit.postgres.PostgresServer;
+import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.redis.RedisServer;
 import java.io.IOException;
 import java.net.URI;
@@ -66,7 +67,7 @@ public final class Deployment implements AutoCloseable {
    */
   public Deployment(Path data, int port, Map<String, String> chosen, Consumer<String> progress) {
     this.data = data.toAbsolutePath().normalize();
-    this.port = port == 0 ? Ports.next() : port;
+    this.port = port == 0 ? FreePorts.next() : port;
     this.chosen = Map.copyOf(chosen);
     this.progress = progress;
     url = URI.create("http://localhost:" + this.port);
@@ -94,7 +95,7 @@ public final class Deployment implements AutoCloseable {
     }
     url = URI.create("https://localhost:" + port);
     prepare();
-    int registryPort = Ports.next();
+    int registryPort = FreePorts.next();
     String registry = "registry=127.0.0.1:" + registryPort;
     // The services register again, so the registry needs no data of an earlier run.
     FileSystemUtils.deleteRecursively(data.resolve("registry"));
@@ -126,11 +127,11 @@ public final class Deployment implements AutoCloseable {
     common.put("ashlar.messaging.kafka.properties.session.timeout.ms", "10000");
 
     progress.accept("starting six services");
-    int accountsPort = Ports.next();
+    int accountsPort = FreePorts.next();
     common.put("shop.accounts.url", "http://127.0.0.1:" + accountsPort);
     services.add(service("accounts", accountsPort));
     for (String name : List.of("catalog", "payments", "notifications", "orders-1", "orders-2")) {
-      services.add(service(name, Ports.next()));
+      services.add(service(name, FreePorts.next()));
     }
     services.forEach(Service::awaitReady);
     HttpClient client = client();
@@ -140,7 +141,7 @@ public final class Deployment implements AutoCloseable {
   }
 
   private Service proxy(String registry) {
-    int metricsPort = Ports.next();
+    int metricsPort = FreePorts.next();
     metrics.put("proxy", URI.create("http://127.0.0.1:" + metricsPort + "/metrics"));
     boolean isTraced = chosen.getOrDefault("spring.profiles.include", "").contains("observe");
     String sampling =
@@ -170,7 +171,7 @@ public final class Deployment implements AutoCloseable {
         == null) {
       throw new IllegalStateException("another shop uses " + data + ": stop it, or set --data");
     }
-    if (Ports.isListening(port)) {
+    if (Service.isListening(port)) {
       throw new IllegalStateException("port " + port + " is in use: set another with --port");
     }
     if (url.getScheme().equals("https")) {
@@ -178,7 +179,7 @@ public final class Deployment implements AutoCloseable {
     }
     // The links of unpaid orders survive a restart if the provider keeps its port.
     standIns =
-        own(new StandIns(Ports.isListening(port + 1000) ? 0 : port + 1000, data, url, client()));
+        own(new StandIns(Service.isListening(port + 1000) ? 0 : port + 1000, data, url, client()));
     common.putAll(standIns.properties());
     common.put("shop.url", url.toString());
     common.put("shop.data", data.toString());
@@ -231,7 +232,7 @@ public final class Deployment implements AutoCloseable {
 
   private Service service(String name, int webPort) {
     String part = name.replaceAll("-\\d", "");
-    rpcPorts.put(name, Ports.next());
+    rpcPorts.put(name, FreePorts.next());
     Map<String, String> properties = new HashMap<>();
     properties.put("ashlar.rpc.server.port", String.valueOf(rpcPorts.get(name)));
     properties.put("server.tomcat.accesslog.prefix", "requests-" + name);
@@ -265,7 +266,7 @@ public final class Deployment implements AutoCloseable {
           kill.run(); // It may have ended by itself.
           restart.run();
         };
-    members.put(name, new Member(kill, start, () -> Ports.isListening(serverPort)));
+    members.put(name, new Member(kill, start, () -> Service.isListening(serverPort)));
   }
 
   private <T extends AutoCloseable> T own(T resource) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.examples.shop.observe.Observatory;
 import io.ashlar.testkit.process.ChildProcessException;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -71,7 +72,7 @@ public final class Launcher implements Callable<Integer> {
                 Locale.ROOT, "%5.1f s  %s%n", (System.nanoTime() - begin) / 1e9, step);
     int front = port >= 0 ? port : split ? 8443 : 8080;
     Path directory = data.resolve(split ? "split" : "one");
-    Observatory servers = new Observatory(directory.resolve("observe"), Ports::next);
+    Observatory servers = new Observatory(directory.resolve("observe"), FreePorts::next);
     if (observe) {
       servers.start(progress);
       servers

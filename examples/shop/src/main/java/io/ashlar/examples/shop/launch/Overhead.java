@@ -2,6 +2,7 @@ package io.ashlar.examples.shop.launch;
 
 import io.ashlar.examples.shop.observe.Http;
 import io.ashlar.examples.shop.observe.Observatory;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -55,7 +56,7 @@ public final class Overhead implements AutoCloseable {
 
   public static void main(String[] arguments) throws IOException {
     Path data = Files.createTempDirectory("shop-overhead-");
-    try (Observatory servers = new Observatory(data.resolve("observe"), Ports::next)) {
+    try (Observatory servers = new Observatory(data.resolve("observe"), FreePorts::next)) {
       servers.startCollector(System.out::println);
       try (Deployment observed = deployment(data.resolve("observed"), servers.properties());
           Deployment bare = deployment(data.resolve("bare"), NOTHING)) {

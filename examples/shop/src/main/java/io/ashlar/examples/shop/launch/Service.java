@@ -6,6 +6,8 @@ import io.ashlar.testkit.process.ChildJvm;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -86,7 +88,15 @@ public final class Service implements AutoCloseable {
   static Service plain(String name, Class<?> main, int port, Path logs, String... arguments) {
     ChildJvm.Builder command = ChildJvm.builder(main).jvmArguments(SMALL).arguments(arguments);
     command.jvmArguments("-Dlogback.configurationFile=logback-file.xml");
-    return new Service(name, command, () -> Ports.isListening(port), logs);
+    return new Service(name, command, () -> isListening(port), logs);
+  }
+
+  static boolean isListening(int port) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      return socket.isConnected();
+    } catch (IOException refused) {
+      return false;
+    }
   }
 
   /** Returns whether a server responds, other than with a 5xx. */

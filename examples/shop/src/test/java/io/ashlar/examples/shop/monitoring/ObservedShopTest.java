@@ -3,13 +3,13 @@ package io.ashlar.examples.shop.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ashlar.conventions.FreePorts;
 import io.ashlar.examples.shop.Chromium;
 import io.ashlar.examples.shop.launch.Deployment;
 import io.ashlar.examples.shop.launch.Incidents;
 import io.ashlar.examples.shop.observe.Http;
 import io.ashlar.examples.shop.observe.Observatory;
 import io.ashlar.examples.shop.observe.Server;
+import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.redis.RedisServer;
 import java.io.IOException;
 import java.net.URI;
