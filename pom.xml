@@ -51,6 +51,7 @@
     <module>examples/course</module>
     <module>examples</module>
     <module>examples/launcher</module>
+    <module>examples/clusters</module>
     <module>examples/redis</module>
     <module>examples/shortener</module>
     <module>examples/rides</module>

@@ -13,7 +13,7 @@
 
   <artifactId>ashlar-distributed-kv-tool</artifactId>
   <name>Ashlar distributed-kv tool</name>
-  <description>A server, a client and a demonstration of the key-value store.</description>
+  <description>A server and a client of the key-value store.</description>
 
   <properties>
     <ashlar.mainClass>io.ashlar.kv.tool.KvTool</ashlar.mainClass>

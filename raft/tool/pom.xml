@@ -13,7 +13,7 @@
 
   <artifactId>ashlar-raft-tool</artifactId>
   <name>Ashlar raft tool</name>
-  <description>A server, a client and a demonstration of the replicated map.</description>
+  <description>A server and a client of the replicated map.</description>
 
   <properties>
     <ashlar.mainClass>io.ashlar.raft.tool.RaftTool</ashlar.mainClass>

@@ -212,13 +212,4 @@ public final class KvTool {
       out.println(client.restore(file) + " values restored");
     }
   }
-
-  @Command(
-      description =
-          "Starts processes on this machine, and kills, empties, adds and removes them under load.")
-  int demo() throws IOException {
-    try (LocalProcesses processes = new LocalProcesses(3)) {
-      return new Demo(processes, out).run() ? 0 : 1;
-    }
-  }
 }

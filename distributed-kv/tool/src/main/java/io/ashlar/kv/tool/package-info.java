@@ -1,4 +1,4 @@
-/** A server, a client and a demonstration of the key-value store. */
+/** A server and a client of the key-value store. */
 @NullMarked
 package io.ashlar.kv.tool;
 

@@ -13,11 +13,7 @@ import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.raft.map.Watch;
 import io.ashlar.raft.map.WatchEvent;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,11 +44,9 @@ public final class RaftTool {
   /** What the JVM puts in place of bytes that it cannot decode. */
   private static final int UNDECODABLE = 0xFFFD;
 
-  private final BufferedReader in;
   private final PrintWriter out;
 
-  private RaftTool(BufferedReader in, PrintWriter out) {
-    this.in = in;
+  private RaftTool(PrintWriter out) {
     this.out = out;
   }
 
@@ -67,7 +61,6 @@ public final class RaftTool {
     System.getProperties().putIfAbsent("org.slf4j.simpleLogger.showDateTime", "true");
     System.exit(
         run(
-            new BufferedReader(new InputStreamReader(System.in, UTF_8)),
             new PrintWriter(System.out, true, UTF_8),
             new PrintWriter(System.err, true, UTF_8),
             arguments));
@@ -78,12 +71,12 @@ public final class RaftTool {
     return Stream.of(arguments).limit(1).anyMatch("server"::equals) ? "info" : "error";
   }
 
-  static int run(BufferedReader in, PrintWriter out, PrintWriter err, String... arguments) {
+  static int run(PrintWriter out, PrintWriter err, String... arguments) {
     if (String.join(" ", arguments).indexOf(UNDECODABLE) >= 0) {
       err.println("an argument is not valid in the encoding of this locale: set LC_ALL=C.UTF-8");
       return CommandLine.ExitCode.USAGE;
     }
-    return new CommandLine(new RaftTool(in, out))
+    return new CommandLine(new RaftTool(out))
         .setExpandAtFiles(false)
         .setOut(out)
         .setErr(err)
@@ -208,7 +201,7 @@ public final class RaftTool {
     }
   }
 
-  static String lineOf(GroupMember member) {
+  private static String lineOf(GroupMember member) {
     return "%s %s %s %s lag %d"
         .formatted(
             member.name(),
@@ -265,12 +258,5 @@ public final class RaftTool {
 
   private void printNextStep() {
     out.println("Done. Empty the directories of the other members, and start all members.");
-  }
-
-  @Command(description = "Starts three processes under load, and a prompt to disturb them.")
-  void demo() throws IOException {
-    try (LocalGroup group = new LocalGroup(Files.createTempDirectory("raft-demo"))) {
-      new Demo(group, out).run(in);
-    }
   }
 }

@@ -1,4 +1,4 @@
-/** A server, a client and a demonstration of the replicated map. */
+/** A server and a client of the replicated map. */
 @NullMarked
 package io.ashlar.raft.tool;
 

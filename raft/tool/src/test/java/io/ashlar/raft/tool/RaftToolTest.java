@@ -10,9 +10,7 @@ import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.testkit.process.FreePorts;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import java.io.BufferedReader;
 import java.io.PrintWriter;
-import java.io.Reader;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +71,7 @@ class RaftToolTest {
 
   private int execute(String... words) {
     PrintWriter writer = new PrintWriter(out, true);
-    return RaftTool.run(new BufferedReader(Reader.nullReader()), writer, writer, words);
+    return RaftTool.run(writer, writer, words);
   }
 
   private int run(String... words) {

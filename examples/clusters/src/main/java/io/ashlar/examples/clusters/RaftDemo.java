@@ -1,16 +1,27 @@
-package io.ashlar.raft.tool;
+package io.ashlar.examples.clusters;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.raft.GroupMember;
 import io.ashlar.raft.RaftException;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** A prompt that disturbs a group under load, and prints how long writes stood still. */
-record Demo(LocalGroup group, PrintWriter out) {
+record RaftDemo(RaftGroup group, PrintWriter out) {
   private static final String HELP =
       "Commands: kill b, start b, wipe b, add d, remove d, members, quit";
+
+  public static void main(String[] arguments) throws IOException {
+    try (RaftGroup group = new RaftGroup()) {
+      new RaftDemo(group, new PrintWriter(System.out, true, UTF_8))
+          .run(new BufferedReader(new InputStreamReader(System.in, UTF_8)));
+    }
+  }
 
   void run(BufferedReader in) throws IOException {
     out.println("Starting a, b and c, and a client that writes without a pause.");
@@ -35,7 +46,7 @@ record Demo(LocalGroup group, PrintWriter out) {
 
   private void execute(String[] words) throws IOException {
     switch (words.length == 2 ? words[0] : String.join(" ", words) + ".") {
-      case "kill" -> group.kill(words[1]);
+      case "kill" -> group.servers().kill(words[1]);
       case "start" -> group.start(words[1]);
       case "wipe" -> group.wipe(words[1]);
       case "add" -> group.client().add(group.launch(words[1]));
@@ -46,7 +57,7 @@ record Demo(LocalGroup group, PrintWriter out) {
       case "members." -> {}
       default -> throw new IllegalArgumentException(HELP);
     }
-    if (2 * group.running() <= group.size()) {
+    if (2 * group.servers().runningCount() <= group.servers().names().size()) {
       throw new IllegalStateException(
           "No majority runs. Writes stand still until you start a member.");
     }
@@ -58,6 +69,14 @@ record Demo(LocalGroup group, PrintWriter out) {
   }
 
   private void printMembers() {
-    group.client().members().forEach(member -> out.println("  " + RaftTool.lineOf(member)));
+    for (GroupMember member : group.client().members()) {
+      out.printf(
+          "  %s %s %s, %s, lag %d%n",
+          member.name(),
+          member.address(),
+          member.role(),
+          member.isConnected() ? "connected" : "disconnected",
+          member.lag());
+    }
   }
 }

@@ -1,4 +1,6 @@
-package io.ashlar.kv.tool;
+package io.ashlar.examples.clusters;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvClient;
@@ -8,10 +10,18 @@ import java.time.Duration;
 import java.util.Locale;
 
 /** Disturbs a cluster under load, and prints how long each step took and what it cost. */
-record Demo(LocalProcesses processes, PrintWriter out) {
+record KvDemo(KvCluster processes, PrintWriter out) {
   /** A step of the demonstration. */
   private interface Step {
     void run() throws IOException;
+  }
+
+  public static void main(String[] arguments) throws IOException {
+    boolean isIntact;
+    try (KvCluster processes = new KvCluster(3)) {
+      isIntact = new KvDemo(processes, new PrintWriter(System.out, true, UTF_8)).run();
+    }
+    System.exit(isIntact ? 0 : 1);
   }
 
   /** Returns whether nothing was lost or revived. */
@@ -19,7 +29,7 @@ record Demo(LocalProcesses processes, PrintWriter out) {
     KvClient client = processes.client;
     out.println("Starting n1, n2 and n3, and a client that reads, writes and deletes 5,000 keys.");
     processes.await(ClusterStatus::isHealthy);
-    try (Load load = new Load(client)) {
+    try (KvLoad load = new KvLoad(client)) {
       out.printf(
           Locale.ROOT,
           "%-28s %8s %13s %13s %7s %5s %8s%n",
@@ -54,19 +64,19 @@ record Demo(LocalProcesses processes, PrintWriter out) {
             processes.retire("n1");
           });
       out.println(client.status());
-      Load.Counts counts = load.verify();
+      KvLoad.Counts counts = load.verify();
       return counts.lost() + counts.revived() == 0;
     }
   }
 
-  private void step(Load load, String title, Step step) throws IOException {
+  private void step(KvLoad load, String title, Step step) throws IOException {
     Duration unused = load.takeLongestCall();
     long start = System.nanoTime();
     step.run();
     processes.await(ClusterStatus::isHealthy);
     double seconds = (System.nanoTime() - start) / 1e9;
     long longest = load.takeLongestCall().toMillis();
-    Load.Counts counts = load.verify();
+    KvLoad.Counts counts = load.verify();
     out.printf(
         Locale.ROOT,
         "%-28s %6.1f s %10d ms %,13d %7d %5d %8d%n",

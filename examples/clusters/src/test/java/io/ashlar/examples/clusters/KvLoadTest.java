@@ -1,4 +1,4 @@
-package io.ashlar.kv.tool;
+package io.ashlar.examples.clusters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,23 +13,23 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The load of the demonstration notices what it claims to count. */
-class LoadTest {
+class KvLoadTest {
   @Test
   void countsLostAndRevivedValuesAndFailedCalls() {
     Cluster cluster = Cluster.of("a", "a=localhost:" + FreePorts.next());
     Duration patience = Duration.ofMinutes(1);
     try (KvNode node =
             KvNode.builder(cluster).partitions(2).timeout(patience).startupWait(patience).build();
-        Load load = new Load(node)) {
+        KvLoad load = new KvLoad(node)) {
       Bucket<Integer, String> bucket = node.bucket("load", Integer.class, String.class);
       await().atMost(patience).until(() -> bucket.size() < 4_990);
-      Load.Counts before = load.verify();
+      KvLoad.Counts before = load.verify();
 
       bucket.putAll(
           IntStream.range(0, 5_000)
               .boxed()
               .collect(Collectors.toMap(key -> key, key -> "foreign")));
-      Load.Counts after = load.verify();
+      KvLoad.Counts after = load.verify();
 
       assertThat(before.lost() + before.revived()).isZero();
       assertThat(after.lost()).isPositive();

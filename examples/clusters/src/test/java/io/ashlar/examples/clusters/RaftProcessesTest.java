@@ -1,7 +1,8 @@
-package io.ashlar.raft.tool;
+package io.ashlar.examples.clusters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.examples.launcher.Waits;
 import io.ashlar.raft.GroupMember;
 import io.ashlar.testkit.Tier;
 import java.io.BufferedReader;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -17,22 +17,22 @@ import org.junit.jupiter.api.Test;
 
 /** Three real processes under load. */
 @Tag("ci")
-class ProcessesTest {
+class RaftProcessesTest {
   private static final int CYCLES = Integer.getInteger("ashlar.raft.kills", Tier.select(2, 2, 30));
 
   @Test
   void killsWithEmptiedDirectoriesAndRollingChangesLoseNothing() throws IOException {
     List<String> names = List.of("a", "b", "c");
-    try (LocalGroup group = new LocalGroup(Files.createTempDirectory("raft"))) {
+    try (RaftGroup group = new RaftGroup()) {
       for (int cycle = 0; cycle < CYCLES; cycle++) {
         group.awaitWrites(100);
         group.wipe(cycle % 2 == 0 ? leaderOf(group) : names.get(cycle % 3));
       }
       System.out.println(CYCLES + " kills; the last stopped writes for " + group.awaitWrites(100));
       for (String name : names) {
-        group.stop(name);
+        group.servers().stop(name);
         group.start(name);
-        LocalGroup.await("a restart", () -> group.isVoter(name, Set.of()));
+        Waits.until(name + " has restarted", () -> group.isVoter(name, Set.of()));
       }
       System.out.println("a rolling restart stopped writes for " + group.awaitWrites(100));
       for (String name : names) {
@@ -47,7 +47,7 @@ class ProcessesTest {
     }
   }
 
-  private static String leaderOf(LocalGroup group) {
+  private static String leaderOf(RaftGroup group) {
     return group.client().members().stream()
         .filter(member -> member.role() == GroupMember.Role.LEADER)
         .findFirst()
@@ -56,20 +56,16 @@ class ProcessesTest {
   }
 
   @Test
-  void demoOfTheReadme() {
+  void demoOfTheReadme() throws IOException {
     StringWriter out = new StringWriter();
     String input =
         "kill b\nkill c\nstart c\nwipe b\nadd d\nremove a\nmembers\nkill x\nhelp\nquit\n";
 
-    int code =
-        RaftTool.run(
-            new BufferedReader(new StringReader(input)),
-            new PrintWriter(out),
-            new PrintWriter(out),
-            "demo");
+    try (RaftGroup group = new RaftGroup()) {
+      new RaftDemo(group, new PrintWriter(out)).run(new BufferedReader(new StringReader(input)));
+    }
 
     System.out.println(out);
-    assertThat(code).isZero();
     assertThat(out.toString())
         .contains(
             "Writes stood still for",

@@ -1,4 +1,4 @@
-package io.ashlar.kv.tool;
+package io.ashlar.examples.clusters;
 
 import io.ashlar.kv.Bucket;
 import io.ashlar.kv.KvStore;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * A thread that reads, writes and deletes keys, and checks each read against what was acknowledged.
  * No other caller uses its keys.
  */
-final class Load implements AutoCloseable {
+final class KvLoad implements AutoCloseable {
   private static final int KEYS = 5_000;
   private static final int CALLS_AT_ONCE = 16;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -56,7 +56,7 @@ final class Load implements AutoCloseable {
   private final CompletableFuture<Void> thread;
   private volatile boolean isRunning = true;
 
-  Load(KvStore store) {
+  KvLoad(KvStore store) {
     bucket = store.bucket("load", Integer.class, String.class);
     Map<Integer, String> entries = new HashMap<>();
     for (int key = 0; key < KEYS; key++) {

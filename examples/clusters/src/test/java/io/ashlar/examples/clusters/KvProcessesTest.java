@@ -1,4 +1,4 @@
-package io.ashlar.kv.tool;
+package io.ashlar.examples.clusters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,17 +15,20 @@ import org.junit.jupiter.api.Test;
 
 /** Servers in processes of their own. */
 @Tag("ci")
-class ProcessesTest {
+class KvProcessesTest {
   private static final int ROUNDS = Integer.getInteger("ashlar.kv.rounds", 30);
 
   @Test
-  void demoLosesNothing() {
+  void demoLosesNothing() throws IOException {
     StringWriter out = new StringWriter();
 
-    int code = KvTool.run(new PrintWriter(out), new PrintWriter(out), "demo");
+    boolean isIntact;
+    try (KvCluster processes = new KvCluster(3)) {
+      isIntact = new KvDemo(processes, new PrintWriter(out)).run();
+    }
 
     System.out.println(out);
-    assertThat(code).as(out.toString()).isZero();
+    assertThat(isIntact).as(out.toString()).isTrue();
     assertThat(out.toString()).containsPattern("n1 leaves .* 0 +0\\R").contains("3 nodes");
   }
 
@@ -36,9 +39,9 @@ class ProcessesTest {
   @Seeds(1)
   @Tag("soak")
   void fiveProcessesLoseAndReviveNothingInThirtyRounds(SeededRandom random) throws IOException {
-    try (LocalProcesses processes = new LocalProcesses(5)) {
+    try (KvCluster processes = new KvCluster(5)) {
       processes.await(ClusterStatus::isHealthy);
-      try (Load load = new Load(processes.client)) {
+      try (KvLoad load = new KvLoad(processes.client)) {
         int interruptedMoves = 0;
         for (int round = 1; round <= ROUNDS; round++) {
           interruptedMoves += joinAndKill(processes, random) ? 1 : 0;
@@ -51,7 +54,7 @@ class ProcessesTest {
           processes.start(emptied);
           processes.await(ClusterStatus::isHealthy);
 
-          Load.Counts counts = load.verify();
+          KvLoad.Counts counts = load.verify();
           System.out.println(
               "round "
                   + round
@@ -70,8 +73,7 @@ class ProcessesTest {
   }
 
   /** Returns whether the move was still in progress at the kill. */
-  private static boolean joinAndKill(LocalProcesses processes, SeededRandom random)
-      throws IOException {
+  private static boolean joinAndKill(KvCluster processes, SeededRandom random) throws IOException {
     String victim = any(processes, random);
     String joiner = processes.startNew();
     CompletableFuture<Void> join =
@@ -88,7 +90,7 @@ class ProcessesTest {
     return isMoving;
   }
 
-  private static String any(LocalProcesses processes, SeededRandom random) {
+  private static String any(KvCluster processes, SeededRandom random) {
     return processes.names().get(random.nextInt(processes.names().size()));
   }
 }
