@@ -83,4 +83,27 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- This jar exists only in builds that compile the tests. -->
+      <id>simulation</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.ashlar</groupId>
+          <artifactId>ashlar-network</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <classifier>simulation</classifier>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -35,17 +35,10 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <!-- The package simulation. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
       <version>${project.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- The compiler needs it to read the module of testkit. -->
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>provided</scope>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
@@ -76,6 +69,27 @@
             <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
           </systemPropertyVariables>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The simulation is test support for users and for other modules, so it has a jar of its own. -->
+            <id>simulation</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <classifier>simulation</classifier>
+              <includes>
+                <include>io/ashlar/network/simulation/*</include>
+              </includes>
+              <excludes>
+                <exclude>**/*Test*.class</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

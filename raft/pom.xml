@@ -40,17 +40,10 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- The package simulation. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
       <version>${project.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- The compiler needs it to read the module of testkit. -->
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>provided</scope>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <!-- A replicated store as an example. -->
@@ -72,4 +65,56 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The simulation is test support for users and for other modules, so it has a jar of its own. -->
+            <id>simulation</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <classifier>simulation</classifier>
+              <includes>
+                <include>io/ashlar/raft/simulation/*</include>
+              </includes>
+              <excludes>
+                <exclude>**/*Test*.class</exclude>
+                <exclude>**/Lab*.class</exclude>
+                <exclude>**/MapClients*.class</exclude>
+                <exclude>**/Mutant*.class</exclude>
+                <exclude>**/Tally*.class</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <!-- This jar exists only in builds that compile the tests. -->
+      <id>simulation</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.ashlar</groupId>
+          <artifactId>ashlar-network</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <classifier>simulation</classifier>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -2,8 +2,7 @@
  * Ordered connections between processes.
  *
  * <p>Begin with {@link io.ashlar.network.Transport}, or with {@link io.ashlar.network.peer.Peers}
- * for the nodes of a cluster. Runs on Netty 4.1 and 4.2. {@code io.ashlar.testkit} is optional:
- * only {@link io.ashlar.network.simulation} needs it.
+ * for the nodes of a cluster. Runs on Netty 4.1 and 4.2.
  */
 module io.ashlar.network {
   requires transitive io.ashlar.network.codec;
@@ -13,10 +12,8 @@ module io.ashlar.network {
   requires io.netty.transport;
   requires java.naming;
   requires org.slf4j;
-  requires static io.ashlar.testkit;
   requires static org.jspecify;
 
   exports io.ashlar.network;
   exports io.ashlar.network.peer;
-  exports io.ashlar.network.simulation;
 }

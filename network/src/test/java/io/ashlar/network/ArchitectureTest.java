@@ -17,8 +17,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.netty..",
         // For the codecs, which are imported too because they share the root package.
         "com.fasterxml.jackson..",
-        "tools.jackson..",
-        "io.ashlar.testkit.simulation..");
+        "tools.jackson..");
   }
 
   @Test
@@ -48,17 +47,6 @@ class ArchitectureTest extends ModuleArchitecture {
             "io.netty..",
             "io.ashlar.network.buffer..",
             "io.ashlar.network")
-        .check(mainClasses());
-  }
-
-  @Test
-  void onlyThePackageSimulationKnowsTheTestkit() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackage("io.ashlar.network.simulation..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("io.ashlar.testkit..")
         .check(mainClasses());
   }
 

@@ -1,7 +1,6 @@
 package io.ashlar.raft;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import io.ashlar.conventions.ModuleArchitecture;
 import java.util.Set;
@@ -20,9 +19,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.network.bytes",
         "io.ashlar.network.codec",
         "io.ashlar.network.peer",
-        "io.ashlar.network.simulation",
-        "io.ashlar.storage.log",
-        "io.ashlar.testkit..");
+        "io.ashlar.storage.log");
   }
 
   @Test
@@ -33,17 +30,6 @@ class ArchitectureTest extends ModuleArchitecture {
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage("java..", "org.jspecify..", "io.ashlar.raft.core..")
-        .check(mainClasses());
-  }
-
-  @Test
-  void onlyThePackageSimulationKnowsTheTestkit() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackage("io.ashlar.raft.simulation..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage("io.ashlar.testkit..", "io.ashlar.network.simulation..")
         .check(mainClasses());
   }
 
