@@ -58,6 +58,7 @@
     <module>examples/filesystem</module>
     <module>examples/tuning</module>
     <module>examples/microblog</module>
+    <module>testkit/summary</module>
   </modules>
 
   <properties>
@@ -78,6 +79,8 @@
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
     <!-- One name rule, checked by each module's ArchitectureTest: a test class ends in Test. -->
     <ashlar.tests>**/*Test.java</ashlar.tests>
+    <!-- The quick tier runs only the worked examples of the benchmarks and the applications. -->
+    <ashlar.applicationTests>**/*ExampleTest.java</ashlar.applicationTests>
     <ashlar.totalsOnly>${maven.test.redirectTestOutputToFile}</ashlar.totalsOnly>
     <!-- What tests print goes to target/surefire-reports, unless -Dtest selects some. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -400,11 +403,6 @@
         <version>${archunit.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
-        <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.jetbrains.lincheck</groupId>
         <artifactId>lincheck</artifactId>
         <version>${lincheck.version}</version>
@@ -448,7 +446,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -575,6 +573,8 @@
             </includes>
             <systemPropertyVariables>
               <ashlar.tier>${ashlar.tier}</ashlar.tier>
+              <!-- Netty still finds each leak, but takes no stack trace at each access. Set this to 4 to debug one. -->
+              <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -761,6 +761,7 @@
       </activation>
       <properties>
         <ashlar.tier>ci</ashlar.tier>
+        <ashlar.applicationTests>**/*Test.java</ashlar.applicationTests>
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
         <ashlar.excludedGroups>soak</ashlar.excludedGroups>
         <ashlar.tier.argLine/>
@@ -981,7 +982,7 @@
     </profile>
 
     <profile>
-      <!-- Selected tests show what they print. -->
+      <!-- Selected tests run even if they are tagged ci, and show what they print. -->
       <id>selected-tests</id>
       <activation>
         <property>
@@ -989,6 +990,7 @@
         </property>
       </activation>
       <properties>
+        <ashlar.excludedGroups>soak</ashlar.excludedGroups>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
@@ -998,6 +1000,7 @@
       <id>soak</id>
       <properties>
         <ashlar.tier>soak</ashlar.tier>
+        <ashlar.applicationTests>**/*Test.java</ashlar.applicationTests>
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
         <ashlar.excludedGroups/>
         <ashlar.tier.argLine/>

@@ -20,6 +20,7 @@
     <!-- No library for others. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <ashlar.tests>${ashlar.applicationTests}</ashlar.tests>
     <!-- LMDB for Java writes the addresses of its pages into buffers of the JDK. -->
     <ashlar.test.argLine>-Xmx1g -XX:+UseParallelGC -Djava.awt.headless=true --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED</ashlar.test.argLine>
     <!-- In all tiers: these tests start servers and processes, and have no loop that would repay the optimizing compiler. -->

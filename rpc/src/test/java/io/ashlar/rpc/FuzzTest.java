@@ -17,6 +17,8 @@ class FuzzTest {
     try (ChildJvm child =
         ChildJvm.builder(FuzzMain.class)
             .jvmArguments("-Xmx64m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError")
+            // The quick run ends before the optimizing compiler pays off.
+            .jvmArguments("-XX:TieredStopAtLevel=" + Tier.select(1, 4, 4))
             .arguments(Long.toString(seed), Integer.toString(SESSIONS))
             .timeLimit(Duration.ofMinutes(5))
             .start()) {
