@@ -422,7 +422,8 @@ public final class ChildJvm implements AutoCloseable {
 
     /**
      * Lets the child stop gracefully when this JVM shuts down: it is {@linkplain ChildJvm#terminate
-     * terminated}, and killed only after the time limit. By default, it is killed immediately.
+     * terminated}, and killed only after the time limit. If this JVM is killed, the child runs its
+     * shutdown hooks and exits. By default, it is killed immediately.
      *
      * @return this builder
      */
@@ -455,6 +456,9 @@ public final class ChildJvm implements AutoCloseable {
       List<String> words = new ArrayList<>();
       words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
       words.addAll(jvmArguments);
+      if (terminatesOnShutdown) {
+        words.add("-D" + ChildMain.GRACEFUL + "=true");
+      }
       words.add(ChildMain.class.getName());
       words.add(Long.toString(ProcessHandle.current().pid()));
       words.add(mainClass.getName());

@@ -10,6 +10,9 @@ import java.util.concurrent.locks.LockSupport;
  * calls the main class it is told to.
  */
 final class ChildMain {
+  /** The system property that makes an orphaned child run its shutdown hooks. */
+  static final String GRACEFUL = "ashlar.child.graceful";
+
   private static final int PARENT_IS_GONE = 86;
   private static final long POLL_NANOS = 200_000_000;
 
@@ -40,6 +43,9 @@ final class ChildMain {
               .parent()
               .filter(parent -> parent.pid() == parentPid)
               .isEmpty()) {
+            if (Boolean.getBoolean(GRACEFUL)) {
+              System.exit(PARENT_IS_GONE);
+            }
             Runtime.getRuntime().halt(PARENT_IS_GONE);
           }
         };
