@@ -15,7 +15,8 @@ import java.util.Objects;
  * <p>It learns the members and the partition table from any node, follows their changes, and gives
  * the same guarantees as a node. It stays with the cluster that it has found first: if another one
  * takes its place, calls fail with a {@link KvException}, unless the client {@linkplain
- * Cluster#withFollowReplacement follows replacements}. Values have at most 1,000,000 bytes.
+ * Cluster#withFollowReplacement follows replacements}. It reads values of any size, and writes at
+ * most 1,000,000 bytes.
  */
 public final class KvClient extends KvStore {
   KvClient(KvSettings settings) {

@@ -314,8 +314,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
 
   /**
    * Writes all buckets to one file while the cluster runs. The file has each key as it was at some
-   * moment during this call. It is not a snapshot of one moment. A client can back up and restore
-   * only values of up to 1 MB.
+   * moment during this call. It is not a snapshot of one moment. A client can restore only up to 1
+   * MB for each key.
    *
    * @param file is created or replaced atomically, and only its owner can read it
    * @return the number of values

@@ -339,8 +339,14 @@ class BucketTest {
 
     assertThatThrownBy(() -> bucket.put("k", value, bucket.emptyContext("k")))
         .hasMessageContaining("size limit");
-    assertThatThrownBy(() -> client.siblingBucket("crowded", String.class, byte[].class).get("k"))
+    // Concurrent writes can exceed what a client may write, so it must be able to read and merge
+    // them.
+    SiblingBucket<String, byte[]> outside =
+        client.siblingBucket("crowded", String.class, byte[].class);
+    assertThatThrownBy(() -> outside.put("k", new byte[1], outside.emptyContext("k")))
         .hasMessageContaining("1 MB for a client");
+    assertThat(outside.scan().count()).isOne();
+    assertThat(outside.merge("k", siblings -> new byte[siblings.size()])).hasSize(2);
     bucket.drop();
   }
 
@@ -386,5 +392,15 @@ class BucketTest {
             call -> assertThat(call).succeedsWithin(LocalCluster.PATIENCE).isEqualTo("EveEve"));
     assertThat(names.getAsync("eve")).succeedsWithin(LocalCluster.PATIENCE);
     never.countDown();
+  }
+
+  @Test
+  void clientScansTheLargestEntryThatItCanWrite() {
+    Bucket<byte[], byte[]> bucket = client.bucket("largest entry", byte[].class, byte[].class);
+
+    bucket.put(new byte[32_768], new byte[1_000_000]);
+
+    assertThat(bucket.scan().count()).isOne();
+    bucket.drop();
   }
 }

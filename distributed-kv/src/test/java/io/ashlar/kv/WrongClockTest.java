@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.testkit.simulation.CrashKind;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,6 +86,34 @@ class WrongClockTest {
           assertThatThrownBy(
                   () -> script.call("n0", at -> at.last().withQuorums(1, 1).putAsync("k", "v")))
               .hasCauseInstanceOf(ClockSkewException.class);
+        });
+  }
+
+  /** A reading that came after the check of the clock once stayed in all later timestamps. */
+  @Test
+  void singleWrongReadingDoesNotHideLaterWrites() {
+    Scripts.run(
+        BucketStorage.MEMORY,
+        script -> {
+          AtomicInteger readingsUntilStep = new AtomicInteger();
+          InstantSource right = script.simulation.instantSource();
+          script.nodes.options =
+              builder ->
+                  builder.clock(() ->
+                      right
+                          .instant()
+                          .plusSeconds(readingsUntilStep.decrementAndGet() == 0 ? 7_200 : 0));
+          script.restart("n2", CrashKind.PROCESS_KILL);
+          for (int reading = 1; reading <= 4; reading++) {
+            readingsUntilStep.set(reading);
+            script.nodes.call("n2", at -> at.last().putAsync("k", "old"));
+          }
+          script.runFor(500);
+
+          script.call("n0", at -> at.last().putAsync("k", "new"));
+
+          assertThat(script.nodes.call("n1", at -> at.last().getAsync("k")))
+              .isCompletedWithValue("new");
         });
   }
 }

@@ -202,6 +202,8 @@ public final class Backup {
   }
 
   private void requireSendable(ByteInput value) {
+    value.skip(value.readLength()); // the key
+
     if (runtime.settings.cluster().isClient() && value.remaining() > Message.MAX_CLIENT_BODY) {
       throw new KvException(
           "the backup has a value above 1 MB, which a client cannot write: restore it through a node. Nothing was restored");

@@ -96,6 +96,9 @@ public final class Coordinator {
   private final BitSet serving = new BitSet();
   private long writer;
 
+  /** The only time that the hybrid clock sees, because it would keep one wrong reading for good. */
+  private Instant checkedInstant = Instant.EPOCH;
+
   /** Read at most once in a turn. */
   private @Nullable ClusterTime time;
 
@@ -108,7 +111,7 @@ public final class Coordinator {
     this.links = links;
     this.admission = admission;
     this.environment = environment;
-    this.clock = new HybridLogicalClock(settings.clock(), settings.maxClockSkew());
+    this.clock = new HybridLogicalClock(() -> checkedInstant, settings.maxClockSkew());
     this.clusterClock =
         new ClusterClock(links, settings.clock(), settings.ticker(), settings.maxClockSkew());
     this.rounds = settings.run() >>> 44;
@@ -374,10 +377,33 @@ public final class Coordinator {
   }
 
   /**
+   * Reads the clock for {@link #nextTimestamp}, and returns false if the cluster contradicts it.
+   */
+  boolean readClock() {
+    Instant reading = settings.clock().instant();
+    if (!isPlausible(reading)) {
+      time = null; // The process may have been suspended since the turn began.
+      if (!isPlausible(reading)) {
+        return false;
+      }
+    }
+    checkedInstant = reading;
+    return true;
+  }
+
+  private boolean isPlausible(Instant reading) {
+    long millis = reading.toEpochMilli();
+    long skew = settings.maxClockSkew().toMillis();
+    return !time().isOwnClockWrong()
+        && millis >= time().earliestMillis() - skew
+        && millis <= time().latestMillis() + skew;
+  }
+
+  /**
    * The counter begins at the fraction of the millisecond, which orders writers that share a clock.
    */
   long nextTimestamp() {
-    Instant instant = settings.clock().instant();
+    Instant instant = checkedInstant;
     int fraction =
         (int)
             (((long) (instant.get(ChronoField.NANO_OF_SECOND) % NANOS_PER_MILLI) << Short.SIZE)
@@ -392,7 +418,9 @@ public final class Coordinator {
 
   /** Orders this writer's later writes after a cell that it has read. */
   void observe(Binding.Bound bound, Cell cell) {
-    if (bound.bucket().model() == Model.LAST_WRITE_WINS) {
+    if (bound.bucket().model() == Model.LAST_WRITE_WINS
+        && cell.counter() > clock.latest()
+        && readClock()) {
       boolean unused = clock.observe(cell.counter());
     }
   }

@@ -170,13 +170,22 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
       finish(cell); // All replicas have everything up to the purge floor.
     } else if (bound.bucket().model() == Model.LINEARIZABLE
         && !replicas.isWriteQuorum(holders, 0)) {
-      coordinator.stats.addRepair();
-      startRound(Round.UPDATE, 0, holders);
+      if (canSend(cell)) {
+        coordinator.stats.addRepair();
+        startRound(Round.UPDATE, 0, holders);
+      } else {
+        isStale = true; // The read is repeated until anti-entropy has spread the cell.
+      }
     } else {
-      repair(answered & ~holders);
+      repair(canSend(cell) ? answered & ~holders : 0);
       coordinator.observe(bound, cell);
       finish(cell);
     }
+  }
+
+  private boolean canSend(Cell cell) {
+    return cell.length + value.length <= Message.MAX_CLIENT_BODY
+        || !coordinator.links.self().isClient();
   }
 
   private void finish(@Nullable Cell cell) {

@@ -76,7 +76,7 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   @Override
   boolean maySend() {
     if (!isLinearizable() && !isStamped) {
-      if (coordinator.time().isOwnClockWrong()) {
+      if (!coordinator.readClock()) {
         fail(
             new ClockSkewException(
                 "a write to %s had no effect, because the time of day of %s differs too much from that of the other nodes: correct the clock"

@@ -267,7 +267,8 @@ public final class Links implements Outbox, PeerHandler {
   @Override
   public boolean isCongested(String peer) {
     Neighbor neighbor = neighbors.get(peer);
-    return neighbor != null && isCongested(neighbor);
+    return neighbor != null
+        && (isCongested(neighbor) || (neighbor.isClient() && budget.hasLongQueues()));
   }
 
   public boolean isCongested(Neighbor neighbor) {

@@ -1,5 +1,6 @@
 package io.ashlar.kv.node;
 
+import io.ashlar.resilience.concurrent.Threads;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -56,7 +57,7 @@ final class Callbacks {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                work -> Machine.daemon(work, name + "-kv-callbacks"));
+                Threads.daemonFactory(name + "-kv-callbacks"));
   }
 
   void add(Runnable callback) {

@@ -14,6 +14,7 @@ import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
@@ -130,10 +131,8 @@ final class DiskLane implements Outbox {
     lsm = opened;
     compactions = settings.machine().occasional(name, "kv-compaction");
     replica = new Replica(replicaSettings, Lane.DISK, store, this);
-    // The JDK's cleaner holds the thread factory, so capturing this object would keep an unclosed
-    // node in memory forever.
-    String threadName = name + "-kv-disk";
-    ownThread = Executors.newSingleThreadExecutor(work -> Machine.daemon(work, threadName));
+
+    ownThread = Executors.newSingleThreadExecutor(Threads.daemonFactory(name + "-kv-disk"));
     Function<String, Executor> given = settings.machine().threads();
     thread = given == null ? ownThread : given.apply("kv-disk");
   }

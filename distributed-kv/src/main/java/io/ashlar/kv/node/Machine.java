@@ -1,6 +1,7 @@
 package io.ashlar.kv.node;
 
 import io.ashlar.raft.RaftNodeBuilder;
+import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStore;
 import java.io.IOException;
@@ -47,13 +48,6 @@ public record Machine(
   Executor occasional(String node, String purpose) {
     return threads != null
         ? threads.apply(purpose)
-        : task -> daemon(task, node + "-" + purpose).start();
-  }
-
-  /** Returns a daemon thread that inherits no thread-locals. */
-  static Thread daemon(Runnable work, String name) {
-    Thread thread = new Thread(null, work, name, 0, false);
-    thread.setDaemon(true);
-    return thread;
+        : task -> Threads.daemon(node + "-" + purpose, task).start();
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * it: a type, the number of the call, a key, a number and a body.
  */
 public final class Message {
-  /** The largest body between a client and a node. Connections of clients carry 1 MiB. */
+  /** The largest body that a client can send. Its messages have at most 1 MiB. */
   public static final int MAX_CLIENT_BODY = 1_000_000 + 1_024;
 
   private static final MessageType[] TYPES = MessageType.values();

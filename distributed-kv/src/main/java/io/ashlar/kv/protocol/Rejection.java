@@ -12,7 +12,7 @@ public enum Rejection {
   FULL(false, "has reached its memory budget: delete values, add nodes or raise memoryBytes"),
   TOO_LARGE(
       false,
-      "has a value or siblings above the size limit, which is 1 MB for a client: use a node for larger ones"),
+      "has a value or siblings above the size limit, which is 1 MB for a client: merge the siblings, or write through a node"),
   STORAGE(false, "cannot use its disk"),
   /** A replica that is far behind learns the counters of the others within a second. */
   COUNTER_AHEAD(true, "has seen no counter or time near that of this write"),

@@ -117,10 +117,7 @@ final class CallServer {
 
   /** Rejects the request unless a response of this size can be sent now. */
   private boolean admits(int size) {
-    if (size > Message.MAX_CLIENT_BODY && isFromClient()) {
-      reject(Rejection.TOO_LARGE);
-      return false;
-    } else if (size > SMALL_CELL && outbox.isCongested(peer)) {
+    if (size > SMALL_CELL && outbox.isCongested(peer)) {
       reject(Rejection.BUSY);
       return false;
     }
@@ -251,7 +248,8 @@ final class CallServer {
             | local.settings.run() >>> (Long.SIZE - Cell.MEMBER_SHIFT);
 
     Cell next = Cell.siblings(counter, value == null ? rest : rest.with(actor, counter, value));
-    if (next.length > MAX_SIBLING_BYTES) {
+    // The coordinator passes this cell on to the other replicas, so it must be able to send it.
+    if (next.length > (isFromClient() ? Message.MAX_CLIENT_BODY : MAX_SIBLING_BYTES)) {
       reject(Rejection.TOO_LARGE);
     } else if (!fits(stored, next, false)) {
       reject(Rejection.FULL);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -227,9 +228,7 @@ public final class TopologyBuilder {
               .formatted(request.replicas(), request.name(), holders()));
     }
     int replicas = request.replicas() == 0 ? DEFAULT_REPLICAS : request.replicas();
-    tables.computeIfAbsent(
-        replicas,
-        unused -> newRows(replicas).stream().map(row -> new ReplicaSet(row, row)).toList());
+    tables.computeIfAbsent(replicas, this::newTable);
     return new BucketDefinition(
         ++lastId,
         request.name(),
@@ -290,6 +289,32 @@ public final class TopologyBuilder {
   /** Returns how many members can hold replicas after the move. */
   private int holders() {
     return (int) stayingHosts().stream().filter(host -> host.weight() > 0).count();
+  }
+
+  /**
+   * A joining member is only a target, because a current replica that never starts could not leave.
+   */
+  private List<ReplicaSet> newTable(int replicas) {
+    List<Host> active = holdersWith(role -> role == Member.Role.ACTIVE);
+    int wanted = Math.min(replicas, holders());
+    List<Host> hosts =
+        active.size() >= wanted ? active : holdersWith(role -> role != Member.Role.JOINING);
+    List<ReplicaSet> table =
+        rowsOf(PartitionTable.of(hosts, base.partitions(), Math.min(wanted, hosts.size()))).stream()
+            .map(row -> new ReplicaSet(row, row))
+            .toList();
+    if (active.size() == holders()) {
+      return table;
+    }
+    hasNewLayout = true;
+    return retarget(replicas, table);
+  }
+
+  private List<Host> holdersWith(Predicate<Member.Role> role) {
+    return members.values().stream()
+        .filter(member -> role.test(member.role()) && member.host().weight() > 0)
+        .map(Member::host)
+        .toList();
   }
 
   private List<List<Integer>> newRows(int replicas) {

@@ -80,4 +80,17 @@ class TopologyBuilderTest {
     assertThatThrownBy(() -> full.apply(define("one more", TEXT)))
         .hasMessageContaining("has 500 buckets already");
   }
+
+  @Test
+  void bucketThatIsCreatedDuringAJoinDoesNotDependOnTheNewNodeYet() {
+    Topology moving = apply(threeNodes(), new Request.Change(Host.of("d"), "d:1", null));
+    int added = moving.member("d").id();
+
+    Topology next =
+        apply(moving, new Request.Define("single", Model.LINEARIZABLE, null, 1, TEXT, TEXT));
+
+    assertThat(next.tableOf(next.bucket("single")))
+        .noneMatch(set -> set.isCurrent(added))
+        .anyMatch(set -> set.isAdded(added));
+  }
 }

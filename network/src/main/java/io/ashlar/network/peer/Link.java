@@ -90,7 +90,8 @@ final class Link implements ConnectionHandler, Session.Carrier {
   private final CRC32C checksum = new CRC32C();
   private final List<Session> sessions = new ArrayList<>();
   private long maxUnsentBytes;
-  private int maxMessageBytes = FrameFormat.MAX_MESSAGE;
+  private int maxSentBytes = FrameFormat.MAX_MESSAGE;
+  private int maxReceivedBytes = FrameFormat.MAX_MESSAGE;
   private Set<Audience> audiences = Set.of();
   private boolean hasMagic;
   private int silentChecks;
@@ -156,7 +157,11 @@ final class Link implements ConnectionHandler, Session.Carrier {
     silentChecks = 0;
     checks = 0;
     if (hasClient) {
-      maxMessageBytes = FrameFormat.MAX_CLIENT_MESSAGE;
+      if (id.isClient()) {
+        maxReceivedBytes = FrameFormat.MAX_CLIENT_MESSAGE;
+      } else {
+        maxSentBytes = FrameFormat.MAX_CLIENT_MESSAGE;
+      }
       maxUnsentBytes = Math.min(maxUnsentBytes, MAX_CLIENT_UNSENT);
     }
   }
@@ -257,13 +262,20 @@ final class Link implements ConnectionHandler, Session.Carrier {
   }
 
   @Override
-  public int maxMessageBytes() {
-    return maxMessageBytes;
+  public int maxSentBytes() {
+    return maxSentBytes;
+  }
+
+  @Override
+  public int maxReceivedBytes() {
+    return maxReceivedBytes;
   }
 
   @Override
   public boolean checkCapacity() {
-    if (!closed && outbox.unsentBytes() > maxUnsentBytes) {
+    // One response may be larger than the whole queue of a client.
+    long exempt = peer != null && peer.isClient() ? outbox.largestMessageBytes() : 0;
+    if (!closed && outbox.unsentBytes() > maxUnsentBytes + exempt) {
       resetLater("reads too slowly: more than " + maxUnsentBytes + " bytes are unsent");
     }
     return !closed;

@@ -43,6 +43,7 @@ final class Outbox {
   private final ArrayDeque<Lane> waiting = new ArrayDeque<>();
 
   private long queuedBytes;
+  private int largestMessageBytes;
 
   /** Control frames that were written since the connection was last writable. */
   private long forcedBytes;
@@ -59,6 +60,11 @@ final class Outbox {
   /** Returns the memory of what the connection could not take yet. */
   long unsentBytes() {
     return queuedBytes + forcedBytes;
+  }
+
+  /** Returns the size of the largest message since the queue was last empty. */
+  int largestMessageBytes() {
+    return queuedBytes == 0 ? 0 : largestMessageBytes;
   }
 
   /** Returns whether nothing was written since the last call. */
@@ -93,6 +99,7 @@ final class Outbox {
       waiting.add(lane);
     }
     lane.messages.add(copy.array());
+    largestMessageBytes = Math.max(largestMessageBytes(), length);
     queuedBytes += OVERHEAD + length;
   }
 

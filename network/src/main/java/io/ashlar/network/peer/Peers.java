@@ -223,8 +223,8 @@ public final class Peers implements AutoCloseable {
    *
    * @param peer the name of a member, or of a connected client
    * @param channel a channel of these peers
-   * @param message its parts, which are copied and left unchanged. At most 64 MiB, or 1 MiB between
-   *     a client and a member
+   * @param message its parts, which are copied and left unchanged. At most 64 MiB, or 1 MiB from a
+   *     client
    * @return false if the message was dropped because the peer is not connected on this channel
    * @throws IllegalArgumentException if the message is too long
    */

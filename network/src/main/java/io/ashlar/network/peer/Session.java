@@ -25,8 +25,11 @@ final class Session {
     /** Returns whether the peer belongs to an audience. */
     boolean permits(Audience audience);
 
-    /** Returns the size of the largest message in either direction. */
-    int maxMessageBytes();
+    /** Returns the size of the largest message that this side may send. */
+    int maxSentBytes();
+
+    /** Returns the size of the largest message that the peer may send. */
+    int maxReceivedBytes();
 
     /** Returns whether messages can still be sent, and ends the connection if too many wait. */
     boolean checkCapacity();
@@ -256,8 +259,8 @@ final class Session {
     for (ByteBuffer part : parts) {
       length += part.remaining();
     }
-    if (length > carrier.maxMessageBytes()) {
-      throw new IllegalArgumentException(tooLong(length));
+    if (length > carrier.maxSentBytes()) {
+      throw new IllegalArgumentException(tooLong(length, carrier.maxSentBytes()));
     } else if (!carrier.checkCapacity()) {
       return false;
     }
@@ -273,8 +276,8 @@ final class Session {
     return outbox.unsentBytes();
   }
 
-  private String tooLong(long length) {
-    return "message size " + length + " exceeds the maximum of " + carrier.maxMessageBytes();
+  private static String tooLong(long length, int max) {
+    return "message size " + length + " exceeds the maximum of " + max;
   }
 
   // The other side
@@ -325,8 +328,9 @@ final class Session {
     ByteBuffer message = body;
     if (partial != null || !last) {
       partial = partial == null ? new ByteOutput(2 * body.remaining()) : partial;
-      if (partial.size() + body.remaining() > carrier.maxMessageBytes()) {
-        throw new CodecException(tooLong(partial.size() + (long) body.remaining()));
+      if (partial.size() + body.remaining() > carrier.maxReceivedBytes()) {
+        throw new CodecException(
+            tooLong(partial.size() + (long) body.remaining(), carrier.maxReceivedBytes()));
       }
       partial.writeBytes(body.array(), body.arrayOffset() + body.position(), body.remaining());
       pairing.partial[lane] = last ? null : partial;
