@@ -8,6 +8,9 @@ import static org.awaitility.Awaitility.await;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.client.Caller;
 import io.ashlar.raft.map.KeyValue;
+import io.ashlar.raft.map.Lease;
+import io.ashlar.raft.map.LeaseExpiredException;
+import io.ashlar.raft.map.LeaseStatus;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.Operation;
 import io.ashlar.raft.map.ReplicatedMap;
@@ -419,6 +422,38 @@ class OperationsTest {
       assertThatThrownBy(() -> map.compareAndSet("owner", null, VALUE))
           .isInstanceOf(NoLeaderException.class)
           .hasMessageContaining("withFollowReplacement");
+    }
+  }
+
+  @Test
+  void operatorFreesTheQuotaThatAnAbandonedLeaseHolds() {
+    ReplicatedMap map = ReplicatedMap.of(start("a", "a").client());
+    map.setQuota(1_000);
+    map.lock("door", Duration.ofDays(366)).acquire().join();
+    assertThatThrownBy(() -> map.put("key", new byte[500]))
+        .hasMessageContaining("revoke abandoned leases");
+
+    LeaseStatus abandoned = map.leases().get(0);
+    assertThat(abandoned.lockRequests()).isOne();
+    assertThat(map.revokeLease(abandoned.id())).isTrue();
+
+    assertThat(map.put("key", new byte[500])).isFalse();
+    assertThat(map.revokeLease(abandoned.id())).isFalse();
+  }
+
+  @Test
+  void leaseOfAReplacedGroupDoesNotStandForAnotherLeaseWithItsId() throws IOException {
+    start("a", "a");
+    try (RaftClient client = connect("a")) {
+      ReplicatedMap map = ReplicatedMap.of(client);
+      Lease old = map.lease(Duration.ofHours(1));
+      stop("a");
+      SnapshotStore.delete(directory.resolve("a"));
+      ReplicatedMap.of(start("a", "a").client()).lease(Duration.ofHours(1));
+      await().atMost(Duration.ofMinutes(1)).until(() -> !old.isAlive());
+
+      assertThatThrownBy(() -> map.put("key", VALUE, old))
+          .isInstanceOf(LeaseExpiredException.class);
     }
   }
 }

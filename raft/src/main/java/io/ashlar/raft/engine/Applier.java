@@ -137,6 +137,7 @@ final class Applier {
     try {
       String reason = end;
       if (reason == null) {
+        polls.beginTask();
         task.run();
       } else {
         task.reject(reason);

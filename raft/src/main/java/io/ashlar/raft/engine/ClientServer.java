@@ -109,7 +109,8 @@ final class ClientServer {
         throw new CodecException("this channel does not accept the message");
       }
       long size = (long) request.bytes().length + OVERHEAD_BYTES;
-      if (openBytes + size > MAX_OPEN_BYTES) {
+      if (openBytes + size > MAX_OPEN_BYTES
+          || (request.type() == Request.Kind.QUERY && isSlow(peer.name()))) {
         respond(
             peer.name(),
             request,
@@ -127,11 +128,13 @@ final class ClientServer {
           });
     }
 
+    private boolean isSlow(String client) {
+      return peers.unsentBytes(client, Objects.requireNonNull(channel)) > MAX_UNSENT_BYTES;
+    }
+
     private void respond(String client, Request request, Reply reply) {
-      boolean isSlow =
-          peers.unsentBytes(client, Objects.requireNonNull(channel)) > MAX_UNSENT_BYTES;
       Reply sent =
-          isSlow
+          isSlow(client)
               ? Reply.of(Reply.Status.UNKNOWN, "the client reads too slowly")
               : reply.limitedTo(Request.MAX_CLIENT_BYTES, request.type());
       send(client, new Response(request.number(), sent));

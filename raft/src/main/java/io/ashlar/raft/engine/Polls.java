@@ -15,13 +15,27 @@ final class Polls {
   /** A poll ends after so many checks, so that its client notices a lost leader. */
   private static final int MAX_CHECKS = 4;
 
+  /**
+   * One change can wake thousands of watches. Encoding all their results would stall the commands.
+   */
+  private static final long MAX_RESULT_BYTES_PER_TASK = 4 << 20;
+
+  private static final Reply BUSY =
+      Reply.of(Reply.Status.BUSY, "too many large results are due at the same time");
+
   private record Poll(Supplier<byte @Nullable []> result, Consumer<Reply> onReply, long since) {}
 
   private final Queue<Poll> waiting = new ArrayDeque<>();
   private long checks;
+  private long resultBytes;
 
   /** Read by any thread. */
   private volatile boolean isEmpty = true;
+
+  /** Renews the budget for results. */
+  void beginTask() {
+    resultBytes = 0;
+  }
 
   void start(StateMachine machine, byte[] query, Consumer<Reply> onReply) {
     Poll poll;
@@ -46,6 +60,10 @@ final class Polls {
   }
 
   private boolean isComplete(Poll poll) {
+    if (resultBytes > MAX_RESULT_BYTES_PER_TASK) {
+      poll.onReply.accept(BUSY);
+      return true;
+    }
     Reply reply;
     try {
       byte[] result = poll.result.get();
@@ -56,6 +74,7 @@ final class Polls {
     } catch (Throwable e) {
       reply = failure(e);
     }
+    resultBytes += reply.bytes().length;
     poll.onReply.accept(reply);
     return true;
   }

@@ -107,6 +107,11 @@ public final class Lease implements AutoCloseable {
     }
   }
 
+  /** Returns the id for a command. A group that has replaced this lease's group reuses its ids. */
+  long idInCurrentGroup() {
+    return generation == caller.generation() ? id : MapFormat.NO_REQUEST;
+  }
+
   CompletableFuture<Boolean> end() {
     return end;
   }

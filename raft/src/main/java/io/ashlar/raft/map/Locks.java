@@ -3,23 +3,26 @@ package io.ashlar.raft.map;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.raft.wire.Fields;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 
 /**
  * Locks with fencing tokens, granted in the order of the requests. The token is the index of the
  * entry that granted the lock, so it increases from one holder to the next.
  */
 final class Locks {
-  private static final int REQUEST_OVERHEAD_BYTES = 384;
+  private static final int REQUEST_OVERHEAD_BYTES = 512;
 
   /** A request for a lock, which ends with its lease. */
   record Request(long lease, long number) {}
+
+  private record Claim(String name, Request request) {}
 
   private static final class Line {
     /** The holder first. */
@@ -34,6 +37,9 @@ final class Locks {
 
   /** Only locks that are held. */
   private final SortedMap<String, Line> lines = new TreeMap<>();
+
+  /** The requests of each lease, so that ending a lease costs only as much as it holds. */
+  private final Map<Long, Set<Claim>> claimsByLease = new HashMap<>();
 
   private long bytes;
 
@@ -53,6 +59,9 @@ final class Locks {
     }
     if (line.requests.add(request)) {
       bytes += requestBytes(name);
+      claimsByLease
+          .computeIfAbsent(request.lease, lease -> new LinkedHashSet<>())
+          .add(new Claim(name, request));
     }
   }
 
@@ -72,29 +81,33 @@ final class Locks {
   }
 
   void unlock(String name, Request request, long index) {
-    change(name, requests -> requests.remove(request), index);
-  }
-
-  /** Removes all requests of some leases. */
-  void revoke(LongPredicate leases, long index) {
-    for (String name : List.copyOf(lines.keySet())) {
-      change(name, requests -> requests.removeIf(request -> leases.test(request.lease)), index);
-    }
-  }
-
-  private void change(String name, Consumer<Set<Request>> removal, long index) {
     Line line = lines.get(name);
-    if (line != null) {
-      Request holder = line.holder();
-      int before = line.requests.size();
-      removal.accept(line.requests);
-      bytes -= (before - line.requests.size()) * requestBytes(name);
-      if (line.requests.isEmpty()) {
-        lines.remove(name);
-      } else if (!line.holder().equals(holder)) {
-        line.token = index;
-      }
+    if (line == null || !line.requests.contains(request)) {
+      return;
     }
+    if (line.holder().equals(request)) {
+      line.token = index;
+    }
+    line.requests.remove(request);
+    if (line.requests.isEmpty()) {
+      lines.remove(name);
+    }
+    bytes -= requestBytes(name);
+    Set<Claim> claims = Objects.requireNonNull(claimsByLease.get(request.lease));
+    claims.remove(new Claim(name, request));
+    if (claims.isEmpty()) {
+      claimsByLease.remove(request.lease);
+    }
+  }
+
+  /** Removes all requests of a lease. */
+  void revoke(long lease, long index) {
+    List.copyOf(claimsByLease.getOrDefault(lease, Set.of()))
+        .forEach(claim -> unlock(claim.name, claim.request, index));
+  }
+
+  int countRequests(long lease) {
+    return claimsByLease.getOrDefault(lease, Set.of()).size();
   }
 
   void write(ByteOutput out) {
@@ -116,13 +129,13 @@ final class Locks {
 
   void restore(ByteInput in) {
     lines.clear();
-    for (long left = in.readVarint(); left > 0; left--) {
-      Line line = new Line();
-      lines.put(Fields.text(in), line);
-      line.token = in.readVarint();
-      line.requests.addAll(Fields.readAll(in, () -> new Request(in.readVarint(), in.readVarint())));
-    }
+    claimsByLease.clear();
     bytes = 0;
-    lines.forEach((name, line) -> bytes += line.requests.size() * requestBytes(name));
+    for (long left = in.readVarint(); left > 0; left--) {
+      String name = Fields.text(in);
+      long token = in.readVarint();
+      Fields.readAll(in, () -> new Request(in.readVarint(), in.readVarint()))
+          .forEach(request -> lock(name, request, token));
+    }
   }
 }

@@ -230,13 +230,25 @@ final class MapClient implements ReplicatedMap {
   }
 
   @Override
+  public List<LeaseStatus> leases() {
+    ByteInput in = Fields.input(callAndWait(Request.Kind.QUERY, MapFormat.Query.LEASES, 0));
+    return List.copyOf(Fields.readAll(in, () -> LeaseStatus.read(in)));
+  }
+
+  @Override
+  public boolean revokeLease(long id) {
+    return MapFormat.number(callAndWait(Request.Kind.SESSION, MapFormat.Command.REVOKE, id))
+        != MapFormat.NO_REQUEST;
+  }
+
+  @Override
   public void setQuota(long bytes) {
-    Object unused =
-        caller.await(() ->
-            call(
-                Request.Kind.SESSION,
-                () -> MapFormat.encode(MapFormat.Command.SET_QUOTA, "", bytes, 0),
-                caller.timeLeftNanos()));
+    byte[] unused = callAndWait(Request.Kind.SESSION, MapFormat.Command.SET_QUOTA, bytes);
+  }
+
+  private byte[] callAndWait(Request.Kind kind, Enum<?> operation, long argument) {
+    return caller.await(() ->
+        call(kind, () -> MapFormat.encode(operation, "", argument, 0), caller.timeLeftNanos()));
   }
 
   @Override

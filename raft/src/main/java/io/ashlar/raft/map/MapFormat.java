@@ -31,7 +31,8 @@ final class MapFormat {
     GET,
     LIST,
     WATCH,
-    TOKEN
+    TOKEN,
+    LEASES
   }
 
   /** The first byte of a command's result. A rejection continues with its reason in UTF-8. */

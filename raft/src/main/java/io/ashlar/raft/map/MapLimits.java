@@ -18,6 +18,7 @@ final class MapLimits {
   static final int MAX_RESULT_BYTES = Request.MAX_CLIENT_BYTES - 64;
 
   static final Duration MAX_TIME_TO_LIVE = Duration.ofDays(366);
+  static final int MAX_LISTED_LEASES = 10_000;
   static final long DEFAULT_QUOTA_BYTES = 32 << 20;
 
   /** A command is rejected before it has changed anything. */

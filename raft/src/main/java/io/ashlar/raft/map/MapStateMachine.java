@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -258,7 +259,7 @@ public final class MapStateMachine implements TimedStateMachine {
               + quotaBytes
               + ", and cannot grow by "
               + growth
-              + ": delete keys, or call setQuota. Nothing was changed");
+              + ": delete keys, revoke abandoned leases, or call setQuota. Nothing was changed");
     }
   }
 
@@ -329,9 +330,7 @@ public final class MapStateMachine implements TimedStateMachine {
   private void revoke(List<Long> ids, long index) {
     for (long id : ids) {
       Objects.requireNonNull(leases.remove(id)).keys.forEach(key -> delete(key, index));
-    }
-    if (!ids.isEmpty()) {
-      locks.revoke(lease -> !leases.containsKey(lease), index);
+      locks.revoke(id, index);
     }
   }
 
@@ -368,6 +367,7 @@ public final class MapStateMachine implements TimedStateMachine {
     return switch (kind) {
       case GET ->
           () -> page(MapFormat.Page.LAST, revision, Stream.ofNullable(values.get(name)).toList());
+      case LEASES -> this::listLeases;
       case LIST -> () -> list(name, arguments.after(), arguments.first());
       case WATCH ->
           arguments.first() > revision
@@ -409,6 +409,24 @@ public final class MapStateMachine implements TimedStateMachine {
       }
     }
     return firstPageOf(candidates.values(), listed);
+  }
+
+  private byte[] listLeases() {
+    ByteOutput out = new ByteOutput(64);
+    Fields.writeAll(
+        out,
+        leases.entrySet().stream().limit(MapLimits.MAX_LISTED_LEASES).toList(),
+        entry -> statusOf(entry.getKey(), entry.getValue()).write(out));
+    return out.toByteArray();
+  }
+
+  private LeaseStatus statusOf(long id, Grant lease) {
+    return new LeaseStatus(
+        id,
+        Duration.ofMillis(lease.millis),
+        Duration.ofMillis(Math.min(lease.millis, lease.leftMillis)),
+        lease.keys.size(),
+        locks.countRequests(id));
   }
 
   private static byte[] firstPageOf(Collection<KeyValue> entries, long revision) {

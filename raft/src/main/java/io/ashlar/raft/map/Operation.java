@@ -56,7 +56,7 @@ public final class Operation {
    * @param lease the lease
    */
   public static Operation put(String key, byte[] value, Lease lease) {
-    return new Operation(Kind.PUT, key, value, lease.id());
+    return new Operation(Kind.PUT, key, value, lease.idInCurrentGroup());
   }
 
   /**

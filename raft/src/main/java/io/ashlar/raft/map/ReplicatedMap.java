@@ -6,6 +6,7 @@ import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.engine.Internals;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -274,6 +275,23 @@ public interface ReplicatedMap extends AutoCloseable {
    */
   default void setQuota(long bytes) {
     throw unsupported("quota");
+  }
+
+  /** {@return the leases of all clients, oldest first} The list ends after 10,000 leases. */
+  default List<LeaseStatus> leases() {
+    throw unsupported("leases");
+  }
+
+  /**
+   * Ends the lease of a client that is gone, which deletes its keys and releases its locks. A
+   * client that is still running learns of this only at its next renewal, so until then only
+   * fencing tokens protect its locks.
+   *
+   * @param id from {@link #leases}
+   * @return whether the lease existed
+   */
+  default boolean revokeLease(long id) {
+    throw unsupported("leases");
   }
 
   private UnsupportedOperationException unsupported(String feature) {

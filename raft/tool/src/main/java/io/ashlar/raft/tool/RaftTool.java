@@ -147,6 +147,18 @@ public final class RaftTool {
     }
   }
 
+  @Command(description = "Lists the leases, after an optional revocation.")
+  void leases(
+      @Mixin ClusterOptions group,
+      @Option(names = "--revoke", paramLabel = "ID", description = "A lease whose client is gone.")
+          Optional<Long> revoked) {
+    try (ReplicatedMap map = ReplicatedMap.connect(group.ofClient())) {
+      revoked.ifPresent(id ->
+          out.println("lease " + id + (map.revokeLease(id) ? " is revoked" : " does not exist")));
+      map.leases().forEach(out::println);
+    }
+  }
+
   @Command(description = "Sets how much memory the map may use on each member.")
   void quota(@Mixin ClusterOptions group, @Parameters(paramLabel = "BYTES") long bytes) {
     try (ReplicatedMap map = ReplicatedMap.connect(group.ofClient())) {

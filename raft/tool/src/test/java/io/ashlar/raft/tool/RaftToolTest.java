@@ -111,6 +111,8 @@ class RaftToolTest {
     assertThat(watch.join()).isZero();
     assertThat(run("get", "color")).isZero();
     assertThat(run("get", "size")).isOne();
+    assertThat(run("leases", "--revoke=1")).isZero();
+    assertThat(out.toString()).contains("lease 1 does not exist");
     assertThat(run("quota", "0")).isZero();
     assertThat(run("put", "size", "large")).isOne();
     assertThat(run("delete", "color")).isZero();

@@ -1,0 +1,51 @@
+package io.ashlar.raft.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.wire.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PollsTest {
+  /** Encoding one large value for 20,000 watches once stalled all commands for 23 seconds. */
+  @Test
+  void oneChangeThatWakesManyWatchesEncodesOnlyAFewResults() {
+    AtomicBoolean hasChanged = new AtomicBoolean();
+    AtomicInteger encoded = new AtomicInteger();
+    byte[] large = new byte[1 << 20];
+    StateMachine machine =
+        new StateMachine() {
+          @Override
+          public byte[] apply(long index, byte[] command) {
+            return command;
+          }
+
+          @Override
+          public Supplier<byte[]> poll(byte[] query) {
+            return () -> {
+              if (!hasChanged.get()) {
+                return null;
+              }
+              encoded.incrementAndGet();
+              return large;
+            };
+          }
+        };
+    Polls polls = new Polls();
+    List<Reply.Status> replies = new ArrayList<>();
+    IntStream.range(0, 100)
+        .forEach(watch -> polls.start(machine, new byte[1], reply -> replies.add(reply.status())));
+
+    hasChanged.set(true);
+    polls.evaluate();
+
+    assertThat(encoded).hasValue(5);
+    assertThat(replies).hasSize(100).containsOnly(Reply.Status.OK, Reply.Status.BUSY);
+  }
+}
