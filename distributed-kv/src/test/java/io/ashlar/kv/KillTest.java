@@ -65,8 +65,8 @@ class KillTest {
   }
 
   private void check(Bucket<String, String> bucket, List<String> acknowledged, ChildJvm b)
-      throws IOException, InterruptedException {
-    signal(b, "CONT");
+      throws IOException {
+    b.resume();
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .ignoreExceptionsInstanceOf(NotEnoughReplicasException.class)
@@ -87,14 +87,8 @@ class KillTest {
       LocalCluster.delete(directory.resolve("a"));
     }
     if (cycle % 3 == 1 && cycle < CYCLES) {
-      signal(b, "STOP");
+      b.suspend();
     }
-  }
-
-  private static void signal(ChildJvm child, String signal)
-      throws IOException, InterruptedException {
-    Process kill = new ProcessBuilder("kill", "-" + signal, String.valueOf(child.pid())).start();
-    assertThat(kill.waitFor()).isZero();
   }
 
   /** Runs a node until it is killed. */

@@ -162,9 +162,9 @@ class MembershipChangeProcessTest {
       case KILL_ALL -> restart(cluster.names());
       case WIPE -> wipe(victim);
       case SUSPEND -> {
-        cluster.signal(victim, "STOP");
+        cluster.process(victim).suspend();
         awaitUnreachable(victim);
-        cluster.signal(victim, "CONT");
+        cluster.process(victim).resume();
       }
       case PARTITION -> {
         cluster.network().isolate(ProcessCluster.NAMES.indexOf(victim));

@@ -114,9 +114,8 @@ final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  void signal(String name, String signal) throws IOException, InterruptedException {
-    String pid = String.valueOf(running.get(name).pid());
-    assertThat(new ProcessBuilder("kill", "-" + signal, pid).start().waitFor()).isZero();
+  ChildJvm process(String name) {
+    return running.get(name);
   }
 
   void killAndWipe(String name) throws IOException {
