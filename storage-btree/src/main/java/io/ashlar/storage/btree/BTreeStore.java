@@ -160,8 +160,8 @@ public final class BTreeStore implements AutoCloseable {
   private void requireOutsideUpdate() {
     if (updating.get()) {
       throw new IllegalStateException(
-          "update, begin and commit cannot be nested inside update (the limit is one transaction);"
-              + " use the transaction that was passed in, which update commits");
+          "read, snapshot, update, begin and commit cannot be nested inside update"
+              + " (the limit is one transaction); use the transaction that was passed in, which update commits");
     }
   }
 
@@ -186,6 +186,7 @@ public final class BTreeStore implements AutoCloseable {
    * @param reads must not return a tree, a cursor or a lazy iteration
    * @param <R> the type of the result
    * @return the function's result
+   * @throws IllegalStateException if this thread is inside an update of this store
    */
   public <R extends @Nullable Object> R read(Function<Snapshot, R> reads) {
     try (Snapshot snapshot = snapshot()) {
@@ -193,8 +194,14 @@ public final class BTreeStore implements AutoCloseable {
     }
   }
 
-  /** {@return a snapshot with all acknowledged commits, which the caller closes} */
+  /**
+   * {@return a snapshot with all acknowledged commits, which the caller closes}
+   *
+   * @throws IllegalStateException if this thread is inside an update of this store
+   */
   public Snapshot snapshot() {
+    // An update would not notice conflicts with what it has read through another snapshot.
+    requireOutsideUpdate();
     return new Snapshot(engine);
   }
 

@@ -54,7 +54,6 @@ public final class Engine implements AutoCloseable {
   final Versions versions;
 
   private final StoreDirectory directory;
-  private final OwnerFile owner;
   private final BTreeOptions options;
   private final Pager pager;
   private final Checkpoints checkpoints;
@@ -67,8 +66,14 @@ public final class Engine implements AutoCloseable {
   private final LongAdder exclusiveRuns = new LongAdder();
   private volatile boolean closed;
 
-  private Engine(StoreDirectory directory, OwnerFile owner, PageFile file, BTreeOptions options) {
-    this.owner = owner;
+  /**
+   * The failure of a commit that was neither completed nor undone, and may be in the log. Only
+   * recovery can reconcile the files with the memory, so the store writes nothing more. Recording
+   * it must not allocate, because it may be an {@link OutOfMemoryError}.
+   */
+  private volatile @Nullable Throwable commitFailure;
+
+  private Engine(StoreDirectory directory, PageFile file, BTreeOptions options) {
     this.directory = directory;
     this.options = options;
     commitLock = new CommitLock(options.maxWait());
@@ -81,7 +86,9 @@ public final class Engine implements AutoCloseable {
     recoveredCommits = versions.visibleNumber() - meta.version();
     if (meta.logPosition() == 0) { // From now on, a missing log is noticed.
       try {
-        checkpoints.take(log, () -> {});
+        if (commitFailure == null) {
+          checkpoints.take(log, () -> {});
+        }
       } catch (Throwable e) {
         log.close();
         throw e;
@@ -92,12 +99,10 @@ public final class Engine implements AutoCloseable {
   /** Opens or creates a store, and replays the commits after its last checkpoint. */
   public static Engine open(Path path, BTreeOptions options) {
     StoreDirectory directory = StoreDirectory.lock(path, options.createIfMissing());
-    OwnerFile owner = null;
     PageFile file = null;
     try {
-      owner = new OwnerFile(path);
       file = StoreFiles.open(directory, options);
-      Engine engine = new Engine(directory, owner, file, options);
+      Engine engine = new Engine(directory, file, options);
       if (engine.recoveredCommits > 0) {
         LOG.atInfo()
             .addKeyValue("commits", engine.recoveredCommits)
@@ -107,9 +112,6 @@ public final class Engine implements AutoCloseable {
       return engine;
     } catch (Throwable e) {
       try (directory) {
-        if (owner != null) {
-          owner.close();
-        }
         if (file != null) {
           file.close();
         }
@@ -205,12 +207,35 @@ public final class Engine implements AutoCloseable {
       // Deletions and compaction may use the reserve, because they are the way out of a full disk.
       long reserve = writes.onlyDeletes() ? 0 : reservePages();
       pager.space().reserve(checkpointPages() - builder.replacedDirtyPages() + reserve);
-      position = log.append(latest.number + 1, writes);
+      position = appendToLog(latest.number + 1, writes);
     } catch (Throwable e) {
-      builder.discard();
+      discard(builder);
       throw e;
     }
-    return add(builder, root, durability == Durability.SYNC ? position : latest.syncPosition);
+    try {
+      return add(builder, root, durability == Durability.SYNC ? position : latest.syncPosition);
+    } catch (Throwable e) {
+      commitFailure = e;
+      throw e;
+    }
+  }
+
+  private void discard(PageBuilder builder) {
+    try {
+      builder.discard();
+    } catch (Throwable e) {
+      commitFailure = e;
+      throw e;
+    }
+  }
+
+  private long appendToLog(long number, WriteSet writes) {
+    try {
+      return log.append(number, writes);
+    } catch (Error e) { // The log handles its own I/O failures, but an error can strike anywhere.
+      commitFailure = e;
+      throw e;
+    }
   }
 
   private long checkpointPages() {
@@ -365,10 +390,10 @@ public final class Engine implements AutoCloseable {
 
   private void requireWritable() {
     requireOpen();
-    StorageException failure = failure();
+    Throwable failure = failure();
     if (failure != null) {
       throw new StorageException(
-          "the store in %s is read-only, because an fsync or a meta page has failed; reopen it"
+          "the store in %s is read-only, because a commit, an fsync or a meta page has failed; reopen it"
               .formatted(directory),
           failure);
     }
@@ -384,7 +409,10 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  private @Nullable StorageException failure() {
+  private @Nullable Throwable failure() {
+    if (commitFailure != null) {
+      return commitFailure;
+    }
     return log.failure() != null ? log.failure() : checkpoints.failure();
   }
 
@@ -397,10 +425,11 @@ public final class Engine implements AutoCloseable {
       closed = true;
       PageFile file = pager.file();
       try (directory;
-          owner;
           file;
           log) {
-        checkpoints.take(log, () -> {});
+        if (commitFailure == null) {
+          checkpoints.take(log, () -> {});
+        }
       } catch (StorageException e) {
         LOG.atWarn()
             .addKeyValue("directory", directory)

@@ -26,6 +26,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * rejects such a store, but only after it has opened the file. Its channel is therefore kept open
  * permanently, in {@link #KEPT}.
  *
+ * <p>The application can also release the lock, by reading the lock file in a backup job. The
+ * {@link OwnerFile} then still keeps out the processes that can see this one.
+ *
  * <p>No caller's thread performs I/O on the channel, because an interrupt would close it.
  */
 final class DirectoryLock implements AutoCloseable {
@@ -43,10 +46,17 @@ final class DirectoryLock implements AutoCloseable {
 
   private final Path directory;
   private final FileChannel channel;
+  private final OwnerFile owner;
 
   private DirectoryLock(Path directory, FileChannel channel) {
     this.directory = directory;
     this.channel = channel;
+    try {
+      owner = new OwnerFile(directory);
+    } catch (Throwable e) {
+      unlock(channel, directory);
+      throw e;
+    }
   }
 
   /** Locks an existing directory, using a file in it. */
@@ -127,11 +137,18 @@ final class DirectoryLock implements AutoCloseable {
   @Override
   public void close() {
     try {
+      owner.close(); // first, or it could delete the claim of the next owner
+      unlock(channel, directory);
+    } finally {
+      giveUp(directory);
+    }
+  }
+
+  private static void unlock(FileChannel channel, Path directory) {
+    try {
       channel.close();
     } catch (IOException e) {
       throw new StorageException("cannot unlock " + directory, e);
-    } finally {
-      giveUp(directory);
     }
   }
 }

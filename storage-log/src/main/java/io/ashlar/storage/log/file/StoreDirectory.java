@@ -159,13 +159,13 @@ public final class StoreDirectory implements AutoCloseable {
     return numbers;
   }
 
-  /** Returns all files in the directory except the lock file, in no particular order. */
+  /** Returns all files in the directory except the lock and owner files, in no particular order. */
   public List<Path> files() {
     requireOpen();
     List<Path> files = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(path)) {
       for (Path file : all) {
-        if (!file.getFileName().toString().equals(LOCK)) {
+        if (!file.endsWith(LOCK) && !file.endsWith(OwnerFile.NAME)) {
           files.add(file);
         }
       }

@@ -1,15 +1,15 @@
-package io.ashlar.storage.btree.mvcc;
+package io.ashlar.storage.log.file;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Names the process that has a store open, as PostgreSQL's {@code postmaster.pid} does. POSIX
@@ -17,13 +17,16 @@ import org.slf4j.LoggerFactory;
  * reads all files of the directory would admit a second process.
  */
 final class OwnerFile implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(OwnerFile.class);
+  static final String NAME = "OWNER";
+
+  /** The JDK's logger, because this module has no dependencies. */
+  private static final Logger LOG = System.getLogger(OwnerFile.class.getName());
 
   private final Path file;
 
   /** Claims a locked directory, unless another running process has claimed it. */
   OwnerFile(Path directory) {
-    file = directory.resolve("OWNER");
+    file = directory.resolve(NAME);
     if (!isShared()) {
       return;
     }
@@ -47,10 +50,8 @@ final class OwnerFile implements AutoCloseable {
       }
       Files.writeString(file, claim(self, real));
     } catch (IOException e) {
-      LOG.atDebug()
-          .addKeyValue("directory", directory)
-          .setCause(e)
-          .log("Only the lock protects {}", directory); // A full disk must not prevent opening.
+      // A full disk must not prevent opening.
+      LOG.log(Level.DEBUG, "Only the lock protects " + directory, e);
     }
   }
 
@@ -76,10 +77,10 @@ final class OwnerFile implements AutoCloseable {
         Files.deleteIfExists(file);
       }
     } catch (IOException e) {
-      LOG.atWarn()
-          .addKeyValue("file", file)
-          .setCause(e)
-          .log("Other processes cannot open the store until this one ends, or {} is deleted", file);
+      LOG.log(
+          Level.WARNING,
+          "Other processes cannot open the store until this one ends, or " + file + " is deleted",
+          e);
     }
   }
 }
