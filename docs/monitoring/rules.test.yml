@@ -34,7 +34,7 @@ tests:
       - {series: 'ashlar_coordination_locks_lost_total', values: 0x59 1x600}
       - {series: 'ashlar_messaging_inbox_dead_messages', values: 0x59 1x119 0x480}
       - {series: 'ashlar_messaging_tasks_dead', values: 0x59 1x119 0x480}
-      - {series: 'ashlar_messaging_inbox_gaps', values: 0x59 1x119 0x480}
+      - {series: 'ashlar_messaging_inbox_stopped', values: 0x59 1x119 0x480}
       - {series: 'ashlar_messaging_outbox_age_seconds', values: 0x59 99x119 0x480}
       - {series: 'ashlar_messaging_inbox_age_seconds', values: 0x59 99x119 0x480}
       - {series: 'ashlar_messaging_tasks_age_seconds', values: 0x59 99x119 0x480}
@@ -80,7 +80,7 @@ tests:
           - {labels: '{alertname="LockLost"}', value: 1}
           - {labels: '{alertname="MessagingDeadLetters"}', value: 1}
           - {labels: '{alertname="TasksDead"}', value: 1}
-          - {labels: '{alertname="InboxGap"}', value: 1}
+          - {labels: '{alertname="InboxStopped"}', value: 1}
           - {labels: '{alertname="OutboxLate"}', value: 1}
           - {labels: '{alertname="InboxLate"}', value: 1}
           - {labels: '{alertname="TasksLate"}', value: 1}

@@ -21,14 +21,14 @@ groups:
           summary: "The queue {{ $labels.name }} has dead tasks"
           runbook_url: docs/monitoring/runbooks.md#tasksdead
 
-      - record: ashlar:inbox_gap:bad
-        expr: max by (job, name) (ashlar_messaging_inbox_gaps) > bool 0
-      - alert: InboxGap
-        expr: 5 * sum_over_time(ashlar:inbox_gap:bad[1h]) >= 20 and max_over_time(ashlar:inbox_gap:bad[1m]) == 1
+      - record: ashlar:inbox_stopped:bad
+        expr: max by (job, name) (ashlar_messaging_inbox_stopped) > bool 0
+      - alert: InboxStopped
+        expr: 5 * sum_over_time(ashlar:inbox_stopped:bad[1h]) >= 20 and max_over_time(ashlar:inbox_stopped:bad[1m]) == 1
         labels: {severity: page}
         annotations:
-          summary: "The inbox {{ $labels.name }} misses messages"
-          runbook_url: docs/monitoring/runbooks.md#inboxgap
+          summary: "The inbox {{ $labels.name }} has stopped a partition"
+          runbook_url: docs/monitoring/runbooks.md#inboxstopped
 
       - record: ashlar:outbox_late:bad
         expr: max by (job, name) (ashlar_messaging_outbox_age_seconds) > bool 60

@@ -31,7 +31,19 @@ public interface Bus extends Sender, AutoCloseable {
   Subscription subscribe(String topic, String group);
 
   /**
-   * Returns the number of retained messages that a group has not committed.
+   * Joins a consumer group that stores its own positions. Commits then only serve {@link #lag}. If
+   * a position is no longer in the log, the subscription stops that partition and reports it.
+   *
+   * @param topic the topic
+   * @param group the group, named like a topic
+   * @param store supplies the position of each assigned partition
+   * @return the subscription, which the caller closes
+   */
+  Subscription subscribe(String topic, String group, PositionStore store);
+
+  /**
+   * Returns the number of retained messages that a group has not committed. On Kafka this is an
+   * upper bound, because transaction markers and compacted records count, too.
    *
    * @param topic the topic
    * @param group the group

@@ -9,5 +9,7 @@ import java.time.Instant;
  * @param offset the index in the partition, from 0
  * @param timestamp when the envelope was given to the bus
  * @param envelope the message
+ * @param next the position of a consumer that has processed this message
  */
-public record Delivery(int partition, long offset, Instant timestamp, Envelope envelope) {}
+public record Delivery(
+    int partition, long offset, Instant timestamp, Envelope envelope, Position next) {}

@@ -10,11 +10,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A message as a bus carries it: a key, headers and bytes. Immutable. */
 public final class Envelope {
-  /** The header with the unique id of a message. */
-  public static final String ID = "message-id";
+  /** The CloudEvents header with the message id, which is unique within its source. */
+  public static final String ID = "ce_id";
 
-  /** The header with the time at which a message was written, in ISO 8601. */
-  public static final String PRODUCED_AT = "produced-at";
+  /** The CloudEvents header that names the producer. */
+  public static final String SOURCE = "ce_source";
+
+  /** The CloudEvents header that names the message type. */
+  public static final String TYPE = "ce_type";
+
+  /** The CloudEvents header with the time at which a message was written, in ISO 8601. */
+  public static final String PRODUCED_AT = "ce_time";
 
   /** The header with the W3C trace context. */
   public static final String TRACEPARENT = "traceparent";

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * and each consumer's database when it was handled.
  *
  * @param id the id of the message
- * @param writtenAt when it was written, by the producer's clock; the id contains this time
+ * @param writtenAt when it was written, by the producer's clock, or null if that is not known here
  * @param isUnsent whether it still waits in this database's outbox
  * @param sentAt when the broker acknowledged it, or null if that is not known here
  * @param handledAt the consumer groups that have handled it, and when
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record MessageTrace(
     UUID id,
-    Instant writtenAt,
+    @Nullable Instant writtenAt,
     boolean isUnsent,
     @Nullable Instant sentAt,
     Map<String, Instant> handledAt,

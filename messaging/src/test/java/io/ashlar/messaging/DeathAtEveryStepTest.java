@@ -36,7 +36,7 @@ class DeathAtEveryStepTest {
 
   enum Step {
     RELAY_1_FOUND_WORK,
-    RELAY_2_NUMBERED,
+    RELAY_2_CLAIMED,
     RELAY_3_SENT_A_PART,
     RELAY_4_SENT_ALL,
     RELAY_5_ACKNOWLEDGED,
@@ -128,6 +128,7 @@ class DeathAtEveryStepTest {
     final Outbox outbox;
     final Inbox inbox;
     volatile boolean isDead;
+    volatile boolean hasReceived;
 
     /** The step that the commit of this thread's transaction is, if any. */
     final ThreadLocal<Step> commit = new ThreadLocal<>();
@@ -159,10 +160,8 @@ class DeathAtEveryStepTest {
     }
 
     void send(String topic, List<Envelope> envelopes) {
-      reach(Step.RELAY_2_NUMBERED);
-      // The later half arrives first, as it can when a broker rejects one request and takes the
-      // next.
-      test.bus().send(topic, envelopes.subList(envelopes.size() / 2 + 1, envelopes.size()));
+      reach(Step.RELAY_2_CLAIMED);
+      test.bus().send(topic, envelopes.subList(0, envelopes.size() / 2));
       reach(Step.RELAY_3_SENT_A_PART);
       test.bus().send(topic, envelopes);
       reach(Step.RELAY_4_SENT_ALL);
@@ -206,6 +205,7 @@ class DeathAtEveryStepTest {
         case "subscribe":
           return mortal(Subscription.class, (Subscription) result, "");
         case "poll":
+          hasReceived |= !((List<?>) result).isEmpty();
           reach(((List<?>) result).isEmpty() ? null : Step.INBOX_1_RECEIVED);
           break;
         case "execute", "executeQuery":
@@ -213,7 +213,9 @@ class DeathAtEveryStepTest {
           break;
         case "commit":
           Step step =
-              target instanceof Subscription ? Step.INBOX_6_COMMITTED_THE_OFFSET : commit.get();
+              target instanceof Subscription && hasReceived
+                  ? Step.INBOX_6_COMMITTED_THE_OFFSET
+                  : commit.get();
           commit.remove();
           reach(step);
           break;
@@ -226,9 +228,9 @@ class DeathAtEveryStepTest {
     Step stepOf(String sql) {
       if (sql.contains("ashlar_outbox_acknowledge")) {
         return Step.RELAY_5_ACKNOWLEDGED;
-      } else if (sql.contains("ORDER BY epoch FOR UPDATE")) {
+      } else if (sql.contains("stop_reason IS NULL FOR UPDATE")) {
         return Step.INBOX_2_LOCKED;
-      } else if (sql.contains("DO UPDATE SET first_number")) {
+      } else if (sql.contains("UPDATE ashlar_inbox_position")) {
         commit.set(Step.INBOX_5_COMMITTED);
         return Step.INBOX_4_MOVED_THE_POSITION;
       } else if (sql.contains("INSERT INTO ashlar_inbox_parked")) {

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -133,6 +134,20 @@ public final class Fixture implements AfterEachCallback {
   public List<String> column(String sql, Object... parameters) {
     return transaction(
         connection -> Sql.query(connection, sql, row -> row.getString(1), parameters));
+  }
+
+  /** Copies tables in one snapshot, and returns an action that restores them atomically. */
+  public Runnable backUp(String... tables) {
+    String prefix = unique("backup") + "_";
+    StringJoiner copy =
+        new StringJoiner("; ").add("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+    StringJoiner restore = new StringJoiner("; ").add("TRUNCATE " + String.join(", ", tables));
+    for (String table : tables) {
+      copy.add("CREATE TABLE " + prefix + table + " AS TABLE " + table);
+      restore.add("INSERT INTO " + table + " OVERRIDING SYSTEM VALUE TABLE " + prefix + table);
+    }
+    run(copy.toString());
+    return () -> run(restore.toString());
   }
 
   public long number(String sql) {

@@ -34,10 +34,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("ci")
 class KillTest {
   private static final int ORDERS = Tier.select(1_000, 1_000, 10_000);
-  private static final int KILLS = Tier.select(4, 4, 30);
+  private static final int KILLS = Tier.select(5, 5, 33);
 
-  /** Shop, billing, Kafka and PostgreSQL, in the order of the kills. */
-  private static final String VICTIMS = "SBKPSBSBSB";
+  /** The order of the faults: shop, billing, a failover of billing's tables, Kafka, PostgreSQL. */
+  private static final String VICTIMS = "SBFKPSBSBSB";
 
   @RegisterExtension final Fixture test = new Fixture();
 
@@ -62,6 +62,7 @@ class KillTest {
     for (int kill = 0; kill < KILLS; kill++) {
       // Each kill hits a pipeline at work: it has recovered, and is in the middle of a share.
       awaitBilled(kill * share);
+      Runnable failOver = test.backUp("ashlar_inbox_position", "ashlar_inbox_seen", "invoices");
       test.run("UPDATE quota SET orders = ?", (kill + 1) * share);
       int moment = kill * share + 1 + random.nextInt(share / 2);
       eventually(() ->
@@ -75,6 +76,7 @@ class KillTest {
           finish(billing);
           billing = start(Billing.class);
         }
+        case 'F' -> failOver.run();
         case 'K' -> {
           KafkaServer.shared().kill();
           KafkaServer.shared().restart();
@@ -94,7 +96,7 @@ class KillTest {
     finish(billing);
 
     System.out.printf(
-        "%d orders, %d kills%ninbox: lost %d, done twice %d, duplicates recognized %d%nplain consumer: lost %d, done twice %d%n",
+        "%d orders, %d faults%ninbox: lost %d, done twice %d, duplicates recognized %d%nplain consumer: lost %d, done twice %d%n",
         ORDERS,
         KILLS,
         lost("invoices"),

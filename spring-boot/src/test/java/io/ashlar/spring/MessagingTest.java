@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.messaging.Bus;
+import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.inbox.Message;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.spring.messaging.Inboxes;
@@ -17,7 +19,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
@@ -80,6 +85,20 @@ class MessagingTest {
   @Configuration(proxyBeanMethods = false)
   @EnableTransactionManagement
   static class Transactions {}
+
+  static class Forwarder {
+    final List<UUID> sentIds = new CopyOnWriteArrayList<>();
+    final TransactionalOutbox outbox;
+
+    Forwarder(TransactionalOutbox outbox) {
+      this.outbox = outbox;
+    }
+
+    @InboxListener(topic = "orders", group = "forwarder")
+    void forward(String order) {
+      sentIds.add(outbox.send("invoices", "key", order));
+    }
+  }
 
   static class Twice {
     @InboxListener(topic = "a", group = "b")
@@ -187,5 +206,23 @@ class MessagingTest {
 
   private static void fails(ApplicationContextRunner runner, String message) {
     runner.run(context -> assertThat(messages(context.getStartupFailure())).contains(message));
+  }
+
+  @Test
+  @Tag("ci")
+  void listenerSendsTheSameIdWhenItRunsAgainAfterARestore() {
+    application(Forwarder.class)
+        .run(context -> {
+          List<UUID> sentIds = context.getBean(Forwarder.class).sentIds;
+          context
+              .getBean(Bus.class)
+              .send("orders", List.of(new Envelope("key", Map.of(), new byte[] {'a'})));
+          await().atMost(LONG).until(() -> sentIds.size() == 1);
+
+          jdbc.execute("TRUNCATE ashlar_inbox_position, ashlar_inbox_seen");
+
+          await().atMost(LONG).until(() -> sentIds.size() == 2);
+          assertThat(sentIds.get(1)).isEqualTo(sentIds.get(0));
+        });
   }
 }

@@ -158,6 +158,13 @@ public final class Loan {
     }
   }
 
+  /** Returns whether a connection is the lent one, possibly inside a pool's wrapper. */
+  boolean isSameTransaction(Connection other) throws SQLException {
+    Connection unwrapped = other.unwrap(Connection.class);
+    return guarded.view().equals(unwrapped)
+        || connection.unwrap(Connection.class).equals(unwrapped);
+  }
+
   /** Returns whether the last handler has left state that the next one must not see. */
   public boolean mustCommit() {
     return guarded.isTainted();

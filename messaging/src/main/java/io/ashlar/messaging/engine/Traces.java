@@ -1,64 +1,58 @@
 package io.ashlar.messaging.engine;
 
 import io.ashlar.messaging.MessageTrace;
-import io.ashlar.messaging.format.MessageIds;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
 /** Looks up a message in the tables of the outbox and the inbox. */
 public final class Traces {
-  /** The producer's clock may be ahead of the database's. */
-  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(10);
-
   private static final String SENT =
       """
-      SELECT NULL AS sent_at FROM ashlar_outbox WHERE id = ?
-      UNION ALL (SELECT sent_at FROM ashlar_outbox_batch WHERE numbered_at >= ? AND ? = ANY (ids)
-                 ORDER BY numbered_at LIMIT 1)
+      SELECT written_at, NULL AS sent_at FROM ashlar_outbox WHERE id = ?
+      UNION ALL SELECT written_at[array_position(ids, ?)], sent_at FROM ashlar_outbox_batch
+      WHERE ? = ANY (ids) LIMIT 1
       """;
   private static final String HANDLED =
       """
-      SELECT i.consumer_group, h.handled_at FROM ashlar_inbox i, LATERAL (
-        SELECT handled_at FROM ashlar_inbox_history
-        WHERE inbox = i.inbox AND newest_id >= ? AND oldest_id <= ? AND ? = ANY (ids)
-        ORDER BY newest_id LIMIT 1) h
+      SELECT consumer_group, handled_at FROM ashlar_inbox_seen JOIN ashlar_inbox USING (inbox)
+      WHERE id = ? AND handled_at IS NOT NULL
       """;
   private static final String PARKED =
       """
       SELECT consumer_group, failure FROM ashlar_inbox_held
       JOIN ashlar_inbox_parked USING (inbox, key_hash) JOIN ashlar_inbox USING (inbox)
-      WHERE id_hash = ?
+      WHERE id = ?
       """;
 
   private Traces() {}
 
   public static MessageTrace find(Database database, UUID id) {
-    Instant writtenAt = MessageIds.time(id);
+
     return database.call(
         "trace " + id,
         connection -> {
-          Optional<Optional<Instant>> sent =
-              Sql.first(
-                  connection,
-                  SENT,
-                  row -> Optional.ofNullable(Sql.instantOrNull(row, "sent_at")),
-                  id,
-                  writtenAt.minus(MAX_CLOCK_SKEW),
-                  id);
-          return new MessageTrace(
-              id,
-              writtenAt,
-              sent.map(Optional::isEmpty).orElse(false),
-              sent.flatMap(time -> time).orElse(null),
-              byGroup(connection, HANDLED, row -> Sql.instant(row, "handled_at"), id, id, id),
-              byGroup(connection, PARKED, row -> row.getString("failure"), id));
+          Map<String, Instant> handledAt =
+              byGroup(connection, HANDLED, row -> Sql.instant(row, "handled_at"), id.toString());
+          Map<String, String> parkedBy =
+              byGroup(connection, PARKED, row -> row.getString("failure"), id.toString());
+          Sql.Row<MessageTrace> written =
+              row -> {
+                Instant sentAt = Sql.instantOrNull(row, "sent_at");
+                return new MessageTrace(
+                    id,
+                    Sql.instant(row, "written_at"),
+                    sentAt == null,
+                    sentAt,
+                    handledAt,
+                    parkedBy);
+              };
+          return Sql.first(connection, SENT, written, id, id, id)
+              .orElseGet(() -> new MessageTrace(id, null, false, null, handledAt, parkedBy));
         });
   }
 

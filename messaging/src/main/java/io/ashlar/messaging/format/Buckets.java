@@ -7,11 +7,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps keys to buckets, and buckets to partitions. All keys of a bucket share a partition, so the
- * bucket's numbers arrive in order.
- *
- * <p>The hash is Kafka's, MurmurHash2. If the number of partitions divides 64, a key therefore goes
- * to the partition that Kafka's default partitioner chooses.
+ * Maps keys to the relay's buckets and to the partitions of the embedded bus. The hash is
+ * MurmurHash2, as in Kafka's default partitioner.
  */
 public final class Buckets {
   /** The number of buckets of a topic. The schema contains it, too. */
@@ -28,7 +25,9 @@ public final class Buckets {
 
   /** Returns the partition of a key; a random one for null. */
   public static int partition(@Nullable String key, int partitions) {
-    return key == null ? ThreadLocalRandom.current().nextInt(partitions) : of(key) % partitions;
+    return key == null
+        ? ThreadLocalRandom.current().nextInt(partitions)
+        : (murmur2(key.getBytes(UTF_8)) & Integer.MAX_VALUE) % partitions;
   }
 
   private static int murmur2(byte[] bytes) {

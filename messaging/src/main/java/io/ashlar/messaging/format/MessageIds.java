@@ -6,36 +6,33 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.UUID;
 
-/** Ids of messages: UUIDs of version 7 (RFC 9562), which begin with the time in milliseconds. */
+/** Creates message ids, which are UUIDs as defined in RFC 9562. */
 public final class MessageIds {
-  /** PostgreSQL's order. {@link UUID#compareTo} compares signed numbers. */
-  public static final Comparator<UUID> ORDER =
-      Comparator.comparing(UUID::getMostSignificantBits, Long::compareUnsigned)
-          .thenComparing(UUID::getLeastSignificantBits, Long::compareUnsigned);
-
-  private static final int VERSION = 7;
+  private static final long VERSION_MASK = 0xf000;
+  private static final long TIME_ORDERED_VERSION = 0x7000;
+  private static final long CUSTOM_VERSION = 0x8000;
+  private static final long VARIANT = 1L << 63;
 
   private MessageIds() {}
 
+  /** Returns a random id that begins with the time in milliseconds. */
   public static UUID next(Instant now) {
     UUID random = UUID.randomUUID();
-    long high = lowest(now).getMostSignificantBits() | (random.getMostSignificantBits() & 0xfff);
+    long high =
+        Math.max(0, now.toEpochMilli()) << 16
+            | TIME_ORDERED_VERSION
+            | (random.getMostSignificantBits() & 0xfff);
     return new UUID(high, random.getLeastSignificantBits());
   }
 
-  /** Returns a lower bound of the ids that are created at or after a time. */
-  public static UUID lowest(Instant time) {
-    return new UUID(Math.max(0, time.toEpochMilli()) << 16 | VERSION << 12, 0);
-  }
-
-  public static Instant time(UUID id) {
-    if (id.version() != VERSION) {
-      throw new IllegalArgumentException("id=" + id + ", must be the id of a message of an outbox");
-    }
-    return Instant.ofEpochMilli(id.getMostSignificantBits() >>> 16);
+  /** Returns an id that depends only on a name. */
+  public static UUID derive(String name) {
+    UUID hash = hash(name);
+    return new UUID(
+        (hash.getMostSignificantBits() & ~VERSION_MASK) | CUSTOM_VERSION,
+        hash.getLeastSignificantBits() >>> 2 | VARIANT);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.ashlar.messaging.inbox;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.Tracing;
+import io.ashlar.messaging.engine.DerivedIds;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loan;
 import io.ashlar.messaging.engine.RetryPolicy;
@@ -73,7 +74,7 @@ final class Handling<T> {
     }
     Tracing.Span span = tracing.process(system, group.topic(), incoming.id, envelope.headers());
     try {
-      MDC.put(Envelope.ID, incoming.id);
+      MDC.put("message-id", incoming.id);
       MDC.put(Envelope.TRACEPARENT, traceOf(incoming));
       handle(loan, incoming, payload, attempt);
     } catch (Throwable e) {
@@ -100,11 +101,13 @@ final class Handling<T> {
             envelope.headers(),
             incoming.producedAt,
             attempt,
-            group + "/" + incoming.id);
+            group + "/" + incoming.idHash);
     long start = System.nanoTime();
+    DerivedIds.begin(message.idempotencyKey(), loan);
     try {
       loan.call(() -> "message " + incoming.id, lent -> handler.handle(lent, message));
     } finally {
+      DerivedIds.end();
       handlerNanos.add(System.nanoTime() - start);
     }
   }

@@ -3,7 +3,6 @@ package io.ashlar.messaging.inbox;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.Bus;
-import io.ashlar.messaging.Gap;
 import io.ashlar.messaging.MessageTrace;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.CloseActions;
@@ -28,10 +27,10 @@ import javax.sql.DataSource;
  *     .build(Order.class, (connection, message) -> insertInvoice(connection, message.payload()));
  * }</pre>
  *
- * <p>A broker delivers at-least-once. The inbox calls the handler in a transaction that also
- * records the message as done, so a second delivery is recognized and dropped. For messages of an
- * outbox the record is one number for each bucket of keys. For those of foreign producers it is
- * their id.
+ * <p>A broker delivers at-least-once. The inbox calls the handler in a transaction that also stores
+ * the partition's offset and the message's id. The offset tells the inbox where to continue, even
+ * after the database was restored from a backup. The id reveals a message that its producer has
+ * sent twice within the {@linkplain InboxBuilder#retention retention time}.
  *
  * <p>The handler itself can run more than once: after a crash, or when another message of the same
  * transaction fails. Only its writes through the given connection are rolled back. Other effects
@@ -39,8 +38,8 @@ import javax.sql.DataSource;
  *
  * <p>A message that fails is stored and retried with back-off, and finally becomes a {@link
  * DeadLetter}. Meanwhile its key is <em>parked</em>: later messages of that key are stored and wait
- * in order, and all other keys continue. A missing number is a {@link Gap}, which stops its bucket
- * in the same way.
+ * in order, and all other keys continue. If the log no longer contains the stored offset, the inbox
+ * reports a {@link StoppedPartition}.
  *
  * <p>Thread-safe. All instances of a group must use the same database. The inbox's threads keep the
  * JVM alive until {@link #close}.
@@ -55,8 +54,8 @@ public final class Inbox implements AutoCloseable {
   private final Duration shutdownTimeout;
   private final Handling<?> handling;
   private final ParkedKeys parkedKeys;
-  private final Gaps gaps;
-  private final Repairs repairs;
+  private final PositionTable positions;
+  private final Loop purger;
   private final List<Member> members = new ArrayList<>();
   private final List<Loop> retriers = new ArrayList<>();
   private volatile boolean isClosed;
@@ -65,16 +64,18 @@ public final class Inbox implements AutoCloseable {
     group = Group.join(options.database, options.topic, options.group);
     bus = options.bus;
     shutdownTimeout = options.shutdownTimeout;
-    handling = new Handling<>(group, options, type, handler, this::wakeRepairs);
+    handling = new Handling<>(group, options, type, handler, this::wakeRetrier);
     parkedKeys = new ParkedKeys(group);
-    gaps = new Gaps(group);
+    positions = new PositionTable(group);
     Intake intake = new Intake(group, options.maxBatch, handling, () -> isClosed);
-    repairs = new Repairs(group, options.retention, options.pollInterval, intake);
+    KnownIds knownIds = new KnownIds(group);
+    Duration retention = options.retention;
+    purger = new Loop("inbox " + group + " retention", () -> knownIds.purge(retention));
     for (int i = 0; i < RETRIERS; i++) {
       retriers.add(new Retrier(group, i, options.maxBatch, options.pollInterval, handling).loop());
     }
     for (int i = 0; i < options.concurrency; i++) {
-      members.add(new Member(group, i, bus, options.idHeader, intake));
+      members.add(new Member(group, i, bus, options.idHeader, options.pollInterval, intake));
     }
   }
 
@@ -100,7 +101,7 @@ public final class Inbox implements AutoCloseable {
     return Stream.of(
             members.stream().map(Member::loop),
             retriers.stream(),
-            Stream.of(repairs.loop(), handling.watchdog().loop()))
+            Stream.of(purger, handling.watchdog().loop()))
         .flatMap(loops -> loops)
         .toList();
   }
@@ -144,33 +145,31 @@ public final class Inbox implements AutoCloseable {
     return repairing(parkedKeys.discard(requireNonNull(id, "id")));
   }
 
-  /**
-   * Returns the gaps that stop buckets of the group. To fill one, pass it to {@code Outbox.resend}.
-   * A gap is found when a later message of its bucket arrives.
-   *
-   * @return the first gap of each stopped bucket
-   */
-  public List<Gap> gaps() {
-    return gaps.list();
+  /** {@return the partitions that wait for an operator because messages may have been lost} */
+  public List<StoppedPartition> stoppedPartitions() {
+    return positions.listStopped();
   }
 
   /**
-   * Accepts the loss of the missing messages. The stored messages behind them follow in order.
+   * Continues a stopped partition with the oldest message that it retains. Messages that the group
+   * has received within its {@linkplain InboxBuilder#retention retention time} are dropped as
+   * duplicates; older ones are handled again. Lost messages that {@code Outbox.replay} sends again
+   * arrive after the surviving ones, so they can be out of order.
    *
-   * @param gap as {@link #gaps} returned it
-   * @return false if that gap no longer exists
+   * @param partition as in {@link #stoppedPartitions}
+   * @return false if that partition is not stopped
    */
-  public boolean skip(Gap gap) {
-    return repairing(gaps.skip(requireNonNull(gap, "gap")));
+  public boolean resume(int partition) {
+    return positions.resume(partition);
   }
 
   private <R> R repairing(R result) {
-    wakeRepairs();
+    wakeRetrier();
     return result;
   }
 
-  private void wakeRepairs() {
-    repairs.loop().wake();
+  private void wakeRetrier() {
+
     retriers.get(0).wake();
   }
 
@@ -194,7 +193,7 @@ public final class Inbox implements AutoCloseable {
 
   /** {@return what the group has received but not handled; queries the database} */
   public InboxBacklog backlog() {
-    return parkedKeys.backlog(gaps().size());
+    return parkedKeys.backlog();
   }
 
   /** {@return the counts of this instance} */
@@ -229,7 +228,7 @@ public final class Inbox implements AutoCloseable {
     lines.add(Failures.orUnknown("unread on " + bus, () -> lag() + " messages"));
     members.forEach(member -> lines.add(member.describe()));
     handling.watchdog().describe().forEach(lines::add);
-    lines.add(retriers.get(0).failureLog() + "; " + repairs.loop().failureLog());
+    lines.add(retriers.get(0).failureLog() + "; " + purger.failureLog());
     lines.add(Failures.orUnknown("stored", this::describeStored));
     return lines.toString();
   }
@@ -237,7 +236,8 @@ public final class Inbox implements AutoCloseable {
   private String describeStored() {
     StringJoiner lines = new StringJoiner("\n").add(backlog().toString());
     parkedKeys.latestFailures(DESCRIBED).forEach(lines::add);
-    gaps().stream().limit(DESCRIBED).forEach(gap -> lines.add(Gaps.describe(gap)));
+    stoppedPartitions()
+        .forEach(stopped -> lines.add(stopped + ": see Outbox.replay and Inbox.resume"));
     return lines.toString();
   }
 

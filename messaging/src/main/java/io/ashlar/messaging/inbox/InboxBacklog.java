@@ -5,7 +5,7 @@ package io.ashlar.messaging.inbox;
  *
  * @param retrying keys whose first message waits for a retry
  * @param dead keys whose first message waits for an operator
- * @param stored all messages of these keys, and those behind gaps
- * @param gaps buckets that are stopped because messages are missing
+ * @param stored all messages of these keys
+ * @param stopped partitions that are stopped because messages may have been lost
  */
-public record InboxBacklog(long retrying, long dead, long stored, long gaps) {}
+public record InboxBacklog(long retrying, long dead, long stored, long stopped) {}

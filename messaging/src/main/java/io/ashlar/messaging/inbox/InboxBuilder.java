@@ -159,7 +159,7 @@ public final class InboxBuilder {
    * Sets the header by which messages of foreign producers are de-duplicated. A message without it
    * is identified by its place in the topic, so a producer's retry is then not recognized.
    *
-   * @param name {@code message-id} by default. Debezium uses {@code id}, CloudEvents {@code ce_id}
+   * @param name {@code ce_id} by default, as in CloudEvents. Debezium uses {@code id}
    * @return this builder
    */
   public InboxBuilder idHeader(String name) {
@@ -179,8 +179,8 @@ public final class InboxBuilder {
   }
 
   /**
-   * Sets how long ids are kept: to de-duplicate foreign messages and those of a restored outbox,
-   * and for {@link Inbox#trace}. Numbers and dead letters are kept indefinitely.
+   * Sets how long ids are kept: to recognize duplicates, and for {@link Inbox#trace}. Positions and
+   * dead letters are kept indefinitely.
    *
    * @param retention should be at least that of the topic; 7 days by default
    * @return this builder
@@ -191,8 +191,9 @@ public final class InboxBuilder {
   }
 
   /**
-   * Sets how often the inbox queries its database for due retries and for closed gaps. A longer
-   * interval makes an idle inbox cheaper and delays retries. New messages never wait for it.
+   * Sets how often the inbox queries its database for due retries and for positions that a failover
+   * or an operator has changed. A longer interval makes an idle inbox cheaper and delays retries.
+   * New messages never wait for it.
    *
    * @param interval at least 1 ms; 200 ms by default
    * @return this builder

@@ -3,37 +3,29 @@ package io.ashlar.messaging.inbox;
 import io.ashlar.messaging.Delivery;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.format.MessageIds;
-import io.ashlar.messaging.format.Sequence;
+import io.ashlar.messaging.format.OutboxHeaders;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A received message with its identity. Confined to one thread. */
 final class Incoming {
-  private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
-
   final Envelope envelope;
   final String id;
   final Instant producedAt;
 
-  /** The id of a numbered message, or the hash of a foreign one's. */
+  /** The hash of the source and the id, which is equal for duplicates. */
   final UUID idHash;
-
-  /** Null for a foreign message. */
-  final @Nullable Sequence sequence;
 
   /** The handler's failure in a rolled-back transaction; the next one parks the key. */
   @Nullable Throwable failure;
 
-  private Incoming(
-      Envelope envelope, String id, UUID idHash, Instant producedAt, @Nullable Sequence sequence) {
+  Incoming(Envelope envelope, String id, Instant producedAt) {
     this.envelope = envelope;
     this.id = id;
-    this.idHash = idHash;
+    this.idHash = MessageIds.hash(envelope.headers().getOrDefault(Envelope.SOURCE, "") + "\0" + id);
     this.producedAt = producedAt;
-    this.sequence = sequence;
   }
 
   /** Returns a value that is equal for messages that must keep their order. */
@@ -44,9 +36,9 @@ final class Incoming {
 
   static Incoming of(Delivery delivery, String topic, String idHeader) {
     Envelope envelope = delivery.envelope();
-    String id = envelope.headers().getOrDefault(idHeader, "");
+    String id = OutboxHeaders.idIn(topic, envelope.headers(), idHeader);
     if (id.isEmpty()) {
-      // The timestamp differs if the topic was deleted and created again.
+      // The timestamp differs if a truncated or recreated log uses the offset again.
       id =
           topic
               + "-"
@@ -56,29 +48,19 @@ final class Incoming {
               + "-"
               + delivery.timestamp().toEpochMilli();
     }
-    return of(envelope, topic, id, delivery.timestamp());
+    // PostgreSQL cannot store NUL, which a binary header may contain.
+    return new Incoming(envelope, id.replace("\0", "\\0"), producedAt(delivery));
   }
 
-  /** Returns a numbered message if it has a valid sequence header, and otherwise a foreign one. */
-  static Incoming of(Envelope envelope, String topic, String foreignId, Instant timestamp) {
-    String header = envelope.headers().get(Sequence.HEADER);
-    if (header != null) {
-      try {
-        Sequence sequence = Sequence.parse(header);
-        if (sequence.topic().equals(topic)) {
-          UUID id = UUID.fromString(envelope.headers().getOrDefault(Envelope.ID, ""));
-          return new Incoming(envelope, id.toString(), id, MessageIds.time(id), sequence);
-        }
-      } catch (IllegalArgumentException e) {
-        LOG.atWarn()
-            .addKeyValue("message_id", foreignId)
-            .addKeyValue("topic", topic)
-            .addKeyValue("cause", e.toString())
-            .log("message {} of {} is de-duplicated by its id: {}", foreignId, topic, e.toString());
-      }
+  /** Prefers the time in the header, unless it is malformed or later than the record itself. */
+  private static Instant producedAt(Delivery delivery) {
+    String header = delivery.envelope().headers().get(Envelope.PRODUCED_AT);
+    Instant sentAt = delivery.timestamp();
+    try {
+      Instant claimed = header == null ? sentAt : Instant.parse(header);
+      return claimed.isBefore(Instant.EPOCH) || claimed.isAfter(sentAt) ? sentAt : claimed;
+    } catch (DateTimeParseException e) {
+      return sentAt;
     }
-    // PostgreSQL cannot store NUL, which a binary header may contain.
-    String id = foreignId.replace("\0", "\\0");
-    return new Incoming(envelope, id, MessageIds.hash(id), timestamp, null);
   }
 }

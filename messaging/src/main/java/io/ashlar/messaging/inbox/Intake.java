@@ -1,6 +1,7 @@
 package io.ashlar.messaging.inbox;
 
 import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.Position;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loan;
 import io.ashlar.resilience.Deadline;
@@ -21,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  * <h2>A transaction</h2>
  *
  * <ol>
- *   <li>Lock the positions of the batch's buckets. After a rebalance, the new owner of a partition
- *       waits here for the old one, and then sees what that has committed.
+ *   <li>Lock the position of the batch's partition, and give up unless it is the expected one.
+ *       After a rebalance, the new owner waits here for the old one, and then sees what that has
+ *       committed.
  *   <li>Look up the known ids and the parked keys.
- *   <li>For each message: drop a duplicate, store one behind a gap or a parked key, and otherwise
- *       call the handler.
- *   <li>Write the new positions and the ids, and commit.
+ *   <li>For each message: drop a duplicate, store one behind a parked key, and otherwise call the
+ *       handler.
+ *   <li>Write the new position and the ids, and commit.
  * </ol>
  *
  * <h2>Failures</h2>
@@ -48,7 +50,10 @@ final class Intake {
   private final BooleanSupplier isClosed;
   private final KnownIds knownIds;
   private final ParkedKeys parkedKeys;
-  private final Gaps gaps;
+  private final PositionTable positionTable;
+
+  /** A received message, and the position to store with it. */
+  record Pending(Incoming message, int partition, Position next) {}
 
   Intake(Group group, int maxBatch, Handling<?> handling, BooleanSupplier isClosed) {
     this.group = group;
@@ -57,7 +62,7 @@ final class Intake {
     this.isClosed = isClosed;
     knownIds = new KnownIds(group);
     parkedKeys = new ParkedKeys(group);
-    gaps = new Gaps(group);
+    positionTable = new PositionTable(group);
   }
 
   /**
@@ -65,12 +70,19 @@ final class Intake {
    *
    * @throws MessagingException if the database fails; the call is retryable
    */
-  void accept(Deque<Incoming> pending) {
+  void accept(Deque<Pending> pending, MemberPositions positions) {
     int singles = 0;
     while (!pending.isEmpty() && !isClosed.getAsBoolean()) {
-      Transaction transaction = new Transaction(nextBatch(pending, singles > 0 ? 1 : maxBatch));
+      int partition = pending.getFirst().partition();
+      Transaction transaction =
+          new Transaction(
+              nextBatch(pending, singles > 0 ? 1 : maxBatch), positions.expected(partition));
       try {
-        group.database().transaction("record messages of " + group, transaction::run);
+        if (!group.database().transaction("record messages of " + group, transaction::run)) {
+          positions.markStale(partition);
+          pending.removeIf(next -> next.partition() == partition);
+          continue;
+        }
       } catch (Throwable e) {
         if (transaction.called.isEmpty() || Failures.isConflict(e)) {
           throw e; // No message is to blame.
@@ -81,7 +93,7 @@ final class Intake {
         continue;
       }
       for (int i = 0; i < transaction.taken; i++) {
-        pending.removeFirst();
+        positions.advanced(partition, pending.removeFirst().next());
       }
       // The next handler probably does the same, so locking a whole batch would be wasted.
       singles = Math.max(transaction.isCut ? 1 : 0, singles - 1);
@@ -90,11 +102,14 @@ final class Intake {
     }
   }
 
-  private static List<Incoming> nextBatch(Deque<Incoming> pending, int limit) {
-    List<Incoming> batch = new ArrayList<>();
-    for (Incoming message : pending) {
-      batch.add(message);
-      if (batch.size() == limit || message.failure != null) {
+  private static List<Pending> nextBatch(Deque<Pending> pending, int limit) {
+    List<Pending> batch = new ArrayList<>();
+    for (Pending next : pending) {
+      if (next.partition() != pending.getFirst().partition()) {
+        break;
+      }
+      batch.add(next);
+      if (batch.size() == limit || next.message().failure != null) {
         break;
       }
     }
@@ -103,9 +118,10 @@ final class Intake {
 
   /** One attempt to record a batch. */
   private final class Transaction {
-    final List<Incoming> batch;
+    final List<Pending> batch;
+    final Position expected;
     final List<Incoming> called = new ArrayList<>();
-    final List<Incoming> accepted = new ArrayList<>();
+    final List<Incoming> held = new ArrayList<>();
     final List<Handling.Failure> failures = new ArrayList<>();
     int taken;
     int duplicates;
@@ -116,22 +132,25 @@ final class Intake {
     /** The failure of the last called handler. */
     @Nullable Throwable thrown;
 
-    Transaction(List<Incoming> batch) {
+    Transaction(List<Pending> batch, Position expected) {
       this.batch = batch;
+      this.expected = expected;
     }
 
+    /** Returns false, without any effect, if the partition is not at the expected position. */
     boolean run(Connection connection) throws Exception {
-      Positions positions = Positions.lock(connection, group, batch);
-      Set<UUID> known = knownIds.among(connection, batch, positions::needsId);
-      Set<UUID> parked = parkedKeys.lockAmong(connection, batch);
+      int partition = batch.get(0).partition();
+      if (!positionTable.lockIfAt(connection, partition, expected)) {
+        return false;
+      }
+      List<Incoming> messages = batch.stream().map(Pending::message).toList();
+      Set<UUID> known = knownIds.among(connection, messages);
+      Set<UUID> parked = parkedKeys.lockAmong(connection, messages);
       Loan loan = new Loan(connection, handling.watchdog());
       Deadline end = Waits.after(MAX_TRANSACTION);
 
-      for (Incoming message : batch) {
-        Positions.Verdict verdict = positions.advance(message);
-        if (verdict == Positions.Verdict.EARLY) {
-          gaps.store(loan.reclaim(), message);
-        } else if (verdict == Positions.Verdict.DUPLICATE || !known.add(message.idHash)) {
+      for (Incoming message : messages) {
+        if (!known.add(message.idHash)) {
           duplicates++;
         } else {
           accept(loan, message, !parked.isEmpty() && parked.contains(message.keyHash()));
@@ -143,19 +162,20 @@ final class Intake {
         }
       }
 
-      positions.store(loan.reclaim());
-      knownIds.addForeign(connection, accepted);
+      positionTable.advance(loan.reclaim(), partition, batch.get(taken - 1).next());
+      knownIds.addHeld(connection, held);
       knownIds.addHandled(connection, called);
       return true;
     }
 
     private void accept(Loan loan, Incoming message, boolean isParked) throws Exception {
-      accepted.add(message);
       if (isParked) {
+        held.add(message);
         parkedKeys.hold(loan.reclaim(), message);
       } else if (message.failure != null) {
         Handling.Failure failure = handling.judge(message, 1, message.failure);
         parkedKeys.park(loan.reclaim(), failure);
+        held.add(message);
         failures.add(failure);
       } else {
         loan.lend();

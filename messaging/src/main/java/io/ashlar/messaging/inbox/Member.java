@@ -18,31 +18,38 @@ import org.jspecify.annotations.Nullable;
 final class Member implements Loop.Step {
   private static final Duration MAX_WAIT = Duration.ofMillis(200);
 
-  /** An offset only shortens the replay after a crash, and each commit is a write to the broker. */
+  /** The broker's offset only serves to report the lag, and each commit is a write. */
   private static final Duration COMMIT_INTERVAL = Duration.ofMillis(200);
 
   private final Group group;
   private final Bus bus;
   private final String idHeader;
+  private final Duration pollInterval;
   private final Intake intake;
   private final Loop loop;
 
   /** Received, but not yet recorded in the database. Confined to the loop. */
-  private final Deque<Incoming> pending = new ArrayDeque<>();
+  private final Deque<Intake.Pending> pending = new ArrayDeque<>();
 
   // Confined to the loop.
-  private boolean hasUncommitted;
+  private final MemberPositions positions;
+  private Deadline nextComparison = Waits.passed();
   private Deadline nextCommit = Waits.passed();
+
+  /** Whether the database reflects the last poll, so the next one may follow. */
+  private boolean isReconciled = true;
 
   // Written by the loop.
   private volatile @Nullable Subscription subscription;
   private volatile @Nullable Instant oldestPending;
 
-  Member(Group group, int index, Bus bus, String idHeader, Intake intake) {
+  Member(Group group, int index, Bus bus, String idHeader, Duration pollInterval, Intake intake) {
     this.group = group;
     this.bus = bus;
     this.idHeader = idHeader;
+    this.pollInterval = pollInterval;
     this.intake = intake;
+    this.positions = new MemberPositions(group);
     this.loop = new Loop("inbox " + group + " " + index, this);
   }
 
@@ -52,50 +59,52 @@ final class Member implements Loop.Step {
 
   @Override
   public long run() {
-    if (pending.isEmpty()) {
-      onBus(this::poll);
+    Subscription current = subscription;
+    if (current == null) {
+      current = bus.subscribe(group.topic(), group.name(), positions);
+      subscription = current;
+    }
+    if (isReconciled) {
+      onBus(current, this::poll);
+      isReconciled = false;
     }
     boolean isIdle = pending.isEmpty();
-    if (!isIdle) {
-      hasUncommitted = true;
-      oldestPending =
-          pending.stream().map(next -> next.producedAt).min(Comparator.naturalOrder()).orElse(null);
-      intake.accept(pending);
+    oldestPending =
+        pending.stream()
+            .map(next -> next.message().producedAt)
+            .min(Comparator.naturalOrder())
+            .orElse(null);
+    intake.accept(pending, positions);
+    if (!pending.isEmpty()) {
+      return 0; // The inbox is closing.
     }
-    if (pending.isEmpty()) {
-      oldestPending = null;
-      if (isIdle || nextCommit.hasPassed()) {
-        onBus(this::commit);
-      }
+    oldestPending = null;
+    if (nextComparison.hasPassed()) {
+      positions.compareWithDatabase();
+      nextComparison = Waits.after(pollInterval);
+    }
+    positions.reconcile(current);
+    isReconciled = true;
+    if (isIdle || nextCommit.hasPassed()) {
+      nextCommit = Waits.after(COMMIT_INTERVAL);
+      onBus(current, Subscription::commit);
     }
     return 0;
-  }
-
-  /**
-   * Follows the database's commit. After a crash before it, the messages are dropped as duplicates.
-   */
-  private void commit(Subscription source) {
-    if (hasUncommitted && pending.isEmpty()) {
-      hasUncommitted = false;
-      nextCommit = Waits.after(COMMIT_INTERVAL);
-      source.commit();
-    }
   }
 
   private void poll(Subscription source) {
     pending.addAll(
         source.poll(MAX_WAIT).stream()
-            .map(delivery -> Incoming.of(delivery, group.topic(), idHeader))
+            .map(delivery ->
+                new Intake.Pending(
+                    Incoming.of(delivery, group.topic(), idHeader),
+                    delivery.partition(),
+                    delivery.next()))
             .toList());
   }
 
-  /** Uses the subscription, and replaces it after a failure, which returns to the last commit. */
-  private void onBus(Consumer<Subscription> action) {
-    Subscription current = subscription;
-    if (current == null) {
-      current = bus.subscribe(group.topic(), group.name());
-      subscription = current;
-    }
+  /** Closes the subscription after a failure. Its successor begins at the stored positions. */
+  private void onBus(Subscription current, Consumer<Subscription> action) {
     try {
       action.accept(current);
     } catch (Throwable e) {
@@ -108,18 +117,18 @@ final class Member implements Loop.Step {
   public void finish() {
     try {
       Subscription current = subscription;
-      if (current != null) {
-        commit(current);
+      if (current != null && isReconciled) {
+        current.commit();
       }
     } catch (RuntimeException e) {
-      // The next member gets these messages again, and drops them.
+      // The reported lag remains too high until the next member commits.
     } finally {
       unsubscribe();
     }
   }
 
   private void unsubscribe() {
-    hasUncommitted = false;
+
     Subscription current = subscription;
     subscription = null;
     if (current != null) {

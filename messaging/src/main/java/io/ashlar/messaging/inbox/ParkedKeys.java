@@ -4,14 +4,12 @@ import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.RetryPolicy;
 import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.format.EnvelopeFormat;
-import io.ashlar.messaging.format.MessageIds;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * The keys whose first message has failed, and their stored messages.
@@ -95,19 +93,12 @@ final class ParkedKeys {
 
   private Optional<First> lockDeadLetter(Connection connection, String id) throws SQLException {
     String key =
-        "SELECT key_hash FROM ashlar_inbox_held WHERE inbox = ? AND id_hash = ANY (?) LIMIT 1";
+        "SELECT p.key_hash FROM "
+            + WITH_FIRST
+            + " WHERE p.inbox = ? AND p.due_at IS NULL AND h.id = ? ORDER BY p.failed_at LIMIT 1";
     String condition = "due_at IS NULL AND key_hash = (" + key + ") FOR NO KEY UPDATE";
-    return lockFirst(connection, condition, group.id(), group.id(), Sql.array(idHashes(id)))
+    return lockFirst(connection, condition, group.id(), group.id(), id)
         .filter(first -> first.message().id.equals(id));
-  }
-
-  /** An id is that of a numbered message, or is stored as a hash. */
-  private static Stream<UUID> idHashes(String id) {
-    try {
-      return Stream.of(MessageIds.hash(id), UUID.fromString(id));
-    } catch (IllegalArgumentException foreign) {
-      return Stream.of(MessageIds.hash(id));
-    }
   }
 
   /** Uses two statements, because the second must see what the lock's last holder committed. */
@@ -123,9 +114,8 @@ final class ParkedKeys {
     Sql.Row<First> first =
         row ->
             new First(
-                Incoming.of(
+                new Incoming(
                     EnvelopeFormat.decode(row.getBytes("envelope")),
-                    group.topic(),
                     row.getString("id"),
                     Sql.instant(row, "produced_at")),
                 row.getLong("seq"),
@@ -262,16 +252,16 @@ final class ParkedKeys {
             connection -> Sql.query(connection, sql, row -> row.getString(1), group.id(), limit));
   }
 
-  InboxBacklog backlog(long gaps) {
+  InboxBacklog backlog() {
     String sql =
         """
         SELECT count(due_at), count(*) - count(due_at),
-               (SELECT count(*) FROM ashlar_inbox_held WHERE inbox = ?)
-               + (SELECT count(*) FROM ashlar_inbox_early WHERE inbox = ?)
+               (SELECT count(*) FROM ashlar_inbox_held WHERE inbox = ?),
+               (SELECT count(stop_reason) FROM ashlar_inbox_position WHERE inbox = ?)
         FROM ashlar_inbox_parked WHERE inbox = ?
         """;
     Sql.Row<InboxBacklog> backlog =
-        row -> new InboxBacklog(row.getLong(1), row.getLong(2), row.getLong(3), gaps);
+        row -> new InboxBacklog(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4));
     return group
         .database()
         .call(

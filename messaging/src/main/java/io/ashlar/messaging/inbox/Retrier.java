@@ -103,7 +103,7 @@ final class Retrier implements Loop.Step {
           called.size() < limit && !loan.mustCommit() && !end.hasPassed() && !loop.isStopped();
       next = goesOn ? parkedKeys.first(connection, next.message().keyHash()).orElse(null) : null;
     }
-    knownIds.addHandled(connection, called.stream().map(ParkedKeys.First::message).toList());
+    knownIds.markHandled(connection, called.stream().map(ParkedKeys.First::message).toList());
     return true;
   }
 }

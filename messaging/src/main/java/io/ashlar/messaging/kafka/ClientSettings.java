@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -16,42 +17,57 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** The properties of Kafka's three clients: defaults, the user's choices, and fixed ones. */
 record ClientSettings(
-    Map<String, Object> producer, Map<String, Object> consumer, Map<String, Object> admin) {
+    Map<String, Object> producer,
+    Map<String, Object> consumer,
+    Map<String, Object> admin,
+    boolean beginsAtEnd) {
 
   private static final Pattern SERVERS =
       Pattern.compile("\\s*[^,\\s]+:\\d+\\s*(,\\s*[^,\\s]+:\\d+\\s*)*");
 
   private static final Map<String, Object> FIXED =
       Map.of(
-          "acks", "all",
-          "enable.idempotence", true,
-          "enable.auto.commit", false,
-          "key.serializer", ByteArraySerializer.class,
-          "value.serializer", ByteArraySerializer.class,
-          "key.deserializer", ByteArrayDeserializer.class,
-          "value.deserializer", ByteArrayDeserializer.class);
+          "acks",
+          "all",
+          "enable.idempotence",
+          true,
+          "enable.auto.commit",
+          false,
+          "isolation.level",
+          "read_committed",
+          "key.serializer",
+          ByteArraySerializer.class,
+          "value.serializer",
+          ByteArraySerializer.class,
+          "key.deserializer",
+          ByteArrayDeserializer.class,
+          "value.deserializer",
+          ByteArrayDeserializer.class);
 
-  /** Set for each call, or meaningless because the bus chooses the partitions. */
+  /** Set for each call, or incompatible with the order of a key. */
   private static final Set<String> RESERVED =
-      Set.of("bootstrap.servers", "group.id", "transactional.id", "partitioner.class");
+      Set.of("bootstrap.servers", "group.id", "transactional.id", "partitioner.ignore.keys");
 
   /** The outbox retries, so the producer should give up early and let it report the failure. */
   private static final Map<String, Object> PRODUCER_DEFAULTS =
       Map.of("linger.ms", 0, "batch.size", 64 << 10, "max.block.ms", 5_000);
 
-  /** Without a reset policy, the subscription learns when retention has deleted unread records. */
-  private static final Map<String, Object> CONSUMER_DEFAULTS =
-      Map.of("auto.offset.reset", "none", "isolation.level", "read_committed");
-
   static ClientSettings of(String bootstrapServers, Map<String, Object> chosen) {
     Map<String, Object> all = new HashMap<>(chosen);
     all.putAll(FIXED);
+    // The subscription applies the policy itself, so that a lost position never goes unnoticed.
+    String reset = Objects.toString(all.put("auto.offset.reset", "none"), "earliest");
+    if (!Set.of("earliest", "latest").contains(reset)) {
+      throw new IllegalArgumentException(
+          "auto.offset.reset=" + reset + ", must be earliest or latest");
+    }
     all.put("bootstrap.servers", bootstrapServers);
     ClientSettings settings =
         new ClientSettings(
             select(PRODUCER_DEFAULTS, all, ProducerConfig.configNames()),
-            select(CONSUMER_DEFAULTS, all, ConsumerConfig.configNames()),
-            select(Map.of(), all, AdminClientConfig.configNames()));
+            select(Map.of(), all, ConsumerConfig.configNames()),
+            select(Map.of(), all, AdminClientConfig.configNames()),
+            reset.equals("latest"));
     try {
       var unusedProducer = new ProducerConfig(settings.producer);
       var unusedConsumer = new ConsumerConfig(settings.consumer);

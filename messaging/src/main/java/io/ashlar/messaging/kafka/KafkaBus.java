@@ -1,11 +1,13 @@
 package io.ashlar.messaging.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.PositionStore;
 import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.Failures;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -26,17 +29,20 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Bus} on Apache Kafka. Thread-safe.
  *
- * <p>The producer is idempotent and waits for all in-sync replicas. Consumers read only committed
- * records and never commit offsets automatically. Clients are created at their first use, so the
- * application can start before the broker's name resolves.
+ * <p>The producer is idempotent and waits for all in-sync replicas. Kafka's partitioner places the
+ * records. A {@linkplain #openSession session} sends in Kafka transactions. Consumers read only
+ * committed records and never commit offsets automatically. Clients are created at their first use,
+ * so the application can start before the broker's name resolves.
  *
  * <p>Keys and header values are UTF-8; other bytes arrive as {@code hex:} and their digits. A
  * record without a value, a tombstone, has an empty payload. {@link #send} may wait {@code
@@ -45,11 +51,14 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 public final class KafkaBus implements Bus {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
+  /** Bounds the time for which a relay that cannot reach the broker keeps its lease. */
+  private static final Duration SESSION_SEND_TIMEOUT = Duration.ofSeconds(30);
+
   /** What Kafka adds to a message in a batch of its own, allowing for some tens of headers. */
   private static final int RECORD_OVERHEAD_BYTES = 512;
 
   private final String bootstrapServers;
-  private final Map<String, Object> consumerSettings;
+  private final ClientSettings settings;
   private final int maxRequestBytes;
   private final Duration sendTimeout;
   private final LazyClient<Producer<byte[], byte[]>> producer;
@@ -59,7 +68,7 @@ public final class KafkaBus implements Bus {
 
   KafkaBus(String bootstrapServers, ClientSettings settings) {
     this.bootstrapServers = bootstrapServers;
-    consumerSettings = settings.consumer();
+    this.settings = settings;
     ProducerConfig config = new ProducerConfig(settings.producer());
     maxRequestBytes = config.getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG);
     sendTimeout = Duration.ofMillis(2L * config.getInt(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG));
@@ -86,46 +95,98 @@ public final class KafkaBus implements Bus {
   public void send(String topic, List<Envelope> envelopes) {
     check(topic);
     Waits.requireTimeLeft(toString());
-    String action = "send to " + topic + " on " + this;
-    Deadline deadline = Waits.within(sendTimeout);
     Producer<byte[], byte[]> client = producer.get();
     try {
-      int partitions = client.partitionsFor(topic).size();
+      produce(client, topic, envelopes, Waits.within(sendTimeout));
+    } catch (KafkaException e) {
+      if (!(e instanceof ApiException || e instanceof InterruptException)) {
+        producer.discard(client); // After a fatal error, a producer rejects every record.
+      }
+      throw sendFailure(topic, e);
+    }
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>The session is a producer whose {@code transactional.id} is {@code ashlar-} followed by the
+   * writer id. Each send is one transaction. The next session aborts an unfinished transaction.
+   */
+  @Override
+  public Session openSession(String topic, UUID writerId) {
+    check(topic);
+    Map<String, Object> properties = new HashMap<>(settings.producer());
+    properties.put("transactional.id", "ashlar-" + writerId);
+    properties.computeIfPresent("client.id", (name, id) -> id + "-" + writerId);
+    LazyClient<Producer<byte[], byte[]>> transactional =
+        new LazyClient<>(
+            () -> new KafkaProducer<>(properties), client -> client.close(Duration.ZERO));
+    try {
+      transactional.get().initTransactions();
+    } catch (KafkaException e) {
+      transactional.close();
+      throw sendFailure(topic, e);
+    }
+    return new Session() {
+      @Override
+      public void send(List<Envelope> envelopes) {
+        check(topic);
+        Producer<byte[], byte[]> client = transactional.get();
+        try {
+          client.beginTransaction();
+          produce(client, topic, envelopes, Waits.within(SESSION_SEND_TIMEOUT));
+          client.commitTransaction();
+        } catch (KafkaException e) {
+          throw sendFailure(topic, e);
+        }
+      }
+
+      @Override
+      public void close() {
+        transactional.close();
+      }
+    };
+  }
+
+  private void produce(
+      Producer<byte[], byte[]> client, String topic, List<Envelope> envelopes, Deadline deadline) {
+    String action = "send to " + topic + " on " + this;
+    try {
       List<Future<RecordMetadata>> replies = new ArrayList<>();
       for (Envelope envelope : envelopes) {
-        Future<RecordMetadata> reply = client.send(record(topic, partitions, envelope));
+        Future<RecordMetadata> reply = client.send(record(topic, envelope));
         if (reply.isDone()) {
-          Futures.await(
-              reply, deadline, action); // Otherwise each later record would time out, too.
+          // Fails early, because each later record would time out, too.
+          Futures.await(reply, deadline, action);
         }
         replies.add(reply);
       }
       replies.forEach(reply -> Futures.await(reply, deadline, action));
     } catch (MessagingException e) {
-      if (e.getCause() instanceof RecordTooLargeException) {
-        topics.forgetLimit(topic);
-        throw new InvalidMessageException("cannot " + action + ": " + e.getCause(), e.getCause());
-      }
-      throw e;
-    } catch (InterruptException e) {
-      throw Waits.interrupted(action, e);
-    } catch (KafkaException e) {
-      if (!(e instanceof ApiException)) {
-        producer.discard(client); // After a fatal error, a producer rejects every record.
-      }
-      throw new MessagingException("cannot " + action + ": " + e, e);
+      throw e.getCause() instanceof KafkaException cause ? sendFailure(topic, cause) : e;
     }
   }
 
-  private static ProducerRecord<byte[], byte[]> record(
-      String topic, int partitions, Envelope envelope) {
+  private RuntimeException sendFailure(String topic, KafkaException failure) {
+    String action = "send to " + topic + " on " + this;
+    if (failure instanceof InterruptException) {
+      return Waits.interrupted(action, failure);
+    }
+    String message = "cannot " + action + ": " + Failures.describe(failure);
+    if (Failures.causes(failure)
+        .anyMatch(cause ->
+            cause instanceof RecordTooLargeException || cause instanceof InvalidRecordException)) {
+      topics.forgetLimit(topic);
+      return new InvalidMessageException(message, failure);
+    }
+    return new MessagingException(message, failure);
+  }
+
+  private static ProducerRecord<byte[], byte[]> record(String topic, Envelope envelope) {
     String key = envelope.key();
     ProducerRecord<byte[], byte[]> record =
-        new ProducerRecord<>(
-            topic,
-            Buckets.partition(key, partitions),
-            key == null ? null : key.getBytes(UTF_8),
-            envelope.payload());
+        new ProducerRecord<>(topic, key == null ? null : key.getBytes(UTF_8), envelope.payload());
+
     envelope.headers().forEach((name, value) -> record.headers().add(name, value.getBytes(UTF_8)));
     return record;
   }
@@ -150,11 +211,21 @@ public final class KafkaBus implements Bus {
 
   @Override
   public Subscription subscribe(String topic, String group) {
+    return join(topic, group, null);
+  }
+
+  @Override
+  public Subscription subscribe(String topic, String group, PositionStore store) {
+    return join(topic, group, requireNonNull(store, "store"));
+  }
+
+  private Subscription join(String topic, String group, @Nullable PositionStore store) {
     check(topic);
-    Map<String, Object> settings = new HashMap<>(consumerSettings);
-    settings.put("group.id", Checks.name("group", group));
+    Map<String, Object> properties = new HashMap<>(settings.consumer());
+    properties.put("group.id", Checks.name("group", group));
     try {
-      return new KafkaSubscription(new KafkaConsumer<>(settings), topic, group);
+      return new KafkaSubscription(
+          new KafkaConsumer<>(properties), topics, topic, group, store, settings.beginsAtEnd());
     } catch (KafkaException e) {
       throw new MessagingException(
           "cannot subscribe to " + topic + " on " + this + ": " + Failures.describe(e), e);

@@ -93,6 +93,15 @@ final class Topics {
         });
   }
 
+  /** Requests the id that distinguishes a topic from a deleted one with the same name. */
+  Future<String> requestId(String topic) {
+    return admin
+        .get()
+        .describeTopics(List.of(topic))
+        .allTopicNames()
+        .thenApply(found -> requireNonNull(found.get(topic)).topicId().toString());
+  }
+
   void forgetLimit(String topic) {
     limits.remove(topic);
   }

@@ -6,11 +6,15 @@ import io.ashlar.messaging.MessagingException;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.WriteAheadLog;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The topics and the committed offsets of all groups, in a log in which the last record for a key
@@ -28,7 +32,9 @@ final class Catalog {
   private final WriteAheadLog log;
   private final Map<String, Integer> topics = new HashMap<>();
   private final Map<Key, Bookmark> commits = new HashMap<>();
+  private final Map<String, TopicHistory> histories = new HashMap<>();
   private long records;
+  private long epochs;
 
   /** A partition as one group reads it. */
   record Key(String topic, int partition, String group) {}
@@ -55,6 +61,12 @@ final class Catalog {
     records++;
     if (fields[1].equals("topic")) {
       topics.put(fields[2], Integer.parseInt(fields[3]));
+    } else if (fields[1].equals("epoch")) {
+      addEpoch(
+          fields[2],
+          fields[3],
+          Integer.parseInt(fields[4]),
+          Stream.of(fields[5].split(",", -1)).map(Long::valueOf).toList());
     } else {
       commits.put(
           new Key(fields[2], Integer.parseInt(fields[3]), fields[4]),
@@ -67,12 +79,11 @@ final class Catalog {
   }
 
   /**
-   * Records that a topic is open. Commits beyond the end of a partition are moved back, durably: a
+   * Begins a new epoch of a topic. Commits beyond the end of a partition are moved back, durably: a
    * power loss has taken their messages, and new ones will get the same offsets.
    */
-  void opened(String topic, List<Bookmark> ends) {
-    locked(() -> {
-      long before = records;
+  TopicHistory opened(String topic, List<Bookmark> ends) {
+    return locked(() -> {
       if (!topics.containsKey(topic)) {
         writeTopic(topic, ends.size());
       }
@@ -82,10 +93,12 @@ final class Catalog {
               writeCommit(key, ends.get(key.partition()));
             }
           });
-      if (records > before) {
-        log.sync(log.written());
-      }
-      return true;
+      TopicHistory history = history(topic, UUID.randomUUID().toString());
+      int epoch = history.startOffsets().size();
+      addEpoch(topic, history.topicId(), epoch, ends.stream().map(Bookmark::offset).toList());
+      writeEpoch(topic, history, epoch);
+      log.sync(log.written());
+      return new TopicHistory(history.topicId(), List.copyOf(history.startOffsets()));
     });
   }
 
@@ -100,7 +113,7 @@ final class Catalog {
         return false;
       }
       writeCommit(key, bookmark);
-      if (records > MIN_RECORDS_TO_COMPACT + 2L * (commits.size() + topics.size())) {
+      if (records > MIN_RECORDS_TO_COMPACT + 2L * (epochs + commits.size() + topics.size())) {
         compact();
       }
       return true;
@@ -111,6 +124,11 @@ final class Catalog {
     long first = log.roll();
     records = 0;
     Map.copyOf(topics).forEach(this::writeTopic);
+    histories.forEach((topic, history) -> {
+      for (int epoch = 0; epoch < history.startOffsets().size(); epoch++) {
+        writeEpoch(topic, history, epoch);
+      }
+    });
     Map.copyOf(commits).forEach(this::writeCommit);
     log.sync(log.written());
     log.release(first);
@@ -119,6 +137,26 @@ final class Catalog {
   private void writeTopic(String topic, int partitions) {
     write("topic " + topic + " " + partitions);
     topics.put(topic, partitions);
+  }
+
+  private TopicHistory history(String topic, String idIfNew) {
+    return histories.computeIfAbsent(topic, absent -> new TopicHistory(idIfNew, new ArrayList<>()));
+  }
+
+  private void addEpoch(String topic, String topicId, int epoch, List<Long> startOffsets) {
+    List<List<Long>> known = history(topic, topicId).startOffsets();
+    if (epoch == known.size()) { // An interrupted compaction leaves records twice.
+      known.add(startOffsets);
+      epochs++;
+    }
+  }
+
+  private void writeEpoch(String topic, TopicHistory history, int epoch) {
+    String offsets =
+        history.startOffsets().get(epoch).stream()
+            .map(String::valueOf)
+            .collect(Collectors.joining(","));
+    write("epoch " + topic + " " + history.topicId() + " " + epoch + " " + offsets);
   }
 
   private void writeCommit(Key key, Bookmark at) {

@@ -1,7 +1,11 @@
 package io.ashlar.messaging.log;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.messaging.Delivery;
 import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.Position;
+import io.ashlar.messaging.PositionStore;
 import io.ashlar.messaging.format.EnvelopeFormat;
 import io.ashlar.storage.log.LogReader;
 import io.ashlar.storage.log.StorageException;
@@ -18,23 +22,91 @@ final class Cursor {
 
   private final Catalog.Key key;
   private final Partition partition;
+  private final TopicHistory history;
+
+  /** Null if the group relies on its commits in the catalog. */
+  private final @Nullable PositionStore store;
+
+  private State state = State.UNPOSITIONED;
   private long offset;
   private long position;
   private @Nullable LogReader reader;
 
-  Cursor(Catalog.Key key, Partition partition, Bookmark start) {
+  private enum State {
+    UNPOSITIONED,
+    READING,
+    STOPPED
+  }
+
+  Cursor(
+      Catalog.Key key, Partition partition, TopicHistory history, @Nullable PositionStore store) {
     this.key = key;
     this.partition = partition;
-    offset = start.offset();
-    position = start.position();
+    this.history = history;
+    this.store = store;
+  }
+
+  /** Moves to the group's position, unless that has already happened. */
+  void load(Catalog catalog) {
+    if (state != State.UNPOSITIONED) {
+      return;
+    }
+    Bookmark committed = catalog.committed(key);
+    Position oldest = history.at(partition.firstOffset());
+    Position start =
+        store == null
+            ? history.at(committed.offset())
+            : store
+                .load(key.partition(), oldest)
+                .map(stored -> stored.equals(Position.OLDEST) ? oldest : stored)
+                .orElse(null);
+    if (start == null) {
+      state = State.STOPPED;
+    } else if (!start.topicId().equals(history.topicId())) {
+      stop("the topic was created again, or the bus has another directory");
+    } else if (start.offset() > partition.end().offset()
+        || history.wasTruncatedBelow(key.partition(), start)) {
+      stop("the log was truncated below offset " + start.offset());
+    } else {
+      offset = start.offset();
+      // The log has no index, so any other offset is found by scanning from the start.
+      position = offset == committed.offset() ? committed.position() : 0;
+      state = State.READING;
+    }
+  }
+
+  void reload() {
+    close();
+    state = State.UNPOSITIONED;
+  }
+
+  private void stop(String reason) {
+    state = State.STOPPED;
+    requireNonNull(store).stop(key.partition(), reason);
+  }
+
+  boolean isReading() {
+    return state == State.READING;
+  }
+
+  Position next() {
+    return history.at(offset);
   }
 
   /** Adds the next messages to a list, until it has a number of them or they exceed a size. */
   void read(List<Delivery> deliveries, int maxMessages, long maxBytes) {
     long bytes = 0;
-    while (deliveries.size() < maxMessages
-        && bytes < maxBytes
-        && skipDeleted() < partition.highWatermark()) {
+    while (isReading() && deliveries.size() < maxMessages && bytes < maxBytes) {
+      long first = partition.firstOffset();
+      if (store != null && offset < first) {
+        if (bytes == 0) { // Otherwise the caller first processes the messages that were read.
+          stop("retention has deleted the unread offsets " + offset + " to " + (first - 1));
+        }
+        return;
+      }
+      if (skipDeleted(first) >= partition.highWatermark()) {
+        return;
+      }
       ByteBuffer record;
       try {
         record = ByteBuffer.wrap(nextRecord());
@@ -50,9 +122,16 @@ final class Cursor {
       }
       long recordOffset = record.getLong();
       Instant timestamp = Instant.ofEpochMilli(record.getLong());
-      if (record.hasRemaining() && recordOffset >= offset) {
+      if (recordOffset > offset && offset < partition.firstOffset()) {
+        restart(); // Retention has overtaken this cursor since the check above.
+      } else if (record.hasRemaining() && recordOffset >= offset) {
         deliveries.add(
-            new Delivery(key.partition(), recordOffset, timestamp, EnvelopeFormat.decode(record)));
+            new Delivery(
+                key.partition(),
+                recordOffset,
+                timestamp,
+                EnvelopeFormat.decode(record),
+                history.at(recordOffset + 1)));
         offset = recordOffset + 1;
         bytes += record.capacity();
       }
@@ -60,8 +139,7 @@ final class Cursor {
   }
 
   /** Returns the offset of the next message that still exists. */
-  private long skipDeleted() {
-    long first = partition.firstOffset();
+  private long skipDeleted(long first) {
     if (offset < first) {
       if (position != 0) {
         LOG.atWarn()

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.PositionStore;
 import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.Loop;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -47,6 +49,7 @@ public final class LogBus implements Bus {
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Map<String, Topic> topics = new ConcurrentHashMap<>();
+  private final Map<UUID, WriterFence> fences = new ConcurrentHashMap<>();
   private volatile boolean isClosed;
 
   private LogBus(Path directory, LogSettings settings) {
@@ -150,7 +153,20 @@ public final class LogBus implements Bus {
 
   @Override
   public Subscription subscribe(String topic, String group) {
-    return topic(topic, settings.partitions()).subscribe(Checks.name("group", group));
+    return topic(topic, settings.partitions()).subscribe(Checks.name("group", group), null);
+  }
+
+  @Override
+  public Subscription subscribe(String topic, String group, PositionStore store) {
+    return topic(topic, settings.partitions())
+        .subscribe(Checks.name("group", group), requireNonNull(store, "store"));
+  }
+
+  @Override
+  public Session openSession(String topic, UUID writerId) {
+    return fences
+        .computeIfAbsent(writerId, absent -> new WriterFence())
+        .open(envelopes -> send(topic, envelopes));
   }
 
   @Override

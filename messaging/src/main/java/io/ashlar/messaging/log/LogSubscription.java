@@ -1,6 +1,8 @@
 package io.ashlar.messaging.log;
 
 import io.ashlar.messaging.Delivery;
+import io.ashlar.messaging.Position;
+import io.ashlar.messaging.PositionStore;
 import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.resilience.Deadline;
@@ -10,10 +12,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A member of a consumer group of a {@link LogBus}. */
 final class LogSubscription implements Subscription {
@@ -23,6 +28,7 @@ final class LogSubscription implements Subscription {
   private final Topic topic;
   private final String group;
   private final Catalog catalog;
+  private final @Nullable PositionStore store;
   private final Semaphore wakeUps = new Semaphore(0);
 
   /** By partition. Changed by the polling thread, and also read by {@link #toString}. */
@@ -33,10 +39,11 @@ final class LogSubscription implements Subscription {
 
   private boolean isClosed;
 
-  LogSubscription(Topic topic, String group, Catalog catalog) {
+  LogSubscription(Topic topic, String group, Catalog catalog, @Nullable PositionStore store) {
     this.topic = topic;
     this.group = group;
     this.catalog = catalog;
+    this.store = store;
   }
 
   @Override
@@ -61,6 +68,7 @@ final class LogSubscription implements Subscription {
 
   private List<Delivery> read() {
     List<Cursor> order = new ArrayList<>(cursors.values());
+    order.forEach(cursor -> cursor.load(catalog));
     Collections.rotate(order, polls++);
     List<Delivery> deliveries = new ArrayList<>();
     order.forEach(cursor -> cursor.read(deliveries, MAX_MESSAGES, MAX_BYTES_PER_PARTITION));
@@ -70,9 +78,28 @@ final class LogSubscription implements Subscription {
   @Override
   public void commit() {
     checkOpen();
-    for (Cursor cursor : cursors.values()) {
+    for (Cursor cursor : reading()) {
       LogBus.onDisk("commit", () -> catalog.commit(cursor.key(), cursor.bookmark()));
     }
+  }
+
+  @Override
+  public Map<Integer, Position> positions() {
+    return reading().stream()
+        .collect(Collectors.toMap(cursor -> cursor.key().partition(), Cursor::next));
+  }
+
+  @Override
+  public void reload(int partition) {
+    Optional.ofNullable(cursors.get(partition)).ifPresent(Cursor::reload);
+  }
+
+  private List<Cursor> reading() {
+    return cursors.values().stream().filter(Cursor::isReading).toList();
+  }
+
+  @Nullable PositionStore store() {
+    return store;
   }
 
   private void checkOpen() {

@@ -1,6 +1,7 @@
 package io.ashlar.messaging.log;
 
 import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.PositionStore;
 import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.format.Buckets;
@@ -13,11 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /** The partitions of a topic, and the members of its groups. Thread-safe. */
 final class Topic {
   private final String name;
   private final Catalog catalog;
+  private final TopicHistory history;
   private final List<Partition> partitions = new ArrayList<>();
   private final Map<String, List<LogSubscription>> groups = new ConcurrentHashMap<>();
 
@@ -33,7 +36,7 @@ final class Topic {
       for (int i = 0; i < count; i++) {
         partitions.add(new Partition(folder.resolve(Integer.toString(i)), settings));
       }
-      catalog.opened(name, partitions.stream().map(Partition::end).toList());
+      history = catalog.opened(name, partitions.stream().map(Partition::end).toList());
     } catch (Throwable e) {
       partitions.forEach(Partition::close);
       throw e;
@@ -61,8 +64,8 @@ final class Topic {
     return envelopes.size();
   }
 
-  Subscription subscribe(String group) {
-    LogSubscription member = new LogSubscription(this, group, catalog);
+  Subscription subscribe(String group, @Nullable PositionStore store) {
+    LogSubscription member = new LogSubscription(this, group, catalog, store);
     members(group).add(member);
     wakeAll();
     return member;
@@ -84,7 +87,7 @@ final class Topic {
       boolean isMeant = index >= 0 && i % members.size() == index;
       Cursor cursor = cursors.get(i);
       if (isMeant && cursor == null && owners.putIfAbsent(key, member) == null) {
-        cursors.put(i, new Cursor(key, partitions.get(i), catalog.committed(key)));
+        cursors.put(i, new Cursor(key, partitions.get(i), history, member.store()));
       } else if (!isMeant && cursor != null) {
         cursors.remove(i);
         cursor.close();

@@ -84,7 +84,7 @@ public final class MessagingMetrics implements MeterBinder {
             gauge("inbox.retrying", "keys", () -> backlog.get(InboxBacklog::retrying)),
             gauge("inbox.dead", MESSAGES, () -> backlog.get(InboxBacklog::dead)),
             gauge("inbox.stored", MESSAGES, () -> backlog.get(InboxBacklog::stored)),
-            gauge("inbox.gaps", null, () -> backlog.get(InboxBacklog::gaps)),
+            gauge("inbox.stopped", null, () -> backlog.get(InboxBacklog::stopped)),
             counter("inbox.handled", MESSAGES, () -> inbox.stats().handled()),
             counter("inbox.duplicates", MESSAGES, () -> inbox.stats().duplicates()),
             counter("inbox.failures", null, () -> inbox.stats().failures()),

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Envelope;
-import io.ashlar.messaging.Gap;
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessageTrace;
 import io.ashlar.messaging.MessagingException;
@@ -14,6 +13,7 @@ import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.CloseActions;
 import io.ashlar.messaging.engine.Database;
+import io.ashlar.messaging.engine.DerivedIds;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.engine.TraceParent;
@@ -21,9 +21,10 @@ import io.ashlar.messaging.engine.Traces;
 import io.ashlar.messaging.format.Buckets;
 import io.ashlar.messaging.format.EnvelopeFormat;
 import io.ashlar.messaging.format.MessageIds;
-import io.ashlar.messaging.format.Sequence;
+import io.ashlar.messaging.format.OutboxHeaders;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,8 +42,9 @@ import javax.sql.DataSource;
  *
  * <p>A service cannot commit to a database and send to a broker atomically: it can die between the
  * two. So {@link #send} only inserts a row, and a relay in the background sends committed rows. The
- * relays of all instances share this work. A relay can die, too, and its successor then sends some
- * messages again. Each message carries a number by which an inbox recognizes such duplicates.
+ * relays of all instances share this work by topic. A relay can die, too, and its successor then
+ * sends some messages again. Each message carries an id by which an inbox recognizes such
+ * duplicates.
  *
  * <p>Messages with equal topic and key are sent in the order of the calls of {@code send}, if their
  * transactions do not overlap. Updating the key's own row before {@code send} ensures that.
@@ -53,11 +55,8 @@ public final class Outbox implements AutoCloseable {
   /** Topics with this prefix are not sent to the bus, but wait for a {@linkplain #route route}. */
   public static final String ROUTED_PREFIX = "ashlar.";
 
-  /** The size of the header that the relay adds, apart from the topic's name in it. */
-  private static final int SEQUENCE_BYTES = 160;
-
   private static final String INSERT =
-      "INSERT INTO ashlar_outbox (id, bucket, topic, envelope) VALUES (?, ?, ?, ?)";
+      "INSERT INTO ashlar_outbox (id, bucket, topic, envelope, written_at) VALUES (?, ?, ?, ?, ?)";
 
   private final CloseActions closeActions = new CloseActions();
   private final String name;
@@ -118,11 +117,16 @@ public final class Outbox implements AutoCloseable {
    * OutboxBuilder#tracing tracing}, or from SLF4J's MDC, where an inbox, Micrometer Tracing and
    * OpenTelemetry put the current trace. Otherwise a new trace begins.
    *
+   * <p>In the thread and transaction of an inbox's handler, the id is derived from the group, the
+   * handled message and the number of earlier sends in that call. A handler should therefore send
+   * its messages in a deterministic order.
+   *
    * @param connection the caller's transaction, in the database of this outbox
    * @param topic up to 249 letters, digits, dots, underscores and hyphens
    * @param key messages with equal keys keep their order
    * @param payload the content, which is serialized immediately
-   * @param headers additional headers; the id, the time and the number are always set by the outbox
+   * @param headers additional headers; the id, the source and the time are always set by the
+   *     outbox. {@link Envelope#TYPE} defaults to the simple name of the payload's class
    * @return the id of the message
    * @throws InvalidMessageException if the payload cannot be serialized or the broker would reject
    *     its size; nothing was written
@@ -154,13 +158,13 @@ public final class Outbox implements AutoCloseable {
 
   private UUID write(
       Connection connection, String topic, String key, Object payload, Map<String, String> all) {
-    UUID id = MessageIds.next(clock.instant());
-    all.remove(Sequence.HEADER);
-    all.put(Envelope.ID, id.toString());
-    all.put(Envelope.PRODUCED_AT, MessageIds.time(id).toString());
+    Instant now = Instant.ofEpochMilli(clock.millis());
+    UUID id = DerivedIds.next(connection).orElseGet(() -> MessageIds.next(now));
+    all.putAll(OutboxHeaders.of(name, topic, id, now));
+    all.putIfAbsent(Envelope.TYPE, requireNonNull(payload, "payload").getClass().getSimpleName());
     all.computeIfAbsent(Envelope.TRACEPARENT, absent -> TraceParent.currentOrNew(id));
     Envelope envelope = new Envelope(key, all, serializer.serialize(payload));
-    routes.checkSize(topic, envelope.sizeBytes() + SEQUENCE_BYTES + topic.length());
+    routes.checkSize(topic, envelope.sizeBytes());
 
     Database.on(
         connection,
@@ -172,7 +176,13 @@ public final class Outbox implements AutoCloseable {
                     + " your data: call setAutoCommit(false), or send inside a transaction");
           }
           return Sql.update(
-              transaction, INSERT, id, Buckets.of(key), topic, EnvelopeFormat.encode(envelope));
+              transaction,
+              INSERT,
+              id,
+              Buckets.of(key),
+              topic,
+              EnvelopeFormat.encode(envelope),
+              now);
         });
     relay.expectCommit();
     return id;
@@ -190,27 +200,21 @@ public final class Outbox implements AutoCloseable {
   }
 
   /**
-   * Sends the messages again that a consumer misses. Other consumers drop them as duplicates.
+   * Makes the relay send a topic's {@linkplain OutboxBuilder#retention retained} messages again,
+   * for example after the broker has lost data. They keep their ids and their order within each
+   * key, and new messages wait behind them. An inbox drops the messages that it has received within
+   * its own retention time.
    *
-   * @param gap as an inbox reported it, in this service or another
-   * @return the number of missing messages that were sent; less than the gap's length if the others
-   *     are older than the {@linkplain OutboxBuilder#retention retention} or of another outbox
-   * @throws MessagingException if the database or the bus fails
+   * @param topic the topic
+   * @param since selects the messages sent at or after this time, by the database's clock
+   * @return the number of messages that were added to the {@link #backlog}
+   * @throws MessagingException if the database fails
    */
-  public long resend(Gap gap) {
+  public long replay(String topic, Instant since) {
     Checks.open(isClosed, this);
-    long sent = 0;
-    long next = gap.first();
-    while (next <= gap.last()) {
-      Batch batch = tables.firstFrom(gap.epoch(), next).orElse(null);
-      if (batch == null || batch.first().number() > gap.last()) {
-        break;
-      }
-      routes.require(batch.first().topic()).send(batch.first().topic(), batch.envelopes());
-      sent += Math.min(batch.lastNumber(), gap.last()) - Math.max(batch.first().number(), next) + 1;
-      next = batch.lastNumber() + 1;
-    }
-    return sent;
+    long messages = tables.replay(Checks.name("topic", topic), requireNonNull(since, "since"));
+    relay.expectCommit();
+    return messages;
   }
 
   /**

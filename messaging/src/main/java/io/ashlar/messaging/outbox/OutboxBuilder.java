@@ -31,8 +31,9 @@ public final class OutboxBuilder {
   }
 
   /**
-   * Sets the name in logs and meters. All outboxes of one database schema share their messages,
-   * whatever their names.
+   * Sets the name in logs, meters and the {@code ce_source} header. Use the same name in all
+   * instances of a service. All outboxes of one database schema share their messages, whatever
+   * their names.
    *
    * @param name {@code outbox} by default
    * @return this builder
@@ -77,7 +78,8 @@ public final class OutboxBuilder {
 
   /**
    * Sets how often an idle relay looks for messages. After a {@code send} in its own instance it
-   * looks every few milliseconds.
+   * looks every few milliseconds. A message waits up to this interval if another instance holds its
+   * topic's lease.
    *
    * @param interval at least 1 ms; 100 ms by default
    * @return this builder
@@ -88,8 +90,9 @@ public final class OutboxBuilder {
   }
 
   /**
-   * Sets how long a relay has a bucket to itself. After that time a batch of a dead or slow relay
-   * is sent again. A lease that is too short causes duplicates, but no loss.
+   * Sets the lease duration. One relay at a time sends a topic. If it dies, is suspended or has
+   * nothing to send, another relay can take over after this time. A lease that is too short causes
+   * duplicates and delays, but no loss.
    *
    * @param lease at least 1 ms; 5 seconds by default
    * @return this builder
@@ -100,7 +103,7 @@ public final class OutboxBuilder {
   }
 
   /**
-   * Sets how long sent messages are kept for {@link Outbox#trace} and {@link Outbox#resend}. Unsent
+   * Sets how long sent messages are kept for {@link Outbox#trace} and {@link Outbox#replay}. Unsent
    * messages are kept indefinitely.
    *
    * @param retention at least 1 ms; 7 days by default

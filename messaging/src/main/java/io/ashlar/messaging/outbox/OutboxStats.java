@@ -4,6 +4,6 @@ package io.ashlar.messaging.outbox;
  * What the relay of one instance has done since its start.
  *
  * @param sent messages that the broker acknowledged, including those sent again
- * @param failures failed attempts to number or send the messages of a topic
+ * @param failures failed attempts to claim or send the messages of a topic
  */
 public record OutboxStats(long sent, long failures) {}

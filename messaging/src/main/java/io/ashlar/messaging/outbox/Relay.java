@@ -1,11 +1,10 @@
 package io.ashlar.messaging.outbox;
 
-import io.ashlar.messaging.Envelope;
-import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.concurrent.FailureLog;
+import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,42 +23,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves committed rows from the outbox to the broker.
+ * Moves committed rows from the outbox to the broker. {@link TopicRelay} describes the protocol.
  *
- * <h2>Why the relay numbers the messages</h2>
- *
- * A consumer that remembers every id pays an index entry for each message. It would rather remember
- * one number, but the obvious candidates fail. The broker's offset does not identify a message,
- * because a relay that died sends it again under a new offset. The row's serial number does not
- * arrive in order, because a transaction with a lower one can commit later, and it has holes where
- * transactions rolled back. So the numbers are assigned here, after the commit. They have no gaps,
- * which also lets a consumer prove that nothing is missing.
- *
- * <h2>A round</h2>
- *
- * <ol>
- *   <li>Claim: one transaction leases some buckets, moves their oldest rows into batches and
- *       numbers them. If a bucket still has an unacknowledged batch, it gets that one again
- *       instead.
- *   <li>Send the batches, and wait for the broker. No connection is held meanwhile.
- *   <li>Acknowledge: one transaction marks the batches as sent and ends the leases.
- * </ol>
- *
- * <p>The numbers are durable before step 2, so every copy of a message has the same number. The
- * lease therefore only avoids useless work. A relay that has lost it can do nothing but send
- * duplicates.
- *
- * <h2>Threads</h2>
- *
- * One thread polls for topics with work, and a few others run rounds, one at a time for each topic.
- * A topic that fails backs off, and the others continue. The relay polls instead of using
+ * <p>One thread polls for topics with work, and a few others run rounds, one at a time for each
+ * topic. A topic that fails backs off, and the others continue. The relay polls instead of using
  * PostgreSQL's {@code NOTIFY}, which takes a global lock during each writer's commit.
  */
 final class Relay {
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
   private static final int SENDERS = 4;
   private static final Duration SHUTDOWN = Duration.ofSeconds(10);
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration PURGE_INTERVAL = Duration.ofMinutes(1);
+
+  /** A session on Kafka has a thread and connections, which an unused topic should not keep. */
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
   /** Gives the writer time to commit, and lets batches form under load. */
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -87,18 +65,18 @@ final class Relay {
   private Deadline nextPurge = Waits.passed();
 
   /** The state of a topic. The poller sets {@code isTaken}, and the sender clears it. */
-  private static final class Topic {
+  private final class Topic {
     final String name;
+    final TopicRelay relay;
     final FailureLog failureLog;
     volatile boolean isTaken;
     volatile Deadline backoff = Waits.passed();
+    volatile Deadline idleTimeout = Waits.after(IDLE_TIMEOUT);
 
-    /** Why a bucket cannot be sent, by bucket. */
-    final Map<Integer, FailureLog> blocked = new ConcurrentHashMap<>();
-
-    Topic(String name, String relay) {
+    Topic(String name, String relayName) {
       this.name = name;
-      this.failureLog = new FailureLog(LOG, relay + " for topic " + name, Failures::describe);
+      this.relay = new TopicRelay(name, tables, routes, lease, sent, failures);
+      this.failureLog = new FailureLog(LOG, relayName + " for topic " + name, Failures::describe);
     }
   }
 
@@ -135,10 +113,19 @@ final class Relay {
     isBusy = false;
     for (String found : tables.topicsWithWork()) {
       Topic topic = topics.computeIfAbsent(found, absent -> new Topic(found, name));
-      if (!topic.isTaken && topic.backoff.hasPassed() && routes.has(found)) {
+      topic.idleTimeout = Waits.after(IDLE_TIMEOUT);
+      if (topic.isTaken) {
+        topic.relay.keepLease();
+      } else if (topic.backoff.hasPassed() && routes.has(found)) {
         topic.isTaken = true;
         waiting.add(topic);
         senders.forEach(Loop::wake);
+      }
+    }
+    for (Topic topic : List.copyOf(topics.values())) {
+      if (topic.idleTimeout.hasPassed() && !topic.isTaken) {
+        topics.remove(topic.name);
+        topic.relay.release();
       }
     }
     if (nextPurge.hasPassed() && !tables.purge(retention)) {
@@ -152,54 +139,22 @@ final class Relay {
     if (topic == null) {
       return Long.MAX_VALUE;
     }
-    boolean hasSent = false;
+    boolean hasProgressed = false;
     try {
-      hasSent = round(topic);
+      hasProgressed = topic.relay.round();
+      if (hasProgressed) {
+        topic.failureLog.succeeded();
+      }
     } catch (Throwable e) {
+      topic.relay.release();
       failures.increment();
       topic.backoff = Waits.after(Duration.ofNanos(Loop.backoffNanos(topic.failureLog.failed(e))));
     }
     topic.isTaken = false;
-    if (hasSent) {
+    if (hasProgressed) {
       expectCommit();
     }
     return 0;
-  }
-
-  /** Returns whether anything was sent. */
-  private boolean round(Topic topic) {
-    List<Batch> batches = new ArrayList<>(tables.claim(topic.name, lease));
-    batches.removeIf(batch -> isBlocked(topic, batch));
-    if (batches.isEmpty()) {
-      return false;
-    }
-    List<Envelope> envelopes = batches.stream().flatMap(b -> b.envelopes().stream()).toList();
-    routes.require(topic.name).send(topic.name, envelopes);
-    sent.add(envelopes.size());
-    tables.acknowledge(batches);
-    topic.failureLog.succeeded();
-    return true;
-  }
-
-  /**
-   * Returns whether a batch has a message that the broker does not take, because its limit was
-   * lowered or unknown when the message was written. Only this bucket waits for the operator.
-   */
-  private boolean isBlocked(Topic topic, Batch batch) {
-    int bucket = batch.first().bucket();
-    try {
-      batch.envelopes().forEach(envelope -> routes.checkSize(topic.name, envelope.sizeBytes()));
-      topic.blocked.remove(bucket);
-      return false;
-    } catch (InvalidMessageException e) {
-      failures.increment();
-      String job = name + " for topic " + topic.name + ", bucket " + bucket + ",";
-      topic
-          .blocked
-          .computeIfAbsent(bucket, absent -> new FailureLog(LOG, job, Failures::describe))
-          .failed(e);
-      return true;
-    }
   }
 
   OutboxStats stats() {
@@ -219,12 +174,23 @@ final class Relay {
       } else if (topic.isTaken) {
         lines.add("topic " + topic.name + " is being sent");
       }
-      topic.blocked.values().forEach(failureLog -> lines.add(failureLog.toString()));
+      topic.relay.describe().forEach(lines::add);
     }
     return lines.toString();
   }
 
   void stop() {
     Loop.stop(Stream.concat(Stream.of(poller), senders.stream()).toList(), SHUTDOWN);
+    // In a thread of its own, because a database that is down must not delay the shutdown.
+    Thread releaser =
+        Threads.daemon(
+            "ashlar " + name + " shutdown",
+            () -> topics.values().forEach(topic -> topic.relay.release()));
+    releaser.start();
+    try {
+      releaser.join(RELEASE_TIMEOUT.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

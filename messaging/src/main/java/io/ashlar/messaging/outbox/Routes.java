@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ashlar.messaging.Sender;
 import io.ashlar.messaging.engine.Checks;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The destination of each topic. Thread-safe. */
@@ -37,6 +38,13 @@ final class Routes {
           "topic=" + topic + " begins with " + Outbox.ROUTED_PREFIX + " but has no route");
     }
     return routed.getOrDefault(topic, bus);
+  }
+
+  /** A route can be replaced at any time, so its destination is looked up for each send. */
+  Sender.Session openSession(String topic, UUID writerId) {
+    return routed.containsKey(topic)
+        ? envelopes -> require(topic).send(topic, envelopes)
+        : bus.openSession(topic, writerId);
   }
 
   void checkSize(String topic, long bytes) {

@@ -8,6 +8,7 @@ import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.CloseActions;
+import io.ashlar.messaging.engine.DerivedIds;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.outbox.Outbox;
@@ -19,6 +20,8 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -167,7 +170,10 @@ public final class TaskQueue<T> implements AutoCloseable {
     if (outbox == null) {
       throw new IllegalStateException(this + " has no outbox: set the option outbox");
     }
-    String id = submitter.idOf(options);
+    String id =
+        Optional.ofNullable(options.values().get(TaskOptions.ID))
+            .or(() -> DerivedIds.next(connection).map(UUID::toString))
+            .orElseGet(() -> submitter.idOf(options));
     outbox.send(connection, outboxTopic(), id, serialize(payload), options.withId(id).values());
     return id;
   }

@@ -1,7 +1,7 @@
 package io.ashlar.messaging.task;
 
 import io.ashlar.messaging.Envelope;
-import io.ashlar.messaging.format.Sequence;
+import io.ashlar.messaging.format.OutboxHeaders;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -13,7 +13,10 @@ final class TraceHeaders {
       Set.of(
           Envelope.ID,
           Envelope.PRODUCED_AT,
-          Sequence.HEADER,
+          Envelope.SOURCE,
+          Envelope.TYPE,
+          OutboxHeaders.SPEC_VERSION,
+          OutboxHeaders.ISSUED_FOR,
           TaskOptions.ID,
           TaskOptions.AT,
           TaskOptions.DELAY,

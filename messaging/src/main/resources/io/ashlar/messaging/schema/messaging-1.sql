@@ -4,50 +4,39 @@
 CREATE TABLE IF NOT EXISTS ashlar_schema (part text PRIMARY KEY, version int NOT NULL);
 INSERT INTO ashlar_schema VALUES ('messaging', 1);
 
--- Messages that have no number yet. One index keeps the writers' transactions cheap.
+-- Messages that the relay has not claimed yet. One index keeps the writers' transactions cheap.
 CREATE TABLE ashlar_outbox (
   seq      bigint GENERATED ALWAYS AS IDENTITY,
   id       uuid     NOT NULL,
   bucket   smallint NOT NULL,
   topic    text COLLATE "C" NOT NULL,
   envelope bytea    NOT NULL,
+  written_at timestamptz NOT NULL DEFAULT clock_timestamp(),
   PRIMARY KEY (topic, bucket, seq)
 ) WITH (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 10000,
         vacuum_truncate = false);
 
--- The counter of each bucket. While sent < numbered, the bucket's last batch is unacknowledged.
-CREATE TABLE ashlar_outbox_bucket (
-  topic         text COLLATE "C" NOT NULL,
-  bucket        smallint NOT NULL,
-  origin        text,                      -- the incarnation of the database that began the epoch
-  epoch         uuid,
-  inherited_seq bigint NOT NULL DEFAULT 0, -- rows up to this one may be older than the epoch
-  numbered      bigint NOT NULL DEFAULT 0,
-  sent          bigint NOT NULL DEFAULT 0,
-  numbered_at   timestamptz,
-  leased_until  timestamptz NOT NULL DEFAULT '-infinity',
-  PRIMARY KEY (topic, bucket)
+-- The relay that currently sends a topic.
+CREATE TABLE ashlar_outbox_lease (
+  topic        text COLLATE "C" PRIMARY KEY,
+  writer_id    uuid NOT NULL DEFAULT gen_random_uuid(), -- the broker fences relays by this id
+  token        uuid,                                    -- new for each acquisition
+  leased_until timestamptz NOT NULL DEFAULT '-infinity'
 ) WITH (fillfactor = 30);
 
--- Numbered messages. Sent ones are kept for the retention time, to be traced or sent again.
+-- Claimed messages. Sent ones are kept for the retention time, to be traced or replayed.
 CREATE TABLE ashlar_outbox_batch (
-  topic        text COLLATE "C" NOT NULL,
-  bucket       smallint NOT NULL,
-  epoch        uuid     NOT NULL,
-  first_number bigint   NOT NULL,
-  last_number  bigint   NOT NULL,
-  after_epoch  uuid,                       -- the predecessor of the first message
-  after_number bigint   NOT NULL,
-  after_at     timestamptz,
-  inherited    boolean  NOT NULL,
-  numbered_at  timestamptz NOT NULL,
-  sent_at      timestamptz,
-  ids          uuid[]   NOT NULL,
-  envelopes    bytea    NOT NULL,
-  PRIMARY KEY (epoch, last_number)
-) WITH (fillfactor = 80);
+  seq        bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+  topic      text COLLATE "C" NOT NULL,
+  bucket     smallint NOT NULL,
+  sent_at    timestamptz,
+  ids        uuid[]   NOT NULL,
+  written_at timestamptz[] NOT NULL,
+  envelopes  bytea    NOT NULL
+) WITH (autovacuum_vacuum_scale_factor = 0.01);
 ALTER TABLE ashlar_outbox_batch ALTER ids SET STORAGE EXTERNAL, ALTER envelopes SET STORAGE EXTERNAL;
-CREATE INDEX ashlar_outbox_batch_age ON ashlar_outbox_batch (numbered_at);
+CREATE INDEX ashlar_outbox_batch_unsent ON ashlar_outbox_batch (topic, bucket, seq) WHERE sent_at IS NULL;
+CREATE INDEX ashlar_outbox_batch_age ON ashlar_outbox_batch (sent_at) WHERE sent_at IS NOT NULL;
 
 -- The outbox is usually empty when PostgreSQL collects its statistics, and a plan made for an empty
 -- table scans all of it. The SET clauses keep these functions on the index when a backlog grows.
@@ -63,145 +52,110 @@ BEGIN
       SELECT (SELECT o.topic FROM ashlar_outbox o WHERE o.topic > w.topic ORDER BY o.topic LIMIT 1)
       FROM written w WHERE w.topic IS NOT NULL)
     SELECT topic FROM written WHERE topic IS NOT NULL
-    UNION SELECT topic FROM ashlar_outbox_bucket WHERE sent < numbered;
+    UNION SELECT l.topic FROM ashlar_outbox_lease l, LATERAL (
+      SELECT FROM ashlar_outbox_batch b WHERE b.topic = l.topic AND b.sent_at IS NULL
+      ORDER BY b.bucket, b.seq LIMIT 1) unsent;
 END $$;
 
--- Leases buckets of a topic and returns one batch of each: the unacknowledged one if there is one,
--- otherwise the oldest committed rows, which get their numbers here.
+-- Renews a lease and returns at most one batch for each given bucket: the oldest unsent batch if
+-- there is one, and otherwise a new batch of the oldest rows. Returns nothing if the lease is lost.
 CREATE FUNCTION ashlar_outbox_claim(
-  of_topic text, max_buckets int, max_messages int, max_bytes int, lease_millis bigint)
+  of_topic text, lease_token uuid, lease_millis bigint, buckets int[],
+  max_messages int, max_bytes int, max_total_bytes int)
 RETURNS SETOF ashlar_outbox_batch LANGUAGE plpgsql
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
-  b     ashlar_outbox_bucket;
-  batch ashlar_outbox_batch;
-  -- Every restore starts the server, creates the database, or rewrites the table.
-  here  text := concat_ws('/', extract(epoch FROM pg_postmaster_start_time()),
-                          (SELECT oid FROM pg_database WHERE datname = current_database()),
-                          pg_relation_filenode('ashlar_outbox_bucket'));
+  candidate   record;
+  batch       ashlar_outbox_batch;
+  total_bytes bigint := 0;
 BEGIN
-  -- A number must be durable before a consumer can see it.
+  -- The writer's transaction must be durable before a consumer can see its message.
   IF current_setting('synchronous_commit') = 'off' THEN
     PERFORM set_config('synchronous_commit', 'on', true);
   END IF;
-  IF NOT EXISTS (SELECT FROM ashlar_outbox_bucket WHERE topic = of_topic) THEN
-    INSERT INTO ashlar_outbox_bucket (topic, bucket)
-    SELECT of_topic, generate_series(0, 63) ON CONFLICT DO NOTHING;
+  UPDATE ashlar_outbox_lease
+  SET leased_until = clock_timestamp() + lease_millis * interval '1 millisecond'
+  WHERE topic = of_topic AND token = lease_token;
+  IF NOT FOUND THEN
+    RETURN;
   END IF;
 
-  FOR b IN
-    SELECT * FROM ashlar_outbox_bucket k
-    WHERE k.topic = of_topic AND k.leased_until <= clock_timestamp()
-      AND (k.sent < k.numbered
-           OR (SELECT o.seq FROM ashlar_outbox o WHERE o.topic = k.topic AND o.bucket = k.bucket
-               ORDER BY o.seq LIMIT 1) IS NOT NULL)
-    ORDER BY k.leased_until LIMIT max_buckets FOR UPDATE SKIP LOCKED
+  FOR candidate IN
+    SELECT k.bucket,
+           (SELECT seq FROM ashlar_outbox_batch b
+            WHERE b.topic = of_topic AND b.bucket >= k.bucket AND b.bucket <= k.bucket
+              AND b.sent_at IS NULL -- As a range, the bucket rules out a scan of the primary key.
+            ORDER BY b.bucket, b.seq LIMIT 1) AS unsent_batch,
+           (SELECT seq FROM ashlar_outbox o WHERE o.topic = of_topic AND o.bucket = k.bucket
+            ORDER BY seq LIMIT 1) AS oldest_row
+    FROM unnest(buckets) k (bucket)
   LOOP
-    IF b.sent < b.numbered THEN
-      SELECT * INTO STRICT batch FROM ashlar_outbox_batch
-      WHERE epoch = b.epoch AND last_number = b.numbered;
+    IF candidate.unsent_batch IS NOT NULL THEN
+      SELECT * INTO STRICT batch FROM ashlar_outbox_batch WHERE seq = candidate.unsent_batch;
     ELSE
-      batch.after_epoch := b.epoch;
-      batch.after_number := b.numbered;
-      IF b.origin IS DISTINCT FROM here THEN
-        b.origin := here;
-        b.epoch := gen_random_uuid();
-        b.numbered := 0;
-        b.inherited_seq := coalesce((SELECT seq FROM ashlar_outbox
-          WHERE topic = b.topic AND bucket = b.bucket ORDER BY seq DESC LIMIT 1), 0);
-      END IF;
+      CONTINUE WHEN candidate.oldest_row IS NULL;
       WITH oldest AS (
         SELECT ctid, seq, octet_length(envelope) AS bytes FROM ashlar_outbox
-        WHERE topic = b.topic AND bucket = b.bucket ORDER BY seq LIMIT max_messages),
+        WHERE topic = of_topic AND bucket = candidate.bucket ORDER BY seq LIMIT max_messages),
       taken AS (
         DELETE FROM ashlar_outbox WHERE ctid = ANY (ARRAY(
           SELECT ctid FROM (
             SELECT ctid, sum(bytes) OVER (ORDER BY seq) - bytes AS before FROM oldest) sized
           WHERE before < max_bytes))
-        RETURNING seq, id, envelope)
-      INSERT INTO ashlar_outbox_batch
-      SELECT b.topic, b.bucket, b.epoch, b.numbered + 1, b.numbered + count(*),
-             batch.after_epoch, batch.after_number, b.numbered_at, min(seq) <= b.inherited_seq,
-             clock_timestamp(), NULL, array_agg(id), string_agg(envelope, '' ORDER BY seq)
-      FROM taken HAVING count(*) > 0
+        RETURNING seq, id, written_at, envelope)
+      INSERT INTO ashlar_outbox_batch (topic, bucket, ids, written_at, envelopes)
+      SELECT of_topic, candidate.bucket, array_agg(id), array_agg(written_at),
+             string_agg(envelope, '' ORDER BY seq)
+      FROM taken
       RETURNING * INTO batch;
-      CONTINUE WHEN NOT FOUND; -- Another relay has sent the rows since the loop's query began.
     END IF;
-    UPDATE ashlar_outbox_bucket
-    SET origin = b.origin, epoch = b.epoch, inherited_seq = b.inherited_seq,
-        numbered = batch.last_number, sent = batch.first_number - 1,
-        numbered_at = batch.numbered_at,
-        leased_until = clock_timestamp() + lease_millis * interval '1 millisecond'
-    WHERE topic = b.topic AND bucket = b.bucket;
     RETURN NEXT batch;
+    total_bytes := total_bytes + octet_length(batch.envelopes);
+    EXIT WHEN total_bytes >= max_total_bytes;
   END LOOP;
 END $$;
 
--- Records that the broker has acknowledged batches, and ends their leases. It has no effect for a
--- batch that another relay has already reported.
-CREATE FUNCTION ashlar_outbox_acknowledge(epochs uuid[], last_numbers bigint[])
+-- Records that the broker has acknowledged batches. Has no effect if the lease is lost.
+CREATE FUNCTION ashlar_outbox_acknowledge(of_topic text, lease_token uuid, batches bigint[])
 RETURNS void LANGUAGE plpgsql
 SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
   -- If a crash loses this transaction, the batches are only sent again.
   PERFORM set_config('synchronous_commit', 'off', true);
-  FOR i IN 1 .. cardinality(epochs) LOOP
-    WITH batch AS (
-      UPDATE ashlar_outbox_batch SET sent_at = clock_timestamp()
-      WHERE epoch = epochs[i] AND last_number = last_numbers[i] AND sent_at IS NULL
-      RETURNING topic, bucket)
-    UPDATE ashlar_outbox_bucket k SET sent = numbered, leased_until = clock_timestamp()
-    FROM batch WHERE k.topic = batch.topic AND k.bucket = batch.bucket;
-  END LOOP;
+  PERFORM FROM ashlar_outbox_lease WHERE topic = of_topic AND token = lease_token FOR UPDATE;
+  IF FOUND THEN
+    UPDATE ashlar_outbox_batch SET sent_at = clock_timestamp() WHERE seq = ANY (batches);
+  END IF;
 END $$;
 
 -- One row for each consumer group and topic.
 CREATE TABLE ashlar_inbox (
   inbox          uuid PRIMARY KEY,
   consumer_group text NOT NULL,
-  topic          text NOT NULL,
-  joined_at      timestamptz NOT NULL DEFAULT clock_timestamp()
+  topic          text NOT NULL
 );
 
--- The numbers that a group has accepted, from first_number to number. Both are 0 before the first.
+-- Where a group continues each partition. The defaults stand for the oldest retained message.
 CREATE TABLE ashlar_inbox_position (
-  inbox        uuid   NOT NULL,
-  epoch        uuid   NOT NULL,
-  first_number bigint NOT NULL DEFAULT 0,
-  number       bigint NOT NULL DEFAULT 0,
-  PRIMARY KEY (inbox, epoch)
+  inbox          uuid   NOT NULL,
+  partition      int    NOT NULL,
+  topic_id       text   NOT NULL DEFAULT '',
+  leader_epoch   int    NOT NULL DEFAULT -1,
+  next_offset    bigint NOT NULL DEFAULT -1,
+  scanned_offset bigint NOT NULL DEFAULT -1,
+  advanced_at    timestamptz NOT NULL DEFAULT clock_timestamp(),
+  stop_reason    text,                     -- set while the partition waits for an operator
+  PRIMARY KEY (inbox, partition)
 ) WITH (fillfactor = 30);
 
--- Messages that wait behind a gap.
-CREATE TABLE ashlar_inbox_early (
-  inbox        uuid     NOT NULL,
-  epoch        uuid     NOT NULL,
-  number       bigint   NOT NULL,
-  bucket       smallint NOT NULL,
-  after_epoch  uuid     NOT NULL,
-  after_number bigint   NOT NULL,
-  envelope     bytea    NOT NULL,
-  PRIMARY KEY (inbox, epoch, number)
-);
-
--- The ids of the numbered messages that each transaction handled.
-CREATE TABLE ashlar_inbox_history (
-  inbox      uuid   NOT NULL,
-  oldest_id  uuid   NOT NULL,
-  newest_id  uuid   NOT NULL,
-  buckets    bigint NOT NULL,              -- a bit for each bucket among the messages
-  handled_at timestamptz NOT NULL DEFAULT clock_timestamp(),
-  ids        uuid[] NOT NULL
-);
-ALTER TABLE ashlar_inbox_history ALTER ids SET STORAGE EXTERNAL;
-CREATE INDEX ashlar_inbox_history_ids ON ashlar_inbox_history (inbox, newest_id, oldest_id);
-
--- The ids of messages without numbers, from foreign producers.
+-- The messages that a group has received within the retention time.
 CREATE TABLE ashlar_inbox_seen (
   inbox       uuid NOT NULL,
-  id_hash     uuid NOT NULL,
+  id_hash     uuid NOT NULL,               -- covers the source and the id
+  id          text NOT NULL,
+  handled_at  timestamptz,                 -- null if the message is held or was discarded
   received_at timestamptz NOT NULL DEFAULT clock_timestamp(),
   PRIMARY KEY (inbox, id_hash)
 );

@@ -2,7 +2,6 @@ package io.ashlar.messaging.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.messaging.Envelope;
@@ -38,22 +37,17 @@ class FormatTest {
   }
 
   @Test
-  void sequenceHeaderSurvivesParsing() {
-    String first =
-        "1 orders 5 00000000-0000-0000-0000-000000000002 1 1700000000000 i 00000000-0000-0000-0000-000000000001 41";
-
-    assertThat(Sequence.parse(first).toHeader()).isEqualTo(first);
-    assertThat(Sequence.parse(first).next(7).toHeader())
-        .isEqualTo("1 orders 5 00000000-0000-0000-0000-000000000002 2 7 i");
-    assertThatIllegalArgumentException().isThrownBy(() -> Sequence.parse("1 orders"));
+  void derivedIdNeverChanges() {
+    // SHA-256 of "abc" begins with ba7816bf 8f01cfea 414140de 5dae2223.
+    assertThat(MessageIds.derive("abc")).hasToString("ba7816bf-8f01-8fea-9050-5037976b8888");
   }
 
   @Test
   void keysGoToThePartitionsOfKafkasDefaultPartitioner() {
     for (int i = 0; i < 2_000; i++) {
       String key = "ü".repeat(i % 3) + Integer.toString(i * i, 36);
-      assertThat(Buckets.partition(key, 16))
-          .isEqualTo(Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8))) % 16);
+      assertThat(Buckets.partition(key, 12))
+          .isEqualTo(Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8))) % 12);
     }
   }
 }

@@ -6,19 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.Serializer;
-import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Sql;
-import io.ashlar.messaging.format.Sequence;
-import io.ashlar.messaging.log.LogBus;
+import io.ashlar.messaging.format.MessageIds;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.schema.Schema;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.testkit.Tier;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -116,7 +117,7 @@ class InboxTest {
             .containsExactly("a1/1", "a1/2", "a1/3", "b1/1"));
     assertThat(calls.subList(0, 3))
         .extracting(Message::idempotencyKey)
-        .containsOnly("billing/orders/" + id);
+        .containsOnly("billing/orders/" + MessageIds.hash("/ashlar/outbox\0" + id));
     assertThat(calls.stream().map(call -> call.headers().get("traceparent")).distinct()).hasSize(1);
   }
 
@@ -422,8 +423,9 @@ class InboxTest {
   void foreignMessagesAreDeduplicatedWithinTheRetention() {
     try (Inbox inbox = start(test.inbox().maxBatch(2), Fixture::record)) {
       List.of("x", "x", "y", "x").forEach(id -> sendForeign(id, "key", id));
-      Map<String, String> newer = Map.of(Sequence.HEADER, "2 unknown");
-      test.bus().send("orders", List.of(new Envelope("key", newer, "z".getBytes(UTF_8))));
+      Map<String, String> otherSource =
+          Map.of(Envelope.ID, "x", Envelope.SOURCE, "/other", Envelope.PRODUCED_AT, "yesterday");
+      test.bus().send("orders", List.of(new Envelope("key", otherSource, "z".getBytes(UTF_8))));
       test.send(outbox, "a1");
       eventually(() -> assertThat(test.effects()).containsExactlyInAnyOrder("x", "y", "z", "a1"));
       eventually(() -> assertThat(inbox.stats().duplicates()).isGreaterThanOrEqualTo(2));
@@ -431,11 +433,7 @@ class InboxTest {
 
     start(test.inbox().retention(Duration.ofMillis(1)), Fixture::record);
 
-    eventually(() ->
-        assertThat(
-                test.column(
-                    "SELECT inbox FROM ashlar_inbox_seen UNION SELECT inbox FROM ashlar_inbox_history"))
-            .isEmpty());
+    eventually(() -> assertThat(test.column("SELECT inbox FROM ashlar_inbox_seen")).isEmpty());
   }
 
   @Test
@@ -454,17 +452,23 @@ class InboxTest {
     eventually(
         () -> assertThat(oldOwner.describe()).contains("has been in the handler of message"));
 
-    // A copy of the topic stands in for a broker that has given the partition to another member.
-    LogBus copy = test.own(LogBus.open(test.directory()));
-    try (Subscription reader = test.bus().subscribe("orders", "copier")) {
-      copy.send("orders", List.of(reader.poll(Duration.ofMinutes(1)).get(0).envelope()));
-    }
-    Inbox newOwner = start(Inbox.builder(test.database(), copy, "orders", "billing"), handler);
+    // A second group on the bus stands in for a broker that has reassigned the partition.
+    InvocationHandler regroup =
+        (proxy, method, arguments) -> {
+          arguments[1] = "reassigned";
+          return method.invoke(test.bus(), arguments);
+        };
+    Bus reassigned =
+        (Bus)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Bus.class}, regroup);
+    Inbox newOwner =
+        start(Inbox.builder(test.database(), reassigned, "orders", "billing"), handler);
     eventually(() ->
         assertThat(test.number("SELECT count(*) FROM pg_locks WHERE NOT granted")).isPositive());
     release.complete(null);
 
-    eventually(() -> assertThat(newOwner.stats().duplicates()).isEqualTo(1));
+    eventually(() -> assertThat(newOwner.lag()).isZero());
     assertThat(test.effects()).containsExactly("a1");
     assertThat(calls).hasValue(1);
   }

@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.messaging.Bus;
-import io.ashlar.messaging.BusContract;
+import io.ashlar.messaging.BusContractTest;
+import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.Sender;
 import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.inbox.InboxBuilder;
@@ -18,26 +20,46 @@ import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.testkit.kafka.KafkaServer;
+import io.cloudevents.CloudEvent;
+import io.cloudevents.core.builder.CloudEventBuilder;
+import io.cloudevents.kafka.CloudEventDeserializer;
+import io.cloudevents.kafka.CloudEventSerializer;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("ci")
-class KafkaBusTest extends BusContract {
+class KafkaBusTest extends BusContractTest {
   private final String servers = KafkaServer.shared().bootstrapServers();
   private final KafkaBus bus = test.own(builder().build());
 
@@ -48,6 +70,7 @@ class KafkaBusTest extends BusContract {
 
   private KafkaBusBuilder builder() {
     return KafkaBus.builder(servers)
+        .property("max.block.ms", 60_000) // The first session waits for the transaction log.
         .property("heartbeat.interval.ms", 100)
         .property("fetch.max.wait.ms", 50);
   }
@@ -92,7 +115,7 @@ class KafkaBusTest extends BusContract {
 
     eventually(() -> assertThat(other.lag()).isZero());
     eventually(() -> assertThat(slow.stats().handled() + other.stats().handled()).isEqualTo(3));
-    eventually(() -> assertThat(other.stats().duplicates()).isPositive());
+
     assertThat(test.effects()).containsExactly("1", "2", "3");
   }
 
@@ -143,17 +166,20 @@ class KafkaBusTest extends BusContract {
       send(outbox, "1");
       eventually(() -> assertThat(before.stats().handled() - before.lag()).isEqualTo(1));
     }
-    send(outbox, "2", "3", "4");
-    eventually(() -> assertThat(bus.lag(topic, group)).isEqualTo(3));
-    admin()
-        .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(3)))
-        .all()
-        .get();
+    // Deleting only handled records and their transaction marker is not a loss.
+    deleteAllRecords();
+    try (Inbox before = inbox(bus).build(String.class, Fixture::record)) {
+      send(outbox, "2");
+      eventually(() -> assertThat(before.stats().handled()).isEqualTo(1));
+    }
+    send(outbox, "3", "4");
+    eventually(() -> assertThat(outbox.backlog().messages()).isZero());
+    deleteAllRecords();
 
     Inbox inbox = test.own(inbox(bus).build(String.class, Fixture::record));
-    eventually(() -> assertThat(inbox.gaps()).hasSize(1));
-    assertThat(test.effects()).containsExactly("1");
-    assertThat(outbox.resend(inbox.gaps().get(0))).isEqualTo(2);
+    awaitStop(inbox, "retention has deleted the unread offsets");
+    assertThat(outbox.replay(topic, Instant.EPOCH)).isEqualTo(4);
+    inbox.resume(0);
 
     eventually(() -> assertThat(test.effects()).containsExactly("1", "2", "3", "4"));
   }
@@ -202,6 +228,8 @@ class KafkaBusTest extends BusContract {
     assertThatThrownBy(
             () -> Deadline.after(Duration.ofMillis(10)).call(() -> down.lag(topic, group)))
         .isInstanceOf(CallAbandonedException.class);
+    assertThatThrownBy(() -> down.openSession(topic, UUID.randomUUID()))
+        .isInstanceOf(MessagingException.class);
     assertThat(subscription.toString()).contains("has no partitions");
   }
 
@@ -218,7 +246,228 @@ class KafkaBusTest extends BusContract {
         .withMessageContaining("set by the bus");
     assertThatIllegalArgumentException().isThrownBy(() -> builder().property("group.id", "a"));
     assertThatIllegalArgumentException()
+        .isThrownBy(() -> builder().property("auto.offset.reset", "none").build());
+    assertThatIllegalArgumentException()
         .isThrownBy(() -> builder().property("linger.ms", "soon").build())
         .withMessageContaining("linger.ms");
+  }
+
+  private void deleteAllRecords() throws Exception {
+    admin()
+        .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(-1)))
+        .all()
+        .get();
+  }
+
+  @Test
+  void plainSubscriptionContinuesAfterDeletedRecords() throws Exception {
+    bus.createTopic(topic, 1);
+    bus.send(topic, numbered(0, 1));
+    try (Subscription first = subscribe(group)) {
+      receive(first, 1);
+      first.commit();
+    }
+    bus.send(topic, numbered(1, 3));
+
+    deleteAllRecords();
+    bus.send(topic, numbered(3, 4));
+
+    assertThat(numbers(receive(subscribe(group), 1))).containsExactly(3);
+  }
+
+  @Test
+  void keyGoesToKafkasPartition() {
+    bus.createTopic(topic, 6);
+
+    bus.send(topic, numbered(0, 20));
+
+    assertThat(receive(subscribe(group), 20))
+        .allSatisfy(delivery ->
+            assertThat(delivery.partition())
+                .isEqualTo(
+                    Utils.toPositive(Utils.murmur2(delivery.envelope().key().getBytes(UTF_8)))
+                        % 6));
+  }
+
+  @Test
+  void groupThatBeganAtTheEndMissesNothing() {
+    bus.createTopic(topic, 1);
+    bus.send(topic, List.of(envelope("key", "before the group")));
+    InboxBuilder latest =
+        inbox(test.own(builder().property("auto.offset.reset", "latest").build()));
+    try (Inbox first = latest.build(String.class, Fixture::record)) {
+      eventually(() -> assertThat(first.describe()).contains("has the partitions"));
+    }
+
+    bus.send(topic, List.of(envelope("key", "during the restart")));
+    test.own(latest.build(String.class, Fixture::record));
+
+    eventually(() -> assertThat(test.effects()).containsExactly("during the restart"));
+  }
+
+  @Test
+  void partlyFailedSendDeliversNothing() {
+    bus.createTopic(topic, 1);
+    UUID writer = UUID.randomUUID();
+    Sender.Session failing = test.own(bus.openSession(topic, writer));
+    List<Envelope> envelopes =
+        List.of(envelope("key", 1), envelope("key", "2".repeat(2_000_000)), envelope("key", 3));
+
+    assertThatThrownBy(() -> failing.send(envelopes)).isInstanceOf(InvalidMessageException.class);
+    test.own(bus.openSession(topic, writer)).send(List.of(envelope("key", 4)));
+
+    assertThat(numbers(receive(subscribe(group), 1))).containsExactly(4);
+  }
+
+  @Test
+  void recreatedTopicStopsARunningInboxAndARestartedOne() throws Exception {
+    bus.createTopic(topic, 1);
+    Inbox running = test.own(inbox(bus).build(String.class, Fixture::record));
+    InboxBuilder restarted = Inbox.builder(test.database(), bus, topic, group + "-restarted");
+    try (Inbox before = restarted.build(String.class, Fixture::record)) {
+      eventually(() ->
+          assertThat(List.of(before.describe(), running.describe()))
+              .allMatch(text -> text.contains("has the partitions")));
+    }
+
+    admin().deleteTopics(List.of(topic)).all().get();
+    bus.createTopic(topic, 1);
+
+    awaitStop(test.own(restarted.build(String.class, Fixture::record)), "created again");
+    awaitStop(running, "created again");
+  }
+
+  @Test
+  @Tag("soak")
+  void compactedTopicDoesNotStopAnInbox() throws Exception {
+    Map<String, String> compact =
+        Map.of("cleanup.policy", "compact", "segment.ms", "100", "min.cleanable.dirty.ratio", "0");
+    admin().createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(compact))).all().get();
+    Outbox outbox = test.outbox(bus);
+    try (Inbox before = inbox(bus).build(String.class, Fixture::record)) {
+      send(outbox, "1");
+      eventually(() -> assertThat(before.stats().handled()).isEqualTo(1));
+    }
+    send(outbox, "2", "3", "4");
+    eventually(() -> assertThat(outbox.backlog().messages()).isZero());
+    eventually(() -> {
+      bus.send(topic, List.of(envelope("rolls the segment", 0)));
+      try (Subscription reader = subscribe(Fixture.unique("reader"))) {
+        assertThat(numbers(receive(reader, 1))).startsWith(4);
+      }
+    });
+
+    Inbox inbox = test.own(inbox(bus).build(String.class, Fixture::record));
+
+    eventually(() -> assertThat(test.effects()).startsWith("1", "4"));
+    assertThat(inbox.stoppedPartitions()).isEmpty();
+  }
+
+  @Test
+  @Tag("soak")
+  void logThatWasTruncatedAndHasGrownAgainStopsTheInbox() throws IOException {
+    Path directory = test.directory();
+    KafkaServer broker = test.own(KafkaServer.startIn(directory));
+    KafkaBus lossy = test.own(KafkaBus.builder(broker.bootstrapServers()).build());
+    lossy.createTopic(topic, 1);
+    lossy.send(topic, numbered(0, 2));
+    Path segment = directory.resolve(topic + "-0/00000000000000000000.log");
+    byte[] synced = Files.readAllBytes(segment);
+    lossy.send(topic, numbered(2, 4));
+    try (Inbox before = inbox(lossy).build(String.class, Fixture::record)) {
+      eventually(() -> assertThat(before.stats().handled()).isEqualTo(4));
+    }
+
+    broker.kill();
+    Files.write(segment, synced);
+    broker.restart();
+    lossy.send(topic, numbered(4, 10));
+
+    awaitStop(test.own(inbox(lossy).build(String.class, Fixture::record)), "truncat");
+    assertThat(test.effects()).hasSize(4);
+  }
+
+  @Test
+  void exchangesRecordsWithTheCloudEventsSdk() {
+    bus.createTopic(topic, 1);
+    Map<String, Object> settings =
+        Map.of(
+            "bootstrap.servers", servers, "auto.offset.reset", "earliest", "fetch.max.wait.ms", 50);
+    var consumer =
+        test.own(
+            new KafkaConsumer<>(settings, new StringDeserializer(), new CloudEventDeserializer()));
+    var producer =
+        test.own(new KafkaProducer<>(settings, new StringSerializer(), new CloudEventSerializer()));
+    consumer.assign(List.of(new TopicPartition(topic, 0)));
+    Outbox outbox = test.outbox(bus);
+
+    UUID id = test.transaction(connection -> outbox.send(connection, topic, "key", "ours"));
+    CloudEvent ours = consumer.poll(Duration.ofMinutes(2)).iterator().next().value();
+
+    assertThat(ours.getId()).isEqualTo(id.toString());
+    assertThat(ours.getType()).isEqualTo("String");
+    assertThat(ours.getData().toBytes()).asString(UTF_8).isEqualTo("ours");
+
+    eventually(() -> assertThat(outbox.backlog().messages()).isZero());
+    Stream.of("/east", "/east", "/west")
+        .map(source ->
+            CloudEventBuilder.v1(ours)
+                .withSource(URI.create(source))
+                .withData(source.getBytes(UTF_8))
+                .build())
+        .map(event -> new ProducerRecord<>(topic, "key", event))
+        .forEach(producer::send);
+    test.own(inbox(bus).build(String.class, Fixture::record));
+
+    eventually(() -> assertThat(test.effects()).containsExactly("ours", "/east", "/west"));
+  }
+
+  /** A real deletion usually causes a rebalance, so here only the reported topic id changes. */
+  @Test
+  void subscriptionNoticesANewTopicIdWithoutARebalance() {
+    bus.createTopic(topic, 1);
+    InvocationHandler describeWithNewId =
+        (proxy, method, arguments) -> {
+          var description =
+              new TopicDescription(topic, false, List.of(), Set.of(), Uuid.randomUuid());
+          return new DescribeTopicsResult(
+              null, Map.of(topic, KafkaFuture.completedFuture(description))) {};
+        };
+    Admin admin =
+        (Admin)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Admin.class}, describeWithNewId);
+    Topics topics = new Topics(new LazyClient<>(() -> admin, client -> {}), "test");
+    Map<String, Object> settings = ClientSettings.of(servers, Map.of("group.id", group)).consumer();
+    Subscription subscription =
+        test.own(
+            new KafkaSubscription(
+                new KafkaConsumer<>(settings), topics, topic, group, null, false));
+    subscription.reload(0); // Has no effect before the assignment.
+
+    bus.send(topic, numbered(0, 1));
+
+    assertThat(numbers(receive(subscription, 2))).as("begins again").containsExactly(0, 0);
+  }
+
+  @Test
+  void recordThatTheBrokerRejectsIsInvalid() throws Exception {
+    NewTopic compacted =
+        new NewTopic(topic, 1, (short) 1).configs(Map.of("cleanup.policy", "compact"));
+    admin().createTopics(List.of(compacted)).all().get();
+
+    assertThatThrownBy(() -> bus.send(topic, List.of(envelope(null, "without a key"))))
+        .isInstanceOf(InvalidMessageException.class);
+  }
+
+  @Test
+  void interruptEndsASendThatWaitsForTheBroker() {
+    KafkaBus down = test.own(KafkaBus.builder("127.0.0.1:1").build());
+
+    Thread.currentThread().interrupt();
+
+    assertThatThrownBy(() -> down.send(topic, numbered(0, 1)))
+        .isInstanceOf(CallAbandonedException.class);
+    assertThat(Thread.interrupted()).isTrue();
   }
 }

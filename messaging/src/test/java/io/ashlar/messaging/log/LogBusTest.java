@@ -7,11 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.messaging.Bus;
-import io.ashlar.messaging.BusContract;
+import io.ashlar.messaging.BusContractTest;
 import io.ashlar.messaging.Delivery;
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Subscription;
+import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.WriteAheadLog;
@@ -27,9 +28,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class LogBusTest extends BusContract {
+class LogBusTest extends BusContractTest {
   @Override
   protected Bus bus() {
     return test.bus();
@@ -174,5 +176,49 @@ class LogBusTest extends BusContract {
         .isThrownBy(() -> LogBus.builder(directory).durability(Durability.NONE));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> LogBus.builder(directory).retention(Duration.ZERO));
+  }
+
+  private Inbox inbox(Bus source) {
+    return test.own(
+        Inbox.builder(test.database(), source, topic, group).build(String.class, Fixture::record));
+  }
+
+  @Test
+  void inboxContinuesAfterARestartButStopsAtALogThatWasTruncatedAndHasGrownAgain() {
+    Path directory = test.directory();
+    for (int run = 0; run < 2; run++) {
+      try (LogBus bus = LogBus.builder(directory).partitions(1).build();
+          Inbox inbox = inbox(bus)) {
+        bus.send(topic, numbered(run, run + 1));
+        eventually(() -> assertThat(inbox.stats().handled()).isEqualTo(1));
+      }
+    }
+    Stream.of(directory.resolve("topics/" + topic + "/0").toFile().listFiles())
+        .forEach(Fixture::delete);
+
+    LogBus reopened = test.own(LogBus.open(directory));
+    reopened.send(topic, numbered(2, 9));
+
+    awaitStop(inbox(reopened), "truncated below offset 2");
+    assertThat(test.effects()).containsExactly("0", "1");
+  }
+
+  @Test
+  void inboxStopsAtUnreadDeletedMessagesAndAtAnotherDirectory() {
+    LogBus bus =
+        test.own(LogBus.builder(test.directory()).partitions(1).retentionBytes(4096).build());
+    try (Inbox inbox = inbox(bus)) {
+      bus.send(topic, numbered(0, 1));
+      eventually(() -> assertThat(inbox.stats().handled()).isEqualTo(1));
+    }
+
+    bus.send(topic, numbered(1, 200));
+    try (Inbox inbox = inbox(bus)) {
+      awaitStop(inbox, "retention has deleted the unread offsets 1 to");
+      inbox.resume(0);
+      eventually(() -> assertThat(test.effects()).endsWith("199"));
+    }
+
+    awaitStop(inbox(bus()), "another directory");
   }
 }

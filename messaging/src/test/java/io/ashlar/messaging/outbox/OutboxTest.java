@@ -16,7 +16,6 @@ import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.format.Buckets;
-import io.ashlar.messaging.format.Sequence;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.testkit.Tier;
 import java.io.IOException;
@@ -61,7 +60,7 @@ class OutboxTest {
   }
 
   @Test
-  void numbersFollowTheCommitsAndSkipNoRollback() throws SQLException {
+  void sendsInCommitOrderAndOmitsRollbacks() throws SQLException {
     Outbox outbox = test.own(builder(collector).lease(Duration.ofHours(1)).build());
     Connection slow = begin();
     outbox.send(slow, "orders", "a", "written first");
@@ -74,9 +73,7 @@ class OutboxTest {
     slow.commit();
 
     eventually(() -> assertThat(payloads()).containsExactly("a committed first", "written first"));
-    assertThat(sent)
-        .extracting(e -> Sequence.parse(e.headers().get(Sequence.HEADER)).number())
-        .containsExactly(1L, 2L);
+    assertThat(sent).hasSize(2);
   }
 
   @Test
@@ -95,8 +92,11 @@ class OutboxTest {
 
     eventually(() -> assertThat(payloads()).hasSize(2));
     assertThat(sent.get(0).headers())
-        .containsEntry("message-id", id.toString())
-        .containsEntry("produced-at", now.toString());
+        .containsEntry("ce_id", id.toString())
+        .containsEntry("ce_specversion", "1.0")
+        .containsEntry("ce_source", "/ashlar/outbox")
+        .containsEntry("ce_type", "String")
+        .containsEntry("ce_time", now.toString());
     assertThat(sent.get(0).headers().get("traceparent"))
         .startsWith("00-" + id.toString().replace("-", ""));
     assertThat(sent.get(1).headers())
@@ -106,14 +106,7 @@ class OutboxTest {
   }
 
   @Test
-  void relaysShareTheWorkAndKeepEachKeyInOrder() {
-    CountDownLatch bothAtWork = new CountDownLatch(2);
-    Sender meeting =
-        (topic, envelopes) -> {
-          bothAtWork.countDown();
-          eventually(() -> assertThat(bothAtWork.getCount()).isZero());
-          sent.addAll(envelopes);
-        };
+  void competingRelaysSendEachMessageOnceAndInOrder() {
     Outbox writer = test.own(builder(collector).withoutRelay().build());
     test.transaction(c ->
         IntStream.range(0, 1000)
@@ -121,11 +114,11 @@ class OutboxTest {
             .toList());
     assertThat(writer.describe()).contains("messages=1000", "no relay");
 
-    Outbox first = test.own(builder(meeting).lease(Duration.ofHours(1)).build());
-    Outbox second = test.own(builder(meeting).lease(Duration.ofHours(1)).build());
+    Outbox first = test.own(builder(collector).lease(Duration.ofHours(1)).build());
+    Outbox second = test.own(builder(collector).lease(Duration.ofHours(1)).build());
 
     eventually(() -> assertThat(writer.backlog()).isEqualTo(new OutboxBacklog(0, Duration.ZERO)));
-    assertThat(List.of(first.stats().sent(), second.stats().sent())).allMatch(count -> count > 0);
+    assertThat(first.stats().sent() + second.stats().sent()).isEqualTo(1000);
     assertThat(sent).hasSize(1000);
     sent.stream()
         .collect(Collectors.groupingBy(Envelope::key))
@@ -136,7 +129,7 @@ class OutboxTest {
   }
 
   @Test
-  void relayThatLostItsLeaseSendsOnlyDuplicates() {
+  void inboxDropsTheDuplicatesOfASenderThatCannotFence() {
     Inbox inbox = test.own(test.inbox().build(String.class, Fixture::record));
     CountDownLatch suspended = new CountDownLatch(1);
     CompletableFuture<Void> resumed = new CompletableFuture<>();
@@ -251,7 +244,9 @@ class OutboxTest {
     Outbox writer = test.own(builder(collector).withoutRelay().build());
     test.send(writer, Stream.generate(() -> "a".repeat(200_000)).limit(5).toArray(String[]::new));
 
-    assertThat(new OutboxTables(new Database(test.database())).claim("orders", Duration.ofHours(1)))
+    OutboxTables tables = new OutboxTables(new Database(test.database()));
+    OutboxTables.Lease lease = tables.acquire("orders", Duration.ofHours(1)).orElseThrow();
+    assertThat(tables.claim(lease, new int[] {Buckets.of("a")}))
         .singleElement()
         .satisfies(batch -> assertThat(batch.envelopes()).hasSize(2));
   }
@@ -259,7 +254,8 @@ class OutboxTest {
   @Test
   void pollDoesNotScanTheBacklog() throws SQLException {
     String poll =
-        "SELECT count(*) FROM ashlar_outbox_topics(), ashlar_outbox_claim('orders', 2, 100, 100000, 1)";
+        "SELECT count(*) FROM ashlar_outbox_topics(), ashlar_outbox_claim('orders',"
+            + " (SELECT token FROM ashlar_outbox_lease), 1, '{1, 2}', 100, 100000, 100000)";
     String rowsRead =
         "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables WHERE relid = 'ashlar_outbox'::regclass";
     String fill =
@@ -267,13 +263,15 @@ class OutboxTest {
             + " SELECT '01900000-0000-7000-8000-000000000000', i % 64, 'orders', 'x' FROM generate_series(1, ?) i";
     // The worst case: statistics and cached plans are those of an almost empty table.
     Connection connection = begin();
+    Sql.update(
+        connection,
+        "INSERT INTO ashlar_outbox_lease (topic, token) VALUES ('orders', gen_random_uuid())");
     Sql.update(connection, fill, 3);
     Sql.update(connection, "ANALYZE ashlar_outbox");
     for (int i = 0; i < 10; i++) {
       Sql.update(connection, poll);
     }
-    Sql.update(
-        connection, "UPDATE ashlar_outbox_bucket SET sent = numbered, leased_until = '-infinity'");
+    Sql.update(connection, "UPDATE ashlar_outbox_batch SET sent_at = now()");
     Sql.update(connection, fill, Tier.select(30_000, 1_000_000, 1_000_000));
 
     long before = Sql.query(connection, rowsRead, row -> row.getLong(1)).get(0);
@@ -309,7 +307,7 @@ class OutboxTest {
         .withMessageContaining("auto-commit");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> outbox.send(autoCommitting, "my orders", "a", "1"));
-    assertThatIllegalArgumentException().isThrownBy(() -> outbox.trace(UUID.randomUUID()));
+    assertThat(outbox.trace(UUID.randomUUID()).writtenAt()).isNull();
     autoCommitting.close();
     assertThatThrownBy(() -> outbox.send(autoCommitting, "orders", "a", "1"))
         .isInstanceOf(MessagingException.class)
@@ -321,5 +319,53 @@ class OutboxTest {
         .withMessage("Outbox[shop] is closed");
     test.database().close();
     assertThat(outbox.describe()).contains("is closed", "unsent: unknown");
+  }
+
+  @Test
+  void messageThatTheBrokerRejectsBlocksOnlyItsBucket() {
+    AtomicBoolean rejects = new AtomicBoolean(true);
+    Outbox outbox =
+        test.outbox((topic, envelopes) -> {
+          if (rejects.get()
+              && envelopes.stream().anyMatch(envelope -> envelope.key().equals("a"))) {
+            throw new InvalidMessageException("the schema does not match", null);
+          }
+          sent.addAll(envelopes);
+        });
+
+    test.send(outbox, "a1", "b1", "c1");
+
+    eventually(() -> assertThat(payloads()).containsExactlyInAnyOrder("b1", "c1"));
+    eventually(() -> assertThat(outbox.describe()).contains("bucket " + Buckets.of("a")));
+    rejects.set(false);
+    eventually(() -> assertThat(payloads()).endsWith("a1"));
+    assertThat(sent).hasSize(3);
+  }
+
+  @Test
+  void replayDuringASendEndsWithTheNewestMessage() {
+    CompletableFuture<Void> replayed = new CompletableFuture<>();
+    Outbox outbox =
+        test.outbox((topic, envelopes) -> {
+          sent.addAll(envelopes);
+          if (sent.size() == 3) {
+            replayed.join();
+          }
+        });
+    test.own(() -> replayed.complete(null));
+    test.send(outbox, "a1");
+    eventually(() -> assertThat(sent).hasSize(1));
+    UUID second = test.send(outbox, "a2").get(0);
+    eventually(() -> assertThat(sent).hasSize(2));
+    test.send(outbox, "a3");
+    eventually(() -> assertThat(sent).hasSize(3));
+
+    assertThat(outbox.replay("orders", outbox.trace(second).sentAt())).isEqualTo(1);
+    replayed.complete(null);
+
+    eventually(() ->
+        assertThat(sent)
+            .extracting(envelope -> new String(envelope.payload(), UTF_8))
+            .containsExactly("a1", "a2", "a3", "a2", "a3"));
   }
 }

@@ -51,7 +51,7 @@ record MessagingProperties(
    * @param maxAttempts Number of failures after which a message is a dead letter. Default: 20.
    * @param timeout Time after which a listener is interrupted and its attempt fails. Default: 5
    *     minutes.
-   * @param idHeader Header that identifies messages of foreign producers. Default: message-id.
+   * @param idHeader Header that identifies messages of foreign producers. Default: ce_id.
    * @param retention How long ids are kept. Default: 7 days.
    */
   record Group(

@@ -75,7 +75,7 @@ public abstract class Backlog implements Workload {
     return true;
   }
 
-  /** One number for each bucket. */
+  /** One row for each message, and the offset, in the transaction of each batch. */
   public static final class ThroughInbox extends Backlog {
     @Override
     AutoCloseable consume(DataSource pool, Bus bus) {
@@ -88,7 +88,9 @@ public abstract class Backlog implements Workload {
   public static final class ThroughIdTable extends Backlog {
     @Override
     AutoCloseable consume(DataSource pool, Bus bus) {
-      var consumer = KafkaClients.subscribe(topic, Map.of("enable.auto.commit", false));
+      var consumer =
+          KafkaClients.subscribe(
+              topic, Map.of("enable.auto.commit", false, "isolation.level", "read_committed"));
       Crew member =
           new Crew(
               1,

@@ -23,7 +23,10 @@ import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,6 +37,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -367,5 +371,24 @@ class EverydayTroubleTest {
                 settings.with("DATABASES", site.databases.get(1) + " " + site.databases.get(0))))
         .hasMessageStartingWith("DATABASES must list db1, db2");
     assertThat(Instance.parseThreshold("infinity")).isEqualTo(Integer.MAX_VALUE);
+  }
+
+  @Test
+  @Tag("ci")
+  void siteResumesThePartitionsThatTheBrokerHasLost(RunningSite site) throws SQLException {
+    RunningSite.User author = site.signUp("author");
+    RunningSite.User reader = site.signUp("reader");
+    reader.follow(author);
+    for (String database : site.databases) {
+      try (Connection connection = DriverManager.getConnection(database);
+          Statement statement = connection.createStatement()) {
+        statement.execute("UPDATE ashlar_inbox_position SET topic_id = 'lost'");
+      }
+    }
+
+    author.post("after the loss");
+    author.follow(reader);
+
+    eventually(() -> assertThat(reader.feed()).containsExactly("after the loss"));
   }
 }

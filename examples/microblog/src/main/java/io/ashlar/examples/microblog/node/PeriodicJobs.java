@@ -22,7 +22,7 @@ record PeriodicJobs(Services services, Shards shards, Events events) implements 
     for (long round = 1; ; round++) {
       attempt("count the trends", services.trends()::refresh);
       for (String shard : shards.names()) {
-        attempt("fill the gaps of " + shard, () -> events.fillGaps(shard));
+        attempt("replay the lost events of " + shard, () -> events.replayLostEvents(shard));
       }
       if (round % COLLECTION.dividedBy(PERIOD) == 0) {
         attempt("collect images", () -> services.images().collect(Instant.now().minus(COLLECTION)));

@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.inbox.Inbox;
+import io.ashlar.messaging.inbox.StoppedPartition;
 import io.ashlar.messaging.metrics.MessagingMetrics;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.retry.Backoff;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +62,11 @@ public final class Events implements AutoCloseable {
 
   private Outbox openOutbox(String shard) {
     topicsOf(shard).forEach(topic -> bus.createTopic(topic, PARTITIONS));
-    // An instance sends its own events immediately. It polls for those of a dead instance.
+    // One instance at a time relays a topic, and it polls for the events of the others.
     return Outbox.builder(shards.pool(shard), bus)
         .name(shard)
         .tracing(telemetry.messaging())
-        .pollInterval(Duration.ofSeconds(1))
+        .pollInterval(Duration.ofMillis(200))
         .build();
   }
 
@@ -96,14 +98,28 @@ public final class Events implements AutoCloseable {
         .maxAttempts(Integer.MAX_VALUE)
         .backoff(Backoff.equalJitter(Duration.ofMillis(200), Duration.ofSeconds(3)))
         .pollInterval(Duration.ofSeconds(1))
+        // Longer than the outbox and the broker keep an event, so that a replay repeats nothing.
+        .retention(Duration.ofDays(30))
         .shutdownTimeout(Duration.ofSeconds(2))
         .tracing(telemetry.messaging())
         .build(Event.class, (connection, message) -> handler.handle(message.payload()));
   }
 
-  /** Sends the events again that the broker has lost, for example in a power loss. */
-  public void fillGaps(String shard) {
-    inboxes(shard).forEach(inbox -> inbox.gaps().forEach(outbox(shard)::resend));
+  /**
+   * Replays a topic if the broker has lost events of it, for example in a power loss. It is not
+   * known how old the lost events are, so the outbox sends all that it retains, and the inbox drops
+   * the duplicates.
+   */
+  public void replayLostEvents(String shard) {
+    List<Inbox> ofShard = inboxes(shard);
+    for (int i = 0; i < ofShard.size(); i++) {
+      Inbox inbox = ofShard.get(i);
+      List<StoppedPartition> stopped = inbox.stoppedPartitions();
+      if (!stopped.isEmpty()) {
+        outbox(shard).replay(topicsOf(shard).get(i), Instant.EPOCH);
+        stopped.forEach(partition -> inbox.resume(partition.partition()));
+      }
+    }
   }
 
   /** {@return the lag of all instances together; queries the shard and the broker} */

@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.messaging.inbox.Inbox;
+import io.ashlar.messaging.inbox.InboxBuilder;
+import io.ashlar.messaging.inbox.StoppedPartition;
+import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
@@ -14,13 +18,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What every {@link Bus} promises. */
-public abstract class BusContract {
+public abstract class BusContractTest {
   @RegisterExtension protected final Fixture test = new Fixture();
   protected final String topic = Fixture.unique("topic");
   protected final String group = Fixture.unique("group");
@@ -49,6 +55,15 @@ public abstract class BusContract {
       assertThat(received).hasSizeGreaterThanOrEqualTo(count);
     });
     return received;
+  }
+
+  protected static void awaitStop(Inbox inbox, String reason) {
+    eventually(() ->
+        assertThat(inbox.stoppedPartitions())
+            .extracting(StoppedPartition::reason)
+            .singleElement()
+            .asString()
+            .contains(reason));
   }
 
   protected Subscription subscribe(String group) {
@@ -179,5 +194,99 @@ public abstract class BusContract {
 
     assertThatIllegalStateException().isThrownBy(() -> subscription.poll(Duration.ZERO));
     assertThatIllegalStateException().isThrownBy(() -> bus().send(topic, List.of()));
+  }
+
+  @Test
+  void suspendedRelayCannotAppendAStaleMessage() {
+    bus().createTopic(topic, 1);
+    CompletableFuture<Void> suspended = new CompletableFuture<>();
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    CompletableFuture<Void> finished = new CompletableFuture<>();
+    Sender suspending =
+        new Sender() {
+          @Override
+          public void send(String target, List<Envelope> envelopes) {
+            throw new AssertionError("a relay must send in a session");
+          }
+
+          @Override
+          public Session openSession(String target, UUID writerId) {
+            Session session = test.own(bus().openSession(target, writerId));
+            return envelopes -> {
+              suspended.complete(null);
+              resumed.join();
+              try {
+                session.send(envelopes);
+              } finally {
+                finished.complete(null);
+              }
+            };
+          }
+        };
+    Outbox zombie = test.outbox(suspending);
+    test.own(() -> resumed.complete(null));
+    test.transaction(connection -> zombie.send(connection, topic, "key", "1"));
+    eventually(() -> assertThat(suspended).isDone());
+
+    test.run("UPDATE ashlar_outbox_lease SET token = NULL, leased_until = now()");
+    Outbox successor =
+        test.own(Outbox.builder(test.database(), bus()).lease(Duration.ofHours(1)).build());
+    test.transaction(connection -> successor.send(connection, topic, "key", "2"));
+    eventually(() -> assertThat(successor.backlog().messages()).isZero());
+    resumed.complete(null);
+    eventually(() -> assertThat(finished).isDone());
+    bus().send(topic, List.of(envelope("key", 3)));
+
+    assertThat(numbers(receive(subscribe(group), 3))).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void inboxCatchesUpAfterAFailoverAndAfterARestore() {
+    bus().createTopic(topic, 1);
+    InboxBuilder builder = Inbox.builder(test.database(), bus(), topic, group);
+    Inbox inbox = test.own(builder.build(String.class, Fixture::record));
+    bus().send(topic, numbered(0, 2));
+    eventually(() -> assertThat(test.effects()).hasSize(2));
+    Runnable restore = test.backUp("ashlar_inbox_position", "ashlar_inbox_seen", "effects");
+    bus().send(topic, numbered(2, 4));
+    eventually(() -> assertThat(inbox.lag()).isZero());
+
+    restore.run();
+    eventually(() -> assertThat(test.effects()).containsExactly("0", "1", "2", "3"));
+
+    inbox.close();
+    restore.run();
+    test.own(builder.pollInterval(Duration.ofDays(1)).build(String.class, Fixture::record));
+    eventually(() -> assertThat(test.effects()).containsExactly("0", "1", "2", "3"));
+
+    // This inbox does not poll its database, so the next message must reveal the failover.
+    restore.run();
+    bus().send(topic, numbered(4, 5));
+    eventually(() -> assertThat(test.effects()).containsExactly("0", "1", "2", "3", "4"));
+  }
+
+  @Test
+  void positionBeyondTheEndStopsOnlyItsPartition() {
+    bus().createTopic(topic, 2);
+    Inbox inbox =
+        test.own(
+            Inbox.builder(test.database(), bus(), topic, group)
+                .build(String.class, Fixture::record));
+    eventually(() -> assertThat(test.column("TABLE ashlar_inbox_position")).hasSize(2));
+
+    test.run(
+        "UPDATE ashlar_inbox_position SET next_offset = 99, scanned_offset = 99 WHERE partition = 1");
+    eventually(() ->
+        assertThat(inbox.stoppedPartitions())
+            .extracting(StoppedPartition::partition)
+            .containsExactly(1));
+    bus().send(topic, numbered(0, 20));
+
+    eventually(() -> assertThat(test.effects()).hasSizeBetween(1, 19));
+    assertThat(inbox.backlog().stopped()).isEqualTo(1);
+    assertThat(inbox.describe()).contains("truncat", "Inbox.resume");
+    assertThat(inbox.resume(0)).isFalse();
+    assertThat(inbox.resume(1)).isTrue();
+    eventually(() -> assertThat(test.effects()).hasSize(20).doesNotHaveDuplicates());
   }
 }

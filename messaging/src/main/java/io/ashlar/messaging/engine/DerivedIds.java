@@ -1,0 +1,45 @@
+package io.ashlar.messaging.engine;
+
+import io.ashlar.messaging.format.MessageIds;
+import java.sql.Connection;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Supplies the ids of the messages that a handler sends. When the handler runs again after a
+ * database restore, it sends the same ids, so downstream inboxes drop the repeated messages.
+ *
+ * <p>Only sends in the handler's own transaction count. A separate transaction can commit although
+ * the attempt fails, and the next attempt must not reuse its id for a different message.
+ */
+public final class DerivedIds {
+  private static final ThreadLocal<DerivedIds> CURRENT = new ThreadLocal<>();
+
+  private final String cause;
+  private final Loan loan;
+  private int sends;
+
+  private DerivedIds(String cause, Loan loan) {
+    this.cause = cause;
+    this.loan = loan;
+  }
+
+  /** Begins a handler call in this thread. The cause identifies the group and the message. */
+  public static void begin(String cause, Loan loan) {
+    CURRENT.set(new DerivedIds(cause, loan));
+  }
+
+  public static void end() {
+    CURRENT.remove();
+  }
+
+  /** Returns the next id, or empty unless this thread runs a handler in the given transaction. */
+  public static Optional<UUID> next(Connection connection) {
+    DerivedIds current = CURRENT.get();
+    if (current == null
+        || !Database.on(connection, "identify the transaction", current.loan::isSameTransaction)) {
+      return Optional.empty();
+    }
+    return Optional.of(MessageIds.derive(current.cause + "/" + current.sends++));
+  }
+}

@@ -1,0 +1,119 @@
+package io.ashlar.messaging.inbox;
+
+import static io.ashlar.messaging.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.Fixture;
+import io.ashlar.messaging.outbox.Outbox;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Which records are duplicates of each other, and which are not. */
+class MessageIdentityTest {
+  @RegisterExtension final Fixture test = new Fixture();
+
+  private Inbox recording(String topic) {
+    return test.own(
+        Inbox.builder(test.database(), test.bus(), topic, "warehouse")
+            .build(String.class, Fixture::record));
+  }
+
+  /** Kafka Streams copies the headers of a record to all records that it derives from it. */
+  @Test
+  void recordsDerivedFromOneMessageAreAllHandled() {
+    List<Envelope> sent = new CopyOnWriteArrayList<>();
+    test.send(test.outbox((topic, envelopes) -> sent.addAll(envelopes)), "a cart");
+    eventually(() -> assertThat(sent).isNotEmpty());
+    Map<String, String> inherited = sent.get(0).headers();
+    Map<String, String> withOwnId = new HashMap<>(inherited);
+    withOwnId.put(Envelope.ID, "line-3");
+
+    test.bus()
+        .send(
+            "lines",
+            List.of(
+                line(inherited, "book"),
+                line(withOwnId, "lamp"),
+                line(withOwnId, "lamp"),
+                line(inherited, "pen")));
+    recording("lines");
+
+    eventually(() -> assertThat(test.effects()).containsExactly("book", "lamp", "pen"));
+  }
+
+  private static Envelope line(Map<String, String> headers, String item) {
+    return new Envelope("a", headers, item.getBytes(UTF_8));
+  }
+
+  @Test
+  void handlerThatRunsAgainAfterARestoreHasNoSecondEffectDownstream() {
+    Outbox outbox = test.outbox(test.bus());
+    Inbox downstream = recording("invoices");
+    test.own(
+        test.inbox()
+            .build(
+                String.class,
+                (connection, message) -> {
+                  outbox.send(connection, "invoices", "a", "invoice");
+                  outbox.send(connection, "invoices", "a", "receipt");
+                }));
+    test.send(outbox, "a1");
+    eventually(() -> assertThat(test.effects()).hasSize(2));
+
+    String ofBilling = " WHERE inbox = (SELECT inbox FROM ashlar_inbox WHERE topic = 'orders');";
+    test.run(
+        "DELETE FROM ashlar_inbox_position"
+            + ofBilling
+            + "DELETE FROM ashlar_inbox_seen"
+            + ofBilling);
+
+    eventually(() -> assertThat(downstream.stats().duplicates()).isEqualTo(2));
+    assertThat(test.effects()).containsExactly("invoice", "receipt");
+  }
+
+  @Test
+  void sendInASeparateTransactionDoesNotTakeTheIdOfALaterAttempt() {
+    Outbox outbox = test.outbox(test.bus());
+    recording("invoices");
+    test.own(
+        test.inbox()
+            .build(
+                String.class,
+                (connection, message) -> {
+                  if (message.attempt() == 1) {
+                    test.transaction(separate -> outbox.send(separate, "invoices", "a", "delayed"));
+                    throw new IOException("the first attempt fails");
+                  }
+                  outbox.send(connection, "invoices", "a", "invoice");
+                }));
+
+    test.send(outbox, "a1");
+
+    eventually(() -> assertThat(test.effects()).containsExactly("delayed", "invoice"));
+  }
+
+  @Test
+  void restoredOutboxRepeatsNoEffect() {
+    Inbox inbox = recording("orders");
+    Outbox writer = test.own(Outbox.builder(test.database(), test.bus()).withoutRelay().build());
+    test.send(writer, "a1");
+    Runnable restore = test.backUp("ashlar_outbox", "ashlar_outbox_batch", "ashlar_outbox_lease");
+    try (Outbox relay = test.outbox(test.bus())) {
+      test.send(relay, "a2");
+      eventually(() -> assertThat(test.effects()).hasSize(2));
+    }
+
+    restore.run();
+    test.send(test.outbox(test.bus()), "a3");
+
+    eventually(() -> assertThat(test.effects()).containsExactly("a1", "a2", "a3"));
+    eventually(() -> assertThat(inbox.stats().duplicates()).isEqualTo(1));
+  }
+}
