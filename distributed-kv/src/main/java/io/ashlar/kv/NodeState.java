@@ -12,8 +12,8 @@ public enum NodeState {
   SERVING,
 
   /**
-   * The node cannot write to its disk, has found a corrupt file, or differs from its cluster in
-   * having a directory.
+   * The node cannot write to its disk, has found a corrupt file or forked metadata, or differs from
+   * its cluster in having a directory.
    */
   FAILED,
 

@@ -44,6 +44,12 @@ public final class Controller {
 
     void adopt(Topology topology);
 
+    /** Returns the random id of this run of the node. */
+    long run();
+
+    /** Returns whether the node has stopped taking part in its cluster. */
+    boolean isFenced();
+
     /** Runs a task as a turn of the event loop. */
     void execute(Runnable task);
   }
@@ -161,7 +167,7 @@ public final class Controller {
 
   private @Nullable RaftNode leadingMember() {
     RaftNode member = group.member(environment.topology());
-    return member != null && member.status().isLeader() ? member : null;
+    return member != null && member.status().isLeader() && !environment.isFenced() ? member : null;
   }
 
   /** Proposes the next topology, if one is due. */
@@ -173,7 +179,7 @@ public final class Controller {
     } else if (!isProposing && (topology.founders().isEmpty() || doAllFollow(topology))) {
       TopologyBuilder draft = topology.exists() ? next(member, topology) : first();
       if (draft != null && draft.isChanged()) {
-        propose(member, draft.build());
+        propose(member, draft.proposedBy(environment.run()).build());
       }
     }
   }

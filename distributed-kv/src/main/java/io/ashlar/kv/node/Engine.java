@@ -86,6 +86,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
 
   // The following are confined to the event loop.
   private boolean isTicking;
+  private @Nullable String fork;
   private boolean isInTurn;
   private @Nullable Future<?> heartbeats;
 
@@ -229,7 +230,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     links.updateUnsent();
     links.judge(now);
     ClusterTime time = coordinator.time();
-    peers.conflict().ifPresent(this::failAll);
+    conflict().ifPresent(this::failAll);
     requests.tick(now);
     if (server != null) {
       server.tick(time);
@@ -264,7 +265,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   }
 
   private void beginSubmitted() {
-    Optional<String> conflict = peers.conflict();
+    Optional<String> conflict = conflict();
     for (int i = 0; i < CALLS_PER_TURN; i++) {
       Operation<?> next = submitted.poll();
       if (next == null) {
@@ -318,6 +319,13 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   @Override
   public void adopt(Topology next) {
     Topology last = topology;
+    // Nodes in memory have no operator to choose a side, so they follow the newer one.
+    if (next.isForkOf(last) && (server == null || last.hasDirectories())) {
+      stopAtFork();
+    }
+    if (fork != null) {
+      return;
+    }
     boolean isSameCluster = !last.exists() || last.clusterId() == next.clusterId();
     // The peers of a client reach another cluster only if it was told to follow a replacement.
     if (isSameCluster ? !next.isNewerThan(last) : server != null || !next.exists()) {
@@ -338,6 +346,25 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       server.adopted(next, encoded);
     }
     coordinator.adopt(next);
+  }
+
+  /** The other side may use our bucket ids for other buckets, so no data may be exchanged. */
+  private void stopAtFork() {
+    String reason =
+        "has found that the cluster's metadata was rolled back, by a restored directory or a recovery: "
+            + (server == null
+                ? "create a new client"
+                : "see \"The metadata has forked\" in operations.md");
+    fork = settings.name() + " " + reason;
+    if (server != null) {
+      server.fence(reason);
+    }
+    failAll(fork);
+  }
+
+  /** Returns why no call can succeed, if that is so. */
+  private Optional<String> conflict() {
+    return fork != null ? Optional.of(fork) : peers.conflict();
   }
 
   private void advertise() {
@@ -420,6 +447,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   @Override
   public void received(Neighbor from, Lane lane, long epoch, ByteInput batch) {
     beginTurn();
+    if (fork != null && lane != Lane.CONTROL) {
+      return;
+    }
     if (lane == Lane.COORDINATOR) {
       coordinator.receive(from, batch);
     } else if (lane == Lane.CONTROL) {

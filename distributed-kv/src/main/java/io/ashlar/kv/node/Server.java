@@ -187,15 +187,32 @@ public final class Server implements Controller.Environment {
 
   /** Returns whether this node can take part in a cluster. If not, it fails. */
   boolean fits(Topology topology) {
-    if (topology.hasDirectories() != (disk != null) && mismatch == null) {
-      mismatch =
+    if (topology.hasDirectories() != (disk != null)) {
+      fence(
           (disk == null
                   ? "has no directory, but its cluster keeps data on disk"
                   : "has a directory, but its cluster was founded without")
-              + ": start it as before. To change that, back the cluster up and restore it into a new one";
-      LOG.atError().addKeyValue("name", settings.name()).log("{} {}", settings.name(), mismatch);
+              + ": start it as before. To change that, back the cluster up and restore it into a new one");
     }
-    return mismatch == null;
+    return !isFenced();
+  }
+
+  /** Fails this node until it is restarted. It keeps its data, and adopts no further topology. */
+  void fence(String reason) {
+    if (mismatch == null) {
+      mismatch = reason;
+      LOG.atError().addKeyValue("name", settings.name()).log("{} {}", settings.name(), reason);
+    }
+  }
+
+  @Override
+  public boolean isFenced() {
+    return mismatch != null;
+  }
+
+  @Override
+  public long run() {
+    return run;
   }
 
   /** The engine has adopted a topology. */

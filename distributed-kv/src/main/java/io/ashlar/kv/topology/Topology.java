@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param layout the epoch in which partitions last began or ceased to move
  * @param lastId the last id of a member or a bucket
  * @param tables the replicas of each partition, by the replication factor of the buckets
+ * @param lineage the proposers of this version and of the earlier ones
  */
 public record Topology(
     long clusterId,
@@ -39,15 +40,29 @@ public record Topology(
     int lastId,
     List<Member> members,
     List<BucketDefinition> buckets,
-    SortedMap<Integer, List<ReplicaSet>> tables) {
+    SortedMap<Integer, List<ReplicaSet>> tables,
+    Lineage lineage) {
   /** Of a node or a client that has not heard of its cluster yet. */
   public static final Topology NONE =
-      new Topology(0, 0, List.of(), 0, 0, 0, 1, false, 0, List.of(), List.of(), new TreeMap<>());
+      new Topology(
+          0,
+          0,
+          List.of(),
+          0,
+          0,
+          0,
+          1,
+          false,
+          0,
+          List.of(),
+          List.of(),
+          new TreeMap<>(),
+          Lineage.EMPTY);
 
   /** The greatest number of voters in the metadata group. */
   public static final int MAX_VOTERS = 5;
 
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
 
   public boolean exists() {
     return version != 0;
@@ -55,6 +70,12 @@ public record Topology(
 
   public boolean isNewerThan(Topology other) {
     return version != other.version ? version > other.version : generation > other.generation;
+  }
+
+  /** Returns whether both belong to one cluster, and yet neither descends from the other. */
+  public boolean isForkOf(Topology other) {
+    return clusterId == other.clusterId
+        && lineage.contradicts(other.lineage, Math.min(version, other.version));
   }
 
   public @Nullable Member member(String name) {
@@ -116,6 +137,7 @@ public record Topology(
       out.writeVarint(replicas);
       Fields.writeList(out, table, set -> writeSet(out, set));
     });
+    lineage.write(out);
     return out.toByteArray();
   }
 
@@ -155,7 +177,8 @@ public record Topology(
         Fields.readInt(in),
         Fields.readList(in, () -> readMember(in)),
         Fields.readList(in, () -> BucketDefinition.read(in)),
-        readTables(in));
+        readTables(in),
+        Lineage.read(in));
   }
 
   private static Member readMember(ByteInput in) {

@@ -42,6 +42,7 @@ public final class TopologyBuilder {
   private final SortedMap<String, Member> members = new TreeMap<>();
   private final SortedMap<String, BucketDefinition> buckets = new TreeMap<>();
   private final SortedMap<Integer, List<ReplicaSet>> tables;
+  private Lineage lineage;
   private int lastId;
   private boolean isChanged;
   private boolean hasNewEpoch;
@@ -52,6 +53,7 @@ public final class TopologyBuilder {
     base.members().forEach(member -> members.put(member.name(), member));
     base.buckets().forEach(bucket -> buckets.put(bucket.name(), bucket));
     tables = new TreeMap<>(base.tables());
+    lineage = base.lineage();
     lastId = base.lastId();
   }
 
@@ -77,7 +79,8 @@ public final class TopologyBuilder {
                 members.size(),
                 members,
                 List.of(),
-                new TreeMap<>()));
+                new TreeMap<>(),
+                Lineage.EMPTY));
     draft.isChanged = true;
     return draft;
   }
@@ -94,6 +97,12 @@ public final class TopologyBuilder {
   /** Makes this the first topology that a new generation of the group commits. */
   public TopologyBuilder confirm() {
     isChanged = true;
+    return this;
+  }
+
+  /** Records the run id of the process that proposes this topology. */
+  public TopologyBuilder proposedBy(long run) {
+    lineage = base.lineage().append(base.version() + 1, run);
     return this;
   }
 
@@ -119,7 +128,8 @@ public final class TopologyBuilder {
         lastId,
         List.copyOf(members.values()),
         List.copyOf(buckets.values()),
-        tables);
+        tables,
+        lineage);
   }
 
   private void put(Member member) {
