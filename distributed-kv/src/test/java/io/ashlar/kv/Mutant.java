@@ -105,9 +105,12 @@ enum Mutant {
   KEEPS_THE_SIBLINGS_THAT_WERE_READ(
       simulated(0, "was replaced"), "replica/CallServer", "known.merge(0, context, 0)", "known"),
   CHECKS_THE_EPOCH_ONLY_WHEN_A_PULL_STARTS(
-      scripted(
-          BucketStorage.OS_BUFFERED,
-          Scripts::lostDiskDuringAJoinLosesNoKey,
+      new Check(
+          variant ->
+              Scripts.run(
+                  BucketStorage.OS_BUFFERED,
+                  scripts -> scripts.lostDiskDuringAJoinLosesNoKey(variant)),
+          Scripts.DISK_LOSS_VARIANTS,
           "values of the new replica"),
       "replica/AntiEntropy",
       "return response.number == pull.report.incarnation();\n  }\n\n"

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.topology.Request;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
@@ -291,7 +292,11 @@ class ScriptedFaultsTest {
   /** The new replica once finished its pulls against the empty node, and adopted the old floors. */
   @Test
   void lostDiskDuringAJoinLosesNoKey() {
-    Scripts.run(BucketStorage.OS_BUFFERED, Scripts::lostDiskDuringAJoinLosesNoKey);
+    IntStream.range(0, Tier.select(1, Scripts.DISK_LOSS_VARIANTS, Scripts.DISK_LOSS_VARIANTS))
+        .forEach(variant ->
+            Scripts.run(
+                BucketStorage.OS_BUFFERED,
+                scripts -> scripts.lostDiskDuringAJoinLosesNoKey(variant)));
   }
 
   @Test

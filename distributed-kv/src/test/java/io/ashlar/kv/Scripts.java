@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Scripts {
   static final int PARTITIONS = 4;
+  static final int DISK_LOSS_VARIANTS = 12;
 
   final Simulation simulation;
   final SimulatedNodes nodes;
@@ -187,6 +188,10 @@ final class Scripts {
 
   /** The first read sees a write in progress on one replica. The second one asks the two others. */
   void readAfterAReadSeesNoOlderValue() {
+    // The client connects first, because waiting for its silent seed would use up a read's timeout.
+    nodes.add(SimulatedNodes.CLIENT, nodes.founders);
+    simulation.network().partition(List.of(SimulatedNodes.CLIENT), List.of("n2"));
+    runFor(2_000);
     put("n0", "k", "old");
     runFor(100);
     Stream.of("n1", "n2").forEach(name -> simulation.network().conditions(name, "n0", delay(20)));
@@ -196,8 +201,6 @@ final class Scripts {
         .forEach(name -> simulation.network().conditions("n0", name, delay(2_000)));
     runFor(20);
     simulation.network().conditions("n1", "n0", delay(1));
-    nodes.add(SimulatedNodes.CLIENT, nodes.founders);
-    simulation.network().partition(List.of(SimulatedNodes.CLIENT), List.of("n2"));
     runFor(100);
     simulation.network().conditions(SimulatedNodes.CLIENT, "n1", delay(100));
 
@@ -353,19 +356,24 @@ final class Scripts {
     assertThat(shard.tree.root()).as("the root after two changes").isNotEqualTo(root);
   }
 
-  /** A source returns empty while throttled pulls from it are in progress. */
-  void lostDiskDuringAJoinLosesNoKey() {
+  /**
+   * A source returns empty while throttled pulls from it are in progress. Only a pull that waits
+   * for its turn during the whole restart meets the empty node, so callers try each source at
+   * several moments.
+   */
+  void lostDiskDuringAJoinLosesNoKey(int variant) {
     putAll("n0", 0, 200, "v".repeat(10_000));
     IntStream.range(0, 30)
         .forEach(key -> call("n0", at -> at.linear().deleteAsync("other " + key)));
     nodes.await("the purge", () -> nodes.tombstones() == 0);
     slowDownRepairs();
     beginReplacement();
-    runFor(500);
+    runFor(500 + 1_300 * (variant / 3));
 
-    stop("n1", CrashKind.DISK_LOSS);
-    start("n1");
-    nodes.await("n1 serves", nodes::areHealthy);
+    String source = "n" + variant % 3;
+    stop(source, CrashKind.DISK_LOSS);
+    start(source);
+    nodes.await(source + " serves", nodes::areHealthy);
     runFor(20_000);
 
     assertThat(nodes.server("n3").shards().stream().mapToLong(Shard::values).sum())
