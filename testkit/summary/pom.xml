@@ -18,6 +18,7 @@
   <description>Ends the build with the skipped tests and the totals. Not published.</description>
 
   <properties>
+    <ashlar.skipJavadoc>true</ashlar.skipJavadoc>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Nothing runs on the class path of this module, so its versions need not converge. -->

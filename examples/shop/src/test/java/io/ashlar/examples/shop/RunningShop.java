@@ -27,6 +27,8 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
@@ -58,7 +60,13 @@ public final class RunningShop implements AutoCloseable {
   private final ApiContract contract;
 
   /** Gives all tests of the JVM the same shop. Each test has its own customers and products. */
-  static final class Shared implements ParameterResolver {
+  static final class Shared implements BeforeAllCallback, ParameterResolver {
+    /** Skips the tests here, because JUnit reports an abort in a resolver as an error. */
+    @Override
+    public void beforeAll(ExtensionContext test) {
+      RedisServer.missing().ifPresent(Assumptions::abort);
+    }
+
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext test) {
       return parameter.getParameter().getType() == RunningShop.class;
