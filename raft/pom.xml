@@ -83,10 +83,10 @@
               </includes>
               <excludes>
                 <exclude>**/*Test*.class</exclude>
-                <exclude>**/Lab*.class</exclude>
+                <exclude>**/ScenarioCluster*.class</exclude>
                 <exclude>**/MapClients*.class</exclude>
                 <exclude>**/Mutant*.class</exclude>
-                <exclude>**/Tally*.class</exclude>
+                <exclude>**/ChecksumStateMachine*.class</exclude>
               </excludes>
             </configuration>
           </execution>

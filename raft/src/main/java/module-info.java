@@ -1,5 +1,5 @@
 /**
- * Leader election and replicated state machines by the Raft consensus algorithm.
+ * Leader election and replicated state machines using the Raft consensus algorithm.
  *
  * <p>Begin with {@link io.ashlar.raft.RaftNode}. {@link io.ashlar.raft.core} is the algorithm
  * alone, without I/O, threads or clocks. Micrometer is optional.

@@ -16,8 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The Java types of the commands and results of a {@link TypedStateMachine}.
  *
- * <p>Each command and result carries the description of its type, so another release matches fields
- * and enum constants by name. That costs roughly the length of all their names. Thread-safe.
+ * <p>Each encoded command and result includes a description of its type, so that another release of
+ * the application can match fields and enum constants by name. The overhead is roughly the total
+ * length of those names. Thread-safe.
  *
  * @param <C> the type of commands, usually a sealed interface of records
  * @param <R> the type of results

@@ -3,7 +3,7 @@ package io.ashlar.raft;
 import java.io.IOException;
 
 /**
- * A state machine that keeps its state on disk, so that a start need not restore a snapshot or
+ * A state machine that keeps its state on disk, so that a restart need not restore a snapshot or
  * apply earlier commands again.
  *
  * <p>It stores the index of each command atomically with the command's effect. It need not fsync:
@@ -11,9 +11,9 @@ import java.io.IOException;
  * Its {@link #snapshot} includes that index, and {@link #restore} replaces state and index
  * atomically.
  *
- * <p>The member rebuilds its sessions from the log, so a retried command is still applied once. The
- * results of commands that it skips are gone: such a retry ends in an {@link
- * UnknownOutcomeException}.
+ * <p>The member rebuilds its sessions from the log, so a retried command is still applied once.
+ * However, the results of commands that were not replayed are lost, so retrying one of them fails
+ * with an {@link UnknownOutcomeException}.
  */
 public interface DurableStateMachine extends StateMachine {
   /**

@@ -6,18 +6,18 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * A resource that only the newest leader can use.
  *
- * <p>A process that was suspended, for example by a long garbage collection, still believes that it
- * leads when it wakes up, while another one has taken over. No election protocol can prevent this:
- * between the check and the use of a resource any amount of time can pass. Therefore each
- * leadership has a fencing token, and the resource rejects a token that is smaller than one it has
- * already seen.
+ * <p>A process that was suspended, for example by a long garbage collection, may wake up believing
+ * that it is still the leader although another member has taken over. No election protocol can
+ * prevent this: between the check and the use of a resource any amount of time can pass. Therefore
+ * each leadership has a fencing token, and the resource rejects a token that is smaller than one it
+ * has already seen.
  *
- * <p>This class belongs where the resource is, for example into the server that all leaders write
- * to. It keeps the newest token in memory. A resource that outlives its process must store the
- * token together with its data, as in {@code UPDATE report SET text = ?, token = ? WHERE token <=
- * ?}.
+ * <p>Use this class in the process that owns the resource, for example in the server that all
+ * leaders write to. It keeps the newest token in memory. A resource that outlives its process must
+ * store the token together with its data, as in {@code UPDATE report SET text = ?, token = ? WHERE
+ * token <= ?}.
  *
- * <p>Thread-safe: calls take turns.
+ * <p>Thread-safe: calls are serialized by a lock.
  *
  * @param <T> the resource
  */
@@ -35,7 +35,7 @@ public final class FencedResource<T> {
   /**
    * Guards a resource.
    *
-   * @param resource is used only through the returned object
+   * @param resource the resource to guard; from now on, access it only through the returned object
    * @param <T> the resource
    * @return the guarded resource, which accepts any token above 0
    */
@@ -44,11 +44,11 @@ public final class FencedResource<T> {
   }
 
   /**
-   * Uses the resource.
+   * Runs an action on the resource, unless the fencing token is stale.
    *
    * @param token the token from {@link LeaderTask#run} or {@link Leadership#token}
-   * @param call uses the resource
-   * @param <X> the exception of the call
+   * @param call the action, which runs under this object's lock
+   * @param <X> the exception that the action can throw
    * @throws StaleTokenException if the resource was used with a greater token before. The call was
    *     not made
    * @throws X if the call throws it
@@ -67,7 +67,7 @@ public final class FencedResource<T> {
   }
 
   /**
-   * One use of a resource.
+   * An action on a resource.
    *
    * @param <T> the resource
    * @param <X> the exception that it can throw

@@ -10,13 +10,13 @@ import java.util.List;
  * @param name its name
  * @param address its {@code host:port}
  * @param id its incarnation, which changes when it loses its directory; 0 before it has connected
- * @param role its part in the group
+ * @param role its role in the group
  * @param isConnected whether the observing member can send to it
  * @param lag the number of the leader's entries that it lacks; 0 unless the leader is the observer
  */
 public record GroupMember(
     String name, String address, int id, Role role, boolean isConnected, long lag) {
-  /** The part of a member in its group. */
+  /** The role of a member in its group. */
   public enum Role {
     /** The voter that leads. */
     LEADER,

@@ -1,6 +1,6 @@
 package io.ashlar.raft;
 
-/** Work that exactly one member of a cluster does. See {@link Leadership#lead}. */
+/** A task that runs only on the cluster's leader. See {@link Leadership#lead}. */
 @FunctionalInterface
 public interface LeaderTask {
   /**
@@ -8,8 +8,8 @@ public interface LeaderTask {
    *
    * @param token the fencing token of this leadership, greater than all earlier ones
    * @throws InterruptedException if this member no longer leads
-   * @throws Exception if the task fails. The exception is logged, and the task begins again a
-   *     second later, if this member still leads
+   * @throws Exception if the task fails. The exception is logged, and the task restarts a second
+   *     later if this member still leads
    */
   void run(long token) throws Exception;
 }

@@ -7,11 +7,11 @@ import java.util.function.LongConsumer;
 /**
  * Reports when this member becomes the leader of its cluster and when it stops being one.
  *
- * <p>Each leadership has a fencing token, the term of the election. Tokens increase from one
- * leadership to the next, over all members. A member learns of the end of its leadership a moment
- * after another one can have taken over, or much later if its process was suspended. Therefore a
- * leader passes its token on to whatever it changes, and that rejects smaller tokens, as {@link
- * FencedResource} does.
+ * <p>Each period of leadership has a fencing token, which is the term of its election. Every new
+ * leader gets a greater token than all earlier leaders. A member may learn that it has lost the
+ * leadership only after another member has taken over, and much later if its process was suspended.
+ * A leader should therefore pass its token to every resource that it changes, and the resource
+ * should reject stale tokens, as {@link FencedResource} does.
  *
  * <p>A leadership is reported once a majority has confirmed it and the {@link StateMachine} of this
  * member has applied all earlier commands. Thread-safe.
@@ -20,22 +20,23 @@ public interface Leadership {
   /**
    * Returns the fencing token if this member leads.
    *
-   * @return the token, or nothing if another member leads or none does
+   * @return the token, or empty if another member leads or none does
    */
   OptionalLong token();
 
   /**
-   * Returns the leader that this member knows. It can have been replaced since.
+   * Returns the leader as last known to this member. That leader may have been replaced since.
    *
-   * @return the name of a member, or nothing if this member knows no leader
+   * @return the name of a member, or empty if this member knows no leader
    */
   Optional<String> leader();
 
   /**
-   * Adds a listener. If this member leads already, the listener is called soon.
+   * Adds a listener that is called when this member becomes the leader. If it is already the
+   * leader, the listener is called shortly after being added.
    *
-   * @param listener gets the fencing token. Listeners run in one thread, one after the other, so
-   *     that a slow one delays the others
+   * @param listener receives the fencing token. Listeners run sequentially on one thread, so a slow
+   *     listener delays the others
    * @return this object
    */
   Leadership onGained(LongConsumer listener);
@@ -49,11 +50,12 @@ public interface Leadership {
   Leadership onLost(LongConsumer listener);
 
   /**
-   * Runs a task whenever this member leads, in a thread of its own. The thread is interrupted when
-   * the leadership ends. A task that has not returned by the next leadership delays its next run.
+   * Runs a task on a dedicated thread whenever this member is the leader. The thread is interrupted
+   * when the leadership ends. If the member is elected again before the task has returned, the next
+   * run waits for the previous one.
    *
-   * @param task runs until it is interrupted. If it throws earlier, it begins again a second later.
-   *     If it returns, it runs again with the next leadership
+   * @param task should run until it is interrupted. If it throws earlier, it restarts a second
+   *     later. If it returns, it runs again the next time this member is elected
    * @return this object
    */
   Leadership lead(LeaderTask task);

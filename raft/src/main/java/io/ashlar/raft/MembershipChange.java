@@ -6,7 +6,7 @@ import io.ashlar.raft.wire.Change;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
-/** A change of a group, for {@link RaftClient#changeAsync}. Immutable. */
+/** A change to a group's members or leader, for {@link RaftClient#changeAsync}. Immutable. */
 public final class MembershipChange {
   private final Change change;
 
@@ -15,7 +15,7 @@ public final class MembershipChange {
   }
 
   /**
-   * {@return the addition of a voter, or the promotion of a learner}
+   * {@return a change that adds a voter or promotes a learner}
    *
    * @param member as {@code name=host:port}
    */
@@ -24,7 +24,7 @@ public final class MembershipChange {
   }
 
   /**
-   * {@return the addition of a member that receives the log and never votes}
+   * {@return a change that adds a learner, which receives the log and never votes}
    *
    * @param member as {@code name=host:port}
    */
@@ -33,7 +33,7 @@ public final class MembershipChange {
   }
 
   /**
-   * {@return the exchange of a voter for a new member}
+   * {@return a change that replaces a voter with a new member}
    *
    * @param name the voter that leaves
    * @param member as {@code name=host:port}
@@ -55,7 +55,7 @@ public final class MembershipChange {
   }
 
   /**
-   * {@return the removal of a member}
+   * {@return a change that removes a member}
    *
    * @param name the member
    */
@@ -64,9 +64,9 @@ public final class MembershipChange {
   }
 
   /**
-   * {@return a transfer of the leadership}
+   * {@return a change that transfers the leadership}
    *
-   * @param name the voter that is to lead
+   * @param name the voter that should become the leader
    */
   public static MembershipChange transferLeadership(String name) {
     return of(Change.Type.TRANSFER, name);

@@ -1,6 +1,6 @@
 package io.ashlar.raft;
 
-/** No leader has served a call in time. The call had no effect and can be retried. */
+/** Thrown when no leader served a call in time. The call had no effect and can be retried. */
 public final class NoLeaderException extends RaftException {
   private static final long serialVersionUID = 1;
 

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param lastIndex the index of the last entry in its log
  * @param commitIndex the index of the last entry that it knows to be committed
  * @param appliedIndex the index of the last entry that its state machine has applied
- * @param isVoter whether the committed membership counts its vote. False while it joins or heals
+ * @param isVoter whether the committed membership counts its vote. False while it is joining or
+ *     recovering from the loss of its data
  * @param clusterId the random id of its group, 0 before it belongs to one
  */
 public record NodeStatus(

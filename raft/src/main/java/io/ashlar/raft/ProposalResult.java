@@ -3,7 +3,8 @@ package io.ashlar.raft;
 import java.util.Optional;
 
 /**
- * The outcome of a proposed command. Only {@link Unknown} leaves a doubt.
+ * The outcome of a proposed command. Only {@link Unknown} leaves open whether the command is
+ * applied.
  *
  * <pre>{@code
  * ProposalResult result = node.propose(command).join();
@@ -21,10 +22,10 @@ public sealed interface ProposalResult {
   }
 
   /**
-   * A majority has stored the command, and the leader has applied it. Other members, also the one
-   * that has proposed it, follow soon. {@link RaftNode#read} waits for that.
+   * A majority has stored the command, and the leader has applied it. The other members, including
+   * the one that proposed it, apply it shortly afterwards. {@link RaftNode#read} waits for that.
    *
-   * @param index the place of the command in the replicated log
+   * @param index the position of the command in the replicated log
    * @param result the result of {@link StateMachine#apply}
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -45,7 +46,8 @@ public sealed interface ProposalResult {
   record Dropped(String reason) implements ProposalResult {}
 
   /**
-   * The leader has not stored the command, because it is malformed or above the group's version.
+   * The leader did not store the command, because it is malformed or requires a newer state machine
+   * version than the group supports.
    *
    * @param reason from {@link StateMachine#versionOf}
    */

@@ -26,13 +26,13 @@ import java.util.concurrent.CompletableFuture;
  * <p>Every call waits for a leader and is retried until the client's timeout or the current {@link
  * Deadline}. It then fails with a {@link NoLeaderException} if it had no effect, and otherwise with
  * an {@link UnknownOutcomeException}. A request that the group rejects fails with an {@link
- * IllegalArgumentException}. Beyond 64 MiB of open requests, calls fail with a {@link
- * CallRejectedException}. Commands, queries and results have at most 8 MiB inside a member, and
- * 1,000,000 bytes outside.
+ * IllegalArgumentException}. While more than 64 MiB of requests are in flight, new calls fail with
+ * a {@link CallRejectedException}. Commands, queries and results are limited to 8 MiB for a
+ * member's own client, and to 1,000,000 bytes for a client outside the group.
  *
- * <p>Thread-safe. Futures complete in a thread of the client, where stages may block. Blocking
- * methods throw a {@link CallAbandonedException} if their thread is interrupted, and an {@link
- * IllegalStateException} in the thread of the state machine.
+ * <p>Thread-safe. Futures complete on one of the client's threads, where dependent stages may
+ * block. Blocking methods throw a {@link CallAbandonedException} if their thread is interrupted,
+ * and an {@link IllegalStateException} if they are called on the state machine thread.
  */
 public final class RaftClient implements AutoCloseable {
   static {
@@ -67,7 +67,7 @@ public final class RaftClient implements AutoCloseable {
   }
 
   /**
-   * Applies a command exactly once, although it is retried. Commands of one client are applied in
+   * Applies a command exactly once, even if it is retried. Commands of one client are applied in
    * the order of the calls.
    *
    * @param command at least one byte
@@ -91,7 +91,7 @@ public final class RaftClient implements AutoCloseable {
   /**
    * Applies a command of a {@link TypedStateMachine} exactly once.
    *
-   * @param types those of the state machine
+   * @param types the state machine's command and result types
    * @param command the command
    * @param <C> the type of commands
    * @param <R> the type of results
@@ -104,7 +104,7 @@ public final class RaftClient implements AutoCloseable {
   /**
    * {@return a future of {@link #call(CommandTypes, Object)}}
    *
-   * @param types those of the state machine
+   * @param types the state machine's command and result types
    * @param command the command
    * @param <C> the type of commands
    * @param <R> the type of results
@@ -128,7 +128,7 @@ public final class RaftClient implements AutoCloseable {
   /**
    * Runs a linearizable query of a {@link TypedStateMachine}, which writes nothing to the log.
    *
-   * @param types those of the state machine
+   * @param types the state machine's command and result types
    * @param query the query
    * @param <C> the type of commands and queries
    * @param <R> the type of results
@@ -150,7 +150,7 @@ public final class RaftClient implements AutoCloseable {
   /**
    * {@return a future of {@link #query(CommandTypes, Object)}}
    *
-   * @param types those of the state machine
+   * @param types the state machine's command and result types
    * @param query the query
    * @param <C> the type of commands and queries
    * @param <R> the type of results
@@ -174,7 +174,8 @@ public final class RaftClient implements AutoCloseable {
   /**
    * Adds a voter. It joins as a learner, and is promoted once it has caught up.
    *
-   * @param member as {@code name=host:port}; start it with an empty directory, before or after
+   * @param member as {@code name=host:port}; start it with an empty directory, before or after this
+   *     call
    * @see #changeAsync
    */
   public void add(String member) {
@@ -182,7 +183,8 @@ public final class RaftClient implements AutoCloseable {
   }
 
   /**
-   * Removes a member, or cancels its addition. A leader hands over after it has removed itself.
+   * Removes a member, or cancels its addition. A leader that removes itself then transfers the
+   * leadership.
    *
    * @param name the member
    * @throws IllegalArgumentException if there is no such member, or the remaining voters would have
@@ -193,7 +195,7 @@ public final class RaftClient implements AutoCloseable {
   }
 
   /**
-   * Exchanges a voter for a new member in one step, once the new one has caught up.
+   * Replaces a voter with a new member in one step, once the new member has caught up.
    *
    * @param name the voter that leaves, which may be down
    * @param member as for {@link #add}
@@ -234,7 +236,8 @@ public final class RaftClient implements AutoCloseable {
 
   /**
    * Writes a backup while the group runs. It contains every command that was acknowledged before
-   * this call. {@link RaftRecovery#restore} reads it. Needs the permission of {@link #changeAsync}.
+   * this call. {@link RaftRecovery#restore} reads it. Requires the same permission as {@link
+   * #changeAsync}.
    *
    * @param file is created or replaced atomically, after its checksums were verified. Only its
    *     owner can read it
@@ -246,14 +249,14 @@ public final class RaftClient implements AutoCloseable {
     return Backup.write(caller, file);
   }
 
-  /** {@return the connections and who leads, for people} */
+  /** {@return a human-readable description of the connections and the current leader} */
   public String describe() {
     return caller.describe();
   }
 
   /**
-   * Waits up to two seconds for open commands, and disconnects. Has no effect on the client of a
-   * member, which ends with that member. Idempotent.
+   * Waits up to two seconds for in-flight commands, and disconnects. Has no effect on a member's
+   * own client, which is closed together with the member. Idempotent.
    */
   @Override
   public void close() {

@@ -14,7 +14,10 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a {@link RaftClient} outside the group. All have defaults. Not thread-safe. */
+/**
+ * Builds a {@link RaftClient} that runs outside the group. All options have defaults. Not
+ * thread-safe.
+ */
 public final class RaftClientBuilder {
   private final PeersBuilder peers;
   private Duration timeout = Duration.ofSeconds(10);
@@ -52,7 +55,7 @@ public final class RaftClientBuilder {
   /**
    * Sets the transport, for example a simulated one. Default: TCP with the cluster's TLS.
    *
-   * @param transport has one thread; stays open
+   * @param transport a single-threaded transport, which the client does not close
    * @return this builder
    */
   public RaftClientBuilder transport(Transport transport) {
@@ -74,7 +77,7 @@ public final class RaftClientBuilder {
   /**
    * Sets the executor that completes futures. Default: daemon threads of the client.
    *
-   * @param executor is never shut down here
+   * @param executor the executor, which the client never shuts down
    * @return this builder
    */
   public RaftClientBuilder executor(Executor executor) {
@@ -83,9 +86,9 @@ public final class RaftClientBuilder {
   }
 
   /**
-   * Sets the source of randomness for the back-off. Default: one with a random seed.
+   * Sets the source of randomness for retry backoff. Default: one with a random seed.
    *
-   * @param random differs for each client
+   * @param random a generator that is seeded differently for each client
    * @return this builder
    */
   public RaftClientBuilder random(RandomGenerator random) {

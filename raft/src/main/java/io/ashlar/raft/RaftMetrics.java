@@ -16,7 +16,7 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a member as Micrometer meters.
+ * Publishes a member's state as Micrometer meters.
  *
  * <pre>{@code
  * new RaftMetrics(node).bindTo(registry);
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   it</td></tr>
  *   <tr><td>{@code members.reached}</td><td>members that this one can send to, including
  *   itself</td></tr>
- *   <tr><td>{@code voter}</td><td>1 if this member votes; 0 while it joins or heals</td></tr>
+ *   <tr><td>{@code voter}</td><td>1 if this member votes; 0 while it joins or recovers</td></tr>
  *   <tr><td>{@code failed}</td><td>1 if this member has stopped after a failure</td></tr>
  *   <tr><td>{@code follower.lag}</td><td>with the tag {@code member}: the entries that it lacks;
  *   0 unless this member leads</td></tr>

@@ -26,9 +26,9 @@ import java.util.function.Supplier;
  * node.leadership().lead(token -> job.run(token));
  * }</pre>
  *
- * <p>The cluster works while more than half of the members run and reach each other. All members of
- * a new cluster must meet once before the first election. A member that returns with an empty or
- * corrupt directory heals by itself.
+ * <p>The cluster is available while a majority of its members are running and can reach each other.
+ * A new cluster holds its first election only after all members have connected. A member that
+ * restarts with an empty or corrupt directory automatically recovers its state from the others.
  *
  * <p>Thread-safe.
  */
@@ -57,13 +57,14 @@ public final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Returns the builder of a member with connections of its own.
+   * Returns a builder for a member that opens its own connections.
    *
-   * <p>Three members tolerate the failure of one, five that of two. After the first election, the
-   * replicated membership counts, and {@link #client} changes it. The configured addresses take
-   * precedence over the replicated ones.
+   * <p>Three members tolerate one failure, and five tolerate two. After the first election, the
+   * replicated membership replaces the configured member list; use {@link #client} to change it.
+   * The configured addresses take precedence over the replicated ones.
    *
-   * @param cluster has a directory, whose subdirectory {@code raft} holds the votes and the log
+   * @param cluster the members and this node. Votes and the log are stored in the subdirectory
+   *     {@code raft} of its directory
    * @return a builder whose options all have defaults
    */
   public static RaftNodeBuilder builder(Cluster cluster) {
@@ -73,7 +74,8 @@ public final class RaftNode implements AutoCloseable {
   /**
    * Returns the builder of a member that shares its port and its event loop with other modules.
    *
-   * @param peers their cluster has a directory; they stay open
+   * @param peers the shared connections, which the member does not close. Their cluster provides
+   *     the directory
    * @return a builder whose options all have defaults
    */
   public static RaftNodeBuilder builder(Peers peers) {
@@ -90,7 +92,7 @@ public final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Returns the part that reports who leads.
+   * Returns the object that reports leadership changes.
    *
    * @return the same object each time
    */
@@ -123,7 +125,7 @@ public final class RaftNode implements AutoCloseable {
   /**
    * Adds a listener for the {@link #failure} of this member, for example one that ends the process.
    *
-   * @param listener is called once, also if the member has failed already
+   * @param listener is called once, even if the member has already failed
    * @return this member
    */
   public RaftNode onFailure(Consumer<? super Throwable> listener) {
@@ -136,8 +138,8 @@ public final class RaftNode implements AutoCloseable {
    * waits for a leader, and retries while the command certainly had no effect. {@link
    * RaftClient#call(byte[])} also retries after an unknown outcome.
    *
-   * @param command from one byte to 8 MiB, which must not be modified any more
-   * @return is completed with the outcome, usually in the thread of the state machine, so further
+   * @param command from one byte to 8 MiB, which must not be modified afterwards
+   * @return a future of the outcome. It usually completes on the state machine thread, so dependent
    *     stages must not block. The outcome is unknown after the {@linkplain RaftNodeBuilder#timeout
    *     timeout} or the current {@link Deadline}. The future fails only if the node is closed, or
    *     with an {@link IllegalArgumentException} if the command is empty or too long
@@ -147,11 +149,11 @@ public final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Runs a query that sees every command that was committed before this call, on whichever member.
-   * Works on followers, too. Costs a message to a majority, shared by all queries of a moment, and
-   * nothing is written.
+   * Runs a linearizable query, which sees every command committed before this call through any
+   * member. It works on followers, too. It writes nothing to the log, and costs one round trip to a
+   * majority, which concurrent queries share.
    *
-   * @param query reads the state machine, in its thread, and must not block
+   * @param query reads the state machine. It runs on the state machine thread and must not block
    * @param <T> the type of the response
    * @return the response. Fails with a {@link NoLeaderException} if no leader confirms the read
    *     within the {@linkplain RaftNodeBuilder#timeout timeout} or the current {@link Deadline}; or
@@ -162,8 +164,8 @@ public final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Makes a snapshot of this member's state, so that the log before it can be deleted. The member
-   * also does this by itself, see {@link RaftNodeBuilder#maxLogBytes}.
+   * Takes a snapshot of this member's state, so that the log before it can be deleted. The member
+   * also does this automatically; see {@link RaftNodeBuilder#maxLogBytes}.
    *
    * @return the last entry that the snapshot covers, once it is durable. Fails with an {@link
    *     UnsupportedOperationException} if the state machine has no snapshots
@@ -183,9 +185,9 @@ public final class RaftNode implements AutoCloseable {
 
   /**
    * Returns why this member has stopped. It stops if its disk or its state machine fails, or if its
-   * {@link Peers} or their transport are closed, and must be restarted then.
+   * {@link Peers} or their transport are closed, and must then be restarted.
    *
-   * @return the failure, or nothing while the member works
+   * @return the failure, or empty if the member has not failed
    */
   public Optional<Throwable> failure() {
     return Optional.ofNullable(runtime.failure());
@@ -193,9 +195,9 @@ public final class RaftNode implements AutoCloseable {
 
   /**
    * Explains the state of this member in a few lines: who leads or why there is no leader, and
-   * which members are reached.
+   * which members are reachable.
    *
-   * @return a text for people
+   * @return a human-readable description
    */
   public String describe() {
     return runtime.describe();
@@ -206,10 +208,11 @@ public final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Stops this member until its next start. A leader first hands over to another voter, and open
-   * commands complete. This and the waits for the leader's task and for the disk take a few seconds
-   * at most; commands that are still open then have an unknown outcome. Any thread can call it, but
-   * the event loop and the thread of the state machine skip the handover. Idempotent.
+   * Stops this member without removing it from the group. A leader first lets in-flight commands
+   * complete and transfers the leadership to another voter. Together with waiting for the leader
+   * task and the disk, this takes at most a few seconds. Commands still in flight after that have
+   * an unknown outcome. Any thread may call this method, but a call from the event loop or the
+   * state machine thread skips the leadership transfer. Idempotent.
    */
   @Override
   public void close() {

@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a {@link RaftNode}. All have defaults. Not thread-safe. */
+/** Builds a {@link RaftNode}. All options have defaults. Not thread-safe. */
 public final class RaftNodeBuilder {
 
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(15);
@@ -52,11 +52,12 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Sets the state that the members replicate. Default: none, which is enough to elect a leader. A
-   * group without a state commits plain proposals without any effect, and rejects calls.
+   * Sets the state machine that the members replicate. Default: none, which is enough to elect a
+   * leader. A group without a state machine commits plain proposals without any effect, and rejects
+   * calls.
    *
-   * @param stateMachine applies the commands on this member. A new object for each node, because a
-   *     start applies the log again
+   * @param stateMachine applies the commands on this member. Use a new instance for each node that
+   *     you build, because the node replays its log at startup
    * @return this builder
    */
   public RaftNodeBuilder stateMachine(StateMachine stateMachine) {
@@ -65,10 +66,10 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Sets after how many bytes of commands this member makes a snapshot, so that it can delete them.
-   * Default: 64 MiB, and at most a sixteenth of the maximum heap. These commands are in memory,
-   * too. If the last snapshot is larger, the log may grow to its size, but at most to four times
-   * this value.
+   * Sets the log size at which this member takes a snapshot and deletes the commands that it
+   * covers. The log is also held in memory. Default: 64 MiB or a sixteenth of the maximum heap,
+   * whichever is smaller. If the last snapshot is larger than this limit, the log may grow to the
+   * snapshot's size, up to four times the limit.
    *
    * @param bytes at least 1
    * @return this builder
@@ -82,10 +83,11 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Sets how long the members wait for a silent leader before they elect another one. Each waits
-   * between one and two times as long. Default: 1 second, which outlasts a slow fsync or a garbage
-   * collection. The death of a leader's process is noticed immediately. Use at least ten times the
-   * round-trip time, and more than the longest command is on its way: a leader is silent meanwhile.
+   * Sets how long the members wait for a silent leader before they elect another one. Each member
+   * waits a random time between one and two timeouts. Default: 1 second, which outlasts a slow
+   * fsync or a garbage collection. The death of a leader's process is noticed immediately. Use at
+   * least ten times the round-trip time, and more than the time needed to transmit the largest
+   * command, because followers receive no heartbeats during that transmission.
    *
    * @param timeout from 15 milliseconds to a minute, the same for all members
    * @return this builder
@@ -113,10 +115,12 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Sets the members of a new group. Default: all members of the cluster. Other nodes wait until
-   * they are {@linkplain RaftClient#add added}. Has no effect once this member belongs to a group.
+   * Sets the initial members of a new group. Default: all members of the cluster. Other nodes wait
+   * until they are {@linkplain RaftClient#add added}. Has no effect once this member belongs to a
+   * group.
    *
-   * @param names the same on all founders; none if this member must never found a group
+   * @param names the founders' names, which must be the same on all founders. Pass no names if this
+   *     member must never bootstrap a group
    * @return this builder
    * @throws IllegalArgumentException if the cluster has no such member. Shared connections may gain
    *     members later, so their names are not checked
@@ -138,7 +142,8 @@ public final class RaftNodeBuilder {
    *
    * @param name the same on all members; as for {@link Cluster#requireName}
    * @return this builder
-   * @throws IllegalStateException if the member has connections of its own, or a name already
+   * @throws IllegalStateException if the member has connections of its own, or if the group is
+   *     already named
    */
   public RaftNodeBuilder group(String name) {
     if (peers == null || !group.isEmpty()) {
@@ -154,10 +159,11 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Keeps the log in memory only. Each start is then a new incarnation that gets the state from the
-   * others, so the state is lost if a majority is down at once. In a rolling restart, wait for
-   * {@link NodeStatus#isVoter}. Snapshots are files in the cluster's directory, or in a temporary
-   * one.
+   * Keeps the log in memory only. After each restart, the member rejoins as a new incarnation and
+   * copies the state from the others, so the state is lost if a majority is down at the same time.
+   * In a rolling restart, wait for {@link NodeStatus#isVoter} before stopping the next member.
+   * Snapshots are still written to the cluster's directory, or to a temporary directory if it has
+   * none.
    *
    * @return this builder
    */
@@ -179,12 +185,12 @@ public final class RaftNodeBuilder {
 
   /**
    * Sets the certificates of outside clients that may change the membership and make backups from
-   * other machines. Default: none, so that needs loopback.
+   * other machines. Default: none, so these operations require a loopback connection.
    *
-   * @param names their common names or DNS names
+   * @param names the common names or DNS names in the certificates
    * @return this builder
-   * @throws IllegalStateException if the member shares its connections, whose builder has this
-   *     option
+   * @throws IllegalStateException if the member shares its connections; set the option on their
+   *     builder instead
    */
   public RaftNodeBuilder administrators(String... names) {
     if (peers != null) {
@@ -197,7 +203,8 @@ public final class RaftNodeBuilder {
   /**
    * Sets the transport, for example a simulated one. Default: TCP with the cluster's TLS.
    *
-   * @param transport has one thread, which becomes the event loop of the node; stays open
+   * @param transport a single-threaded transport, whose thread becomes the node's event loop. The
+   *     node does not close it
    * @return this builder
    * @throws IllegalStateException if the member shares its connections, which have a transport
    */
@@ -212,7 +219,7 @@ public final class RaftNodeBuilder {
   /**
    * Sets the time source for timeouts and leases. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker returns monotonic nanoseconds from any origin
    * @return this builder
    */
   public RaftNodeBuilder ticker(LongSupplier ticker) {
@@ -221,11 +228,11 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Sets the source of threads. Default: daemon threads of the node's own.
+   * Sets the executors for background work. By default, the node starts its own daemon threads.
    *
    * @param executors is called with {@code disk}, {@code state}, {@code snapshots}, {@code
    *     listeners} and {@code callbacks}, and returns an executor that runs one task at a time, in
-   *     order. It is never shut down here
+   *     order. The node never shuts these executors down
    * @return this builder
    */
   public RaftNodeBuilder executors(Function<String, Executor> executors) {
@@ -237,7 +244,7 @@ public final class RaftNodeBuilder {
    * Sets the source of randomness for election timeouts and for the identity of a new member.
    * Default: one with a random seed.
    *
-   * @param random differs between the members
+   * @param random a generator that is seeded differently on each member
    * @return this builder
    */
   public RaftNodeBuilder random(RandomGenerator random) {
@@ -251,13 +258,14 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Builds a node. It looks for the other members from now on.
+   * Builds and starts a node, which connects to the other members in the background.
    *
    * @return a new node
-   * @throws IllegalArgumentException if the cluster has no directory or more than 99 members, or
-   *     the transport has several threads
+   * @throws IllegalArgumentException if the cluster describes a client, has more than 99 members,
+   *     or has no directory although the log is on disk; if a named group is set to serve clients;
+   *     or if the transport has several threads
    * @throws io.ashlar.storage.log.StorageException if the directory is in use or belongs to another
-   *     member, or if it is corrupt and there is no other member to heal from
+   *     member, or if it is corrupt and there is no other member to recover from
    * @throws IllegalStateException if the directory is empty and the cluster lists only this member,
    *     unless {@link Cluster#withBootstrap} or {@link #founders} allows a new group
    * @throws java.io.UncheckedIOException if the port is in use

@@ -1,8 +1,8 @@
 package io.ashlar.raft;
 
 /**
- * The session of a client has expired before its command got a response. The command may have been
- * executed or not, and was certainly not executed twice.
+ * Thrown when a client's session expires before its command gets a response. The command may or may
+ * not have been executed, but it was not executed twice.
  */
 public final class SessionExpiredException extends RaftException {
   private static final long serialVersionUID = 1;

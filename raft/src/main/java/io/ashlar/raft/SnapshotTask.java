@@ -2,7 +2,7 @@ package io.ashlar.raft;
 
 import java.io.IOException;
 
-/** The part of a snapshot that takes long. See {@link StateMachine#snapshot}. */
+/** The slow part of a snapshot, which runs in the background. See {@link StateMachine#snapshot}. */
 @FunctionalInterface
 public interface SnapshotTask {
   /**

@@ -2,7 +2,10 @@ package io.ashlar.raft;
 
 import io.ashlar.resilience.Outcome;
 
-/** A {@link FencedResource} has rejected a caller that was replaced by another one. */
+/**
+ * Thrown when a {@link FencedResource} rejects a call because it has already seen a greater fencing
+ * token.
+ */
 public final class StaleTokenException extends RaftException {
   private static final long serialVersionUID = 1;
 

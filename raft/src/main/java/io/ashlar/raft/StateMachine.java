@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  * The state that all members replicate.
  *
  * <p>Each member applies the same commands in the same order. So the state must depend on nothing
- * else: no clock, no randomness, no iteration order of a hash table. A command that arrives is a
- * fact: if it is not valid, for example because an account has too little money, the result says
- * so, and all members return the same result.
+ * else: no clock, no randomness, no iteration order of a hash table. A committed command cannot be
+ * withdrawn. If it is invalid, for example because an account has insufficient funds, report that
+ * in the result instead of throwing an exception.
  *
  * <p>Unless it is a {@link DurableStateMachine}, a state begins empty with each start. The member
  * restores the newest snapshot and applies the commands after it again. Without {@link #snapshot},
- * it applies all commands that there ever were, and the log grows.
+ * it applies every command since the group was created, and the log grows without bound.
  *
- * <p>A state machine can be slower than those of the other members. About 64 MiB of commands can
- * wait for it. Its member takes further ones only as fast as it applies them.
+ * <p>One member's state machine may be slower than the others. Once about 64 MiB of commands are
+ * waiting for it, the member accepts new commands only as fast as it applies them.
  *
  * <p>Called by one thread at a time, except for {@link #versionOf}. A leader whose state machine
  * makes no progress for five seconds steps down.
@@ -29,10 +29,10 @@ public interface StateMachine {
   /**
    * Applies a command.
    *
-   * <p>An exception stops this member, because a state that has missed a command differs from that
-   * of the other members for good.
+   * <p>An exception stops this member, because a state that has missed a command would permanently
+   * diverge from the other replicas.
    *
-   * @param index the place of the command in the replicated log. It increases with each call
+   * @param index the position of the command in the replicated log. It increases with each call
    * @param command the bytes that were proposed. They must not be modified
    * @return the result for the caller that proposed the command, or null, which is the same as no
    *     bytes. It is used on that member only. A caller on a follower gets at most 8 MiB
@@ -40,12 +40,13 @@ public interface StateMachine {
   byte @Nullable [] apply(long index, byte[] command);
 
   /**
-   * Begins a snapshot of the present state. Called between two commands, which wait meanwhile.
-   * Therefore this method only captures the state, for example by copying a reference to an
-   * immutable map, and returns a task that writes it while commands continue.
+   * Begins a snapshot of the current state. No commands are applied while this method runs, so it
+   * should only capture the state, for example by copying a reference to an immutable map, and
+   * return a task that writes it while commands continue.
    *
    * @param folder an empty folder, for any files and folders
-   * @return writes the state to the folder, or null if this state machine has no snapshots
+   * @return a task that writes the state to the folder, or null if this state machine does not
+   *     support snapshots
    * @throws IOException if that fails. The snapshot is abandoned, and the member continues
    */
   default @Nullable SnapshotTask snapshot(Path folder) throws IOException {
@@ -53,7 +54,7 @@ public interface StateMachine {
   }
 
   /**
-   * Replaces the state by that of a snapshot, which this or another member has written.
+   * Replaces the state with the contents of a snapshot written by this or another member.
    *
    * @param folder the files of the snapshot, which must not be changed. They can be deleted after
    *     this call
@@ -78,8 +79,8 @@ public interface StateMachine {
    * Starts a query that may wait for a change of the state: a long poll.
    *
    * @param query the client's bytes
-   * @return is called now and, while it returns null, after further commands, for up to two
-   *     seconds. By default it calls {@link #query}
+   * @return a supplier of the result. The member calls it immediately, and again after new commands
+   *     for as long as it returns null, for up to two seconds. By default it calls {@link #query}
    */
   default Supplier<byte @Nullable []> poll(byte[] query) {
     return () -> Objects.requireNonNull(query(query), "the result of a query");
@@ -87,8 +88,8 @@ public interface StateMachine {
 
   /**
    * {@return the newest version of commands that this release understands; at least 1, the default}
-   * The group's version is the smallest one of its members, and never falls. A member whose release
-   * is older than the group's version stops.
+   * The group's version is the lowest version among its members, and never decreases. A member
+   * whose release is older than the group's version stops.
    */
   default int version() {
     return 1;
@@ -107,8 +108,8 @@ public interface StateMachine {
   }
 
   /**
-   * Ends whatever must not outlive a group, such as leases. Called after {@link #restore} if the
-   * snapshot comes from {@link RaftRecovery}.
+   * Discards state that must not outlive a group, such as leases. Called after {@link #restore} if
+   * the snapshot comes from {@link RaftRecovery}.
    *
    * @param index greater than all indexes and terms of the earlier group
    */

@@ -8,7 +8,7 @@ package io.ashlar.raft;
  * more than {@link #MAX_STEP_MILLIS}.
  */
 public interface TimedStateMachine extends StateMachine {
-  /** The largest step of the replicated time. A leader that was suspended counts no more. */
+  /** The largest step of the replicated time, even if the leader was suspended for longer. */
   long MAX_STEP_MILLIS = 500;
 
   /** {@return whether a timer is running} It must depend on the state alone. */

@@ -15,7 +15,7 @@ public abstract class TypedStateMachine<C, R> implements StateMachine {
   /**
    * Creates a state machine.
    *
-   * @param types the same as its clients use
+   * @param types the command and result types, which clients must use too
    */
   protected TypedStateMachine(CommandTypes<C, R> types) {
     this.types = Objects.requireNonNull(types, "types");

@@ -3,8 +3,8 @@ package io.ashlar.raft;
 import io.ashlar.resilience.Outcome;
 
 /**
- * A change got no result in time. It may take effect, now or later, but at most once. Read the
- * state before you repeat a change that is not idempotent.
+ * Thrown when a change gets no result in time. It may take effect, now or later, but at most once.
+ * Read the state before you retry a change that is not idempotent.
  */
 public final class UnknownOutcomeException extends RaftException {
   private static final long serialVersionUID = 1;

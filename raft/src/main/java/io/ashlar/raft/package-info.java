@@ -1,5 +1,5 @@
 /**
- * Leader election and replicated state machines by the Raft consensus algorithm.
+ * Leader election and replicated state machines using the Raft consensus algorithm.
  *
  * <p>A {@link io.ashlar.raft.RaftNode} is one member of a cluster, usually of three or five
  * processes. The members elect a leader, which {@link io.ashlar.raft.Leadership} reports, and

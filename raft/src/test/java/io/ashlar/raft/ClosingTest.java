@@ -45,7 +45,7 @@ class ClosingTest {
 
   /** An application that shuts down interrupts its threads, and they close their nodes then. */
   @Test
-  void interruptedThreadClosesANodeInOrder() {
+  void interruptedThreadClosesANodeCleanly() {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       CompletableFuture<String> task = taskOf(cluster.awaitLeader());
 
@@ -207,7 +207,7 @@ class ClosingTest {
   }
 
   @Test
-  void closedNodeTakesNoListeners() {
+  void closedNodeAcceptsNoListeners() {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       RaftNode node = cluster.node("alone");
       node.close();

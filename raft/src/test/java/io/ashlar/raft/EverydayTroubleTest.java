@@ -139,7 +139,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void leaderThatIsOutOfMemoryDoesNotBlameTheCommand() {
+  void outOfMemoryOnTheLeaderIsNotReportedAsAMalformedCommand() {
     StateMachine exhausted =
         new StateMachine() {
           @Override
@@ -159,7 +159,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void clientOfMembersThatServeNoClientsIsToldTheOption() {
+  void clientErrorNamesTheMissingServeClientsOption() {
     try (TestCluster cluster = TestCluster.started(directory, "alone");
         RaftClient client = RaftClient.connect(Cluster.ofClient(cluster.members()))) {
       await()
@@ -226,7 +226,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void interruptedTaskBeginsAgainWhileItsMemberLeads() throws InterruptedException {
+  void interruptedTaskRestartsWhileItsMemberLeads() throws InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       CountDownLatch runs = new CountDownLatch(2);
 
@@ -365,7 +365,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void chainedBranchesOfATransactionAddUp() {
+  void chainedTransactionBranchesAccumulateOperations() {
     VirtualGroup group = new VirtualGroup();
 
     group.result(
@@ -380,7 +380,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void fileThatIsNoBackupIsNamed() throws IOException {
+  void errorIdentifiesAFileThatIsNotABackup() throws IOException {
     Path file = Files.writeString(directory.resolve("notes"), "not a backup");
     Cluster alone =
         Cluster.of("alone", "alone=localhost:1").withBootstrap().withDirectory(directory);
@@ -390,7 +390,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void buildersRejectOptionsThatDoNotFit() {
+  void buildersRejectIncompatibleOptions() {
     Cluster member = Cluster.of("a", LocalMembers.members("a"));
 
     assertThatThrownBy(() -> RaftClient.connect(member))

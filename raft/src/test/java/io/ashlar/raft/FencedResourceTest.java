@@ -35,7 +35,7 @@ class FencedResourceTest {
   }
 
   @Test
-  void throwsWhatTheCallThrows() {
+  void propagatesTheExceptionOfTheAction() {
     FencedResource<String> resource = FencedResource.of("printer");
 
     assertThatThrownBy(() ->

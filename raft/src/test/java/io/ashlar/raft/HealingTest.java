@@ -89,7 +89,7 @@ class HealingTest {
   }
 
   @Test
-  void twoEmptiedMembersOfThreeFoundNoGroupAndSayWhatToDo() {
+  void twoWipedMembersOfThreeDoNotBootstrapAndExplainWhy() {
     group.restart("alpha", SnapshotStore::delete);
     group.restart("beta", SnapshotStore::delete);
     group.run(20_000);
@@ -119,7 +119,7 @@ class HealingTest {
 
   /** The leader hears only the twin, and the third member still hears the original. */
   @Test
-  void twinDoesNotEvictALivingMember() {
+  void duplicateProcessDoesNotEvictALiveMember() {
     String leader = group.leader();
     String name = group.followers().get(0);
     int id = group.id(name);

@@ -13,7 +13,7 @@ class RaftMetricsTest {
   @TempDir Path directory;
 
   @Test
-  void showsWhoLeadsAndHowFarEachMemberIs() {
+  void reportsTheLeaderAndEachMembersProgress() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     try (TestCluster cluster = TestCluster.started(directory, "alpha", "beta", "gamma")) {
       String leader = cluster.awaitLeader().name();
@@ -52,7 +52,7 @@ class RaftMetricsTest {
   }
 
   @Test
-  void metersOfAClosedMemberMakeWayForThoseOfItsSuccessor() {
+  void restartedMemberReplacesTheMetersOfTheClosedOne() {
     MeterRegistry registry = new SimpleMeterRegistry();
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       new RaftMetrics(cluster.awaitLeader()).bindTo(registry);

@@ -127,7 +127,7 @@ class RaftNodeTest {
 
   /** An event loop that served them all before it did anything else would never elect a leader. */
   @Test
-  void callersThatTryAgainWithoutAPauseDoNotPreventAnElection() {
+  void callersThatRetryWithoutBackoffDoNotPreventAnElection() {
     try (TestCluster cluster = new TestCluster(directory, "alpha", "beta", "gamma")) {
       List<CompletableFuture<ProposalResult>> results = new ArrayList<>();
       for (String name : List.of("alpha", "beta", "gamma")) {
@@ -170,7 +170,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void aSingleMemberLeadsItselfAndRemembersEverything() {
+  void singleMemberElectsItselfAndPersistsItsCommands() {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       cluster.write("kept");
       cluster.stop("alone");
@@ -182,7 +182,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void reportsTheBeginAndTheEndOfALeadership() {
+  void reportsGainingAndLosingLeadership() {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       RaftNode node = cluster.awaitLeader();
       long token = node.leadership().token().orElseThrow();
@@ -336,7 +336,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void theStoredMembersCountAfterTheFirstStart() {
+  void storedMembershipOverridesTheConfiguredOne() {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       cluster.write("kept");
       cluster.stop("alone");
@@ -421,7 +421,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void aClosedNodeTakesNoProposals() {
+  void closedNodeRejectsProposals() {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       RaftNode node = cluster.node("alone");
       node.close();
@@ -435,7 +435,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void stateMachineNeedsNoResults() {
+  void stateMachineMayReturnNull() {
     try (TestCluster cluster = new TestCluster(directory, "alpha", "beta", "gamma")) {
       for (String name : List.of("alpha", "beta", "gamma")) {
         cluster.start(name, options -> options.stateMachine((index, command) -> null));
@@ -455,7 +455,7 @@ class RaftNodeTest {
 
   /** Otherwise no member would do the work, although one leads. */
   @Test
-  void taskThatFailsBeginsAgainWhileItsMemberLeads() {
+  void failedTaskRestartsWhileItsMemberLeads() {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       List<Long> runs = Collections.synchronizedList(new ArrayList<>());
       CompletableFuture<Long> second = new CompletableFuture<>();

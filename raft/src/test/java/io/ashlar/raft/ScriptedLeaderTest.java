@@ -204,7 +204,7 @@ class ScriptedLeaderTest {
   }
 
   @Test
-  void followerPassesOnlySoManyCommandsToABusyLeader() {
+  void followerLimitsTheCommandsForwardedToABusyLeader() {
     List<CompletableFuture<ProposalResult>> results = new ArrayList<>();
     for (int i = 0; i < 9; i++) {
       results.add(alpha.propose(new byte[8 << 20])); // more than 64 MiB together
@@ -216,7 +216,7 @@ class ScriptedLeaderTest {
 
   /** The leader does not wait for it, so the entries would fill its memory. */
   @Test
-  void followerWithASlowStateMachineTakesNoFurtherEntriesForNow() throws Exception {
+  void followerWithASlowStateMachineAppliesBackpressure() throws Exception {
     CompletableFuture<Void> busy = new CompletableFuture<>();
     threads.get("state").execute(busy::join);
     byte[] command = new byte[8 << 20];
@@ -246,7 +246,7 @@ class ScriptedLeaderTest {
 
   /** While a long snapshot keeps the thread busy, a follower asks again every moment. */
   @Test
-  void repeatedQuestionsForAPieceGetOneResponse() throws Exception {
+  void duplicateSnapshotFetchesGetOneResponse() throws Exception {
     assertThat(result(alpha.snapshot())).isEqualTo(1);
     CompletableFuture<Void> busy = new CompletableFuture<>();
     threads.get("snapshots").execute(busy::join);

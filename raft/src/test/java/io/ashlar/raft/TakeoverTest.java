@@ -24,7 +24,7 @@ class TakeoverTest {
   private static final int SEEDS = 50;
 
   @Test
-  void clusterGoesOnWithinATenthOfASecondAfterItsLeaderWasKilled() {
+  void failoverTakesATenthOfASecondAfterTheLeaderIsKilled() {
     List<Duration> pauses = pauses(LinkConditions.ofDefaults());
 
     assertThat(pauses.get(SEEDS / 2)).isLessThan(Duration.ofMillis(100));

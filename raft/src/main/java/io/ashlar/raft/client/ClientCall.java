@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A request over all its attempts. Confined to the event loop, except for its result. */
+/**
+ * The state of one request across all its attempts. Confined to the event loop, except for its
+ * result.
+ */
 final class ClientCall implements Timeouts.Call {
   /** The memory of a call beside its bytes. */
   private static final int OVERHEAD_BYTES = 128;

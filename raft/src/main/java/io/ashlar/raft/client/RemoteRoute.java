@@ -52,7 +52,7 @@ public final class RemoteRoute implements Route {
   private final Caller caller;
   private final Channel channel;
   private final Future<?> checks;
-  private final Outstanding outstanding = new Outstanding(0);
+  private final PendingRequests outstanding = new PendingRequests(0);
   private final AtomicBoolean isDue = new AtomicBoolean();
   private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
   private final AtomicBoolean closing = new AtomicBoolean();

@@ -5,7 +5,7 @@ import io.ashlar.raft.wire.Request;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The way from a {@link Caller} to the group. Confined to the event loop. */
+/** Carries a {@link Caller}'s requests to the group. Confined to the event loop. */
 public interface Route {
   /** Returns whether a request could reach a leader now. */
   boolean isReady(Request.Kind kind);

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  * Sends commands until they are acknowledged, in their order (thesis, section 6.3).
  *
  * <p>Commands are numbered, and the group applies a number only after the one before it. After a
- * failed attempt, all open commands are sent again in order (go-back-N). A command whose caller has
- * given up is replaced by a void one, which only consumes its number.
+ * failed attempt, all unacknowledged commands are sent again in order (go-back-N). A command whose
+ * caller has given up is replaced by a no-op, which only consumes its sequence number.
  *
  * <p>A session is opened on demand and never renewed. If it has expired, the commands that
  * certainly had no effect move to a new one, and the others fail with an unknown outcome.

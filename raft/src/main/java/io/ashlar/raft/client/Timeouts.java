@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the calls that take too long, with one timer for all of them.
+ * Times out calls, using one timer for all of them.
  *
  * <p>Nearly all calls complete in time, so they are not ordered by deadline. They are appended to a
  * list, which is swept when it has doubled and when its earliest deadline has passed.

@@ -6,7 +6,7 @@ import java.util.List;
  * A leader sends entries, or none as a heartbeat (paper, section 5.3).
  *
  * <p>The entries follow the entry with {@code previousIndex} and {@code previousTerm}. A follower
- * without that entry rejects, which keeps all logs free of gaps and of entries that differ.
+ * without that entry rejects the request, which keeps logs free of gaps and conflicting entries.
  *
  * @param from the leader
  * @param to the follower
@@ -15,8 +15,8 @@ import java.util.List;
  * @param previousTerm the term of the entry at that index, 0 at index 0
  * @param entries consecutive entries; empty for a heartbeat
  * @param commitIndex the last entry that the leader knows to be committed
- * @param round rises from time to time, so that the leader knows which of its requests a response
- *     belongs to; a response confirms the reads of this round and all before (thesis, section 6.4)
+ * @param round a counter that the leader increments to match responses to requests; a response
+ *     confirms the reads of this round and all before (thesis, section 6.4)
  */
 public record AppendRequest(
     int from,

@@ -3,18 +3,21 @@ package io.ashlar.raft.core;
 /**
  * The settings of a core. All members of a cluster should use the same ones.
  *
- * <p>The defaults assume ticks of 10 milliseconds. The paper's rule for them (section 5.6): a
- * message takes much less time than an election timeout, and members fail much more rarely.
+ * <p>The defaults assume ticks of 10 milliseconds. The paper's timing requirement (section 5.6) is
+ * that message latency is much shorter than the election timeout, which in turn is much shorter
+ * than the time between failures.
  *
  * @param self the id of this member, positive
- * @param minElectionTicks the shortest time without a leader after which a member stands for
- *     election
- * @param maxElectionTicks the longest such time; members draw theirs at random (paper, section 5.2)
+ * @param minElectionTicks the minimum election timeout: how long a member waits for a leader before
+ *     it campaigns
+ * @param maxElectionTicks the maximum election timeout; each member picks a random timeout in this
+ *     range (paper, section 5.2)
  * @param heartbeatTicks the time between two heartbeats of a leader
  * @param maxDiskTicks the longest time that a leader waits for its own disk before it steps down
- * @param maxBatchBytes the largest sum of entries in one message; a single larger entry still fits
- * @param maxInflightEntries how many entries may be on their way to one follower
- * @param maxInflightBytes how many bytes may be on their way to one follower
+ * @param maxBatchBytes the maximum total size of the entries in one message; a single larger entry
+ *     is still sent
+ * @param maxInflightEntries how many entries may be in flight to one follower
+ * @param maxInflightBytes how many bytes may be in flight to one follower
  * @param maxUncommittedBytes how many bytes of proposals a leader accepts before the state machine
  *     has applied them
  */
@@ -65,9 +68,9 @@ public record CoreOptions(
   }
 
   /**
-   * {@return these settings with another shortest election timeout}
+   * {@return a copy with the given minimum election timeout}
    *
-   * @param ticks between the heartbeat interval and the longest timeout
+   * @param ticks between the heartbeat interval and the maximum timeout
    */
   public CoreOptions withMinElectionTicks(int ticks) {
     return new CoreOptions(
@@ -83,9 +86,9 @@ public record CoreOptions(
   }
 
   /**
-   * {@return these settings with another longest election timeout}
+   * {@return a copy with the given maximum election timeout}
    *
-   * @param ticks above the shortest timeout
+   * @param ticks above the minimum timeout
    */
   public CoreOptions withMaxElectionTicks(int ticks) {
     return new CoreOptions(
@@ -101,9 +104,9 @@ public record CoreOptions(
   }
 
   /**
-   * {@return these settings with another heartbeat interval}
+   * {@return a copy with the given heartbeat interval}
    *
-   * @param ticks at least 1, and below the shortest election timeout
+   * @param ticks at least 1, and below the minimum election timeout
    */
   public CoreOptions withHeartbeatTicks(int ticks) {
     return new CoreOptions(
@@ -119,7 +122,7 @@ public record CoreOptions(
   }
 
   /**
-   * {@return these settings with another size of the entries of one request}
+   * {@return a copy with the given limit on the size of the entries in one request}
    *
    * @param bytes at least 1
    */
@@ -137,7 +140,7 @@ public record CoreOptions(
   }
 
   /**
-   * {@return these settings with another number of entries in flight to one follower}
+   * {@return a copy with the given limit on the entries in flight to one follower}
    *
    * @param entries at least 1
    */
@@ -155,7 +158,7 @@ public record CoreOptions(
   }
 
   /**
-   * {@return these settings with another size of the entries in flight to one follower}
+   * {@return a copy with the given limit on the bytes in flight to one follower}
    *
    * @param bytes at least 1
    */
@@ -173,9 +176,9 @@ public record CoreOptions(
   }
 
   /**
-   * {@return these settings with another patience for the disk}
+   * {@return a copy with the given disk timeout}
    *
-   * @param ticks the longest time that a leader waits for its own disk
+   * @param ticks the longest time that a leader waits for its own disk; at least 1
    */
   public CoreOptions withMaxDiskTicks(int ticks) {
     return new CoreOptions(
@@ -191,7 +194,7 @@ public record CoreOptions(
   }
 
   /**
-   * {@return these settings with another limit for proposals}
+   * {@return a copy with the given limit on unapplied proposals}
    *
    * @param bytes how many bytes a leader accepts before the state machine has applied them
    */

@@ -3,7 +3,7 @@ package io.ashlar.raft.core;
 import java.util.List;
 
 /**
- * The state of a core at one moment, for people.
+ * The state of a core at one moment, for diagnostics.
  *
  * @param role the member's role
  * @param term its term

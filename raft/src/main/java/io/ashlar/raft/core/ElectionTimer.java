@@ -5,13 +5,13 @@ import java.util.random.RandomGenerator;
 /**
  * The time that a member waits for a leader before it stands for election.
  *
- * <p>Members draw their timeouts at random, so that one of them is usually the first and wins
- * before the others begin (paper, section 5.2). Members that were given equal sources of chance
- * still differ, because each adds its own share of the range.
+ * <p>Timeouts are randomized, so that one member usually wins before the others start campaigning
+ * (paper, section 5.2). Each member adds an offset derived from its id, which spreads the timeouts
+ * even if the random generators have the same seed.
  *
- * <p>Only three events restart the timer: a message of the present leader, a vote given to another
- * member, and a candidacy of this member (paper, Figure 2). A rejected candidate must not restart
- * it. Otherwise a member that can never win could keep the others from trying.
+ * <p>Only three events restart the timer: a message from the current leader, a vote given to
+ * another member, and a candidacy of this member (paper, Figure 2). A rejected candidate must not
+ * restart it. Otherwise a member that can never win could keep the others from trying.
  *
  * <p>The timeout doubles with each term that ends without a leader, up to four times its length. An
  * election takes two fsyncs, one after the other, and would otherwise never succeed on slow disks.

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Elections {
   private final MemberState state;
-  private final Ballot ballot = new Ballot();
+  private final VoteTracker ballot = new VoteTracker();
   private final Runnable onElected;
   private boolean isEligible = true;
 

@@ -3,7 +3,7 @@ package io.ashlar.raft.core;
 import java.util.Arrays;
 
 /**
- * One place of the replicated log (paper, section 5.3).
+ * One entry in the replicated log (paper, section 5.3).
  *
  * <p>Index and term identify an entry: two members that hold an entry with the same index and term
  * hold the same command there, and the same entries before it. Section 5.3 calls this the Log

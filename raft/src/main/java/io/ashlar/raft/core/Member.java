@@ -11,7 +11,7 @@ package io.ashlar.raft.core;
  * @param replaces the name of the voter that leaves when this member is promoted, or empty
  */
 public record Member(int id, String name, String address, Status status, String replaces) {
-  /** The part that a member has in quorums. The order of the constants is part of the format. */
+  /** A member's role in quorums. The order of the constants is part of the format. */
   public enum Status {
     /** Votes, in both halves of a joint membership. */
     VOTER,

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The state of a member that does not depend on its role: the upper half of "State" in the paper's
  * Figure 2.
  *
- * <p>Term, vote and log survive a crash. So everything that another member could rely on leaves
- * only when the disk holds it, which {@link #send} and {@link #promise} decide.
+ * <p>Term, vote and log survive a crash. A message that another member could rely on is therefore
+ * sent only after the state behind it is durable. {@link #send} and {@link #promise} enforce this
+ * rule.
  */
 final class MemberState {
   final CoreOptions options;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The members of a group: the paper's "configuration" (section 6).
  *
- * <p>A membership is <i>joint</i> while voters come or go. Elections and commits then need a
- * majority of the old voters and a majority of the new ones.
+ * <p>A membership is <i>joint</i> while voters are being added or removed. Elections and commits
+ * then need a majority of the old voters and a majority of the new ones.
  *
  * @param clusterId distinguishes this group from earlier ones with the same names; 0 for none
  * @param version the version of the state machine that all members support
@@ -89,7 +89,7 @@ public record Membership(long clusterId, int version, List<Member> members) {
   }
 
   /**
-   * {@return whether some members are a majority of both halves}
+   * {@return whether the selected members form a majority of both halves}
    *
    * @param ids selects the members
    */

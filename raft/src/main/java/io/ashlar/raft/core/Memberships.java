@@ -4,7 +4,7 @@ import java.util.TreeMap;
 
 /**
  * The memberships in a log. The newest one is in effect as soon as it is appended, committed or not
- * (paper, section 6). Truncation therefore brings back the one before.
+ * (paper, section 6). Truncation therefore restores the previous membership.
  */
 final class Memberships {
   private final TreeMap<Long, Membership> byIndex = new TreeMap<>();

@@ -1,11 +1,11 @@
 package io.ashlar.raft.core;
 
 /**
- * A message between two members. It may be lost, late, doubled or overtaken by another.
+ * A message between two members. It may be lost, delayed, duplicated or reordered.
  *
  * <p>Members are identified by their {@linkplain Member#id ids}. Every message carries the term of
  * its sender, because terms are Raft's logical clock (paper, section 5.1): a member that sees a
- * newer term adopts it, and a member that receives an older one rejects.
+ * newer term adopts it, and a member that receives an older term rejects the message.
  */
 public sealed interface Message
     permits VoteRequest,
@@ -19,14 +19,14 @@ public sealed interface Message
   /**
    * Returns the sender.
    *
-   * @return a member, from 1 on
+   * @return a positive member id
    */
   int from();
 
   /**
    * Returns the receiver.
    *
-   * @return a member, from 1 on
+   * @return a positive member id
    */
   int to();
 

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The output that a turn has produced so far. */
+/** Collects the output of the current iteration. */
 final class Outbox {
   private List<Message> messages = new ArrayList<>();
   private List<Message> messagesAfterPersist = new ArrayList<>();

@@ -2,7 +2,7 @@ package io.ashlar.raft.core;
 
 /**
  * A leader's view of the log of one follower: {@code nextIndex} and {@code matchIndex} of the
- * paper's Figure 2, and what is on its way.
+ * paper's Figure 2, and the entries in flight.
  *
  * <p>A leader first has to find out where the follower's log ends. Until then it sends one request
  * at a time. Afterwards it sends without waiting for responses, as far as the window allows
@@ -12,8 +12,8 @@ package io.ashlar.raft.core;
  *
  * <p>One lost request makes the follower reject everything that was sent after it. Only the first
  * of these rejections counts: the others respond to requests of an earlier round. Otherwise each
- * would cause a new stream of entries, and a network that changes the order of messages would be
- * flooded. The window is small after a loss and doubles with each confirmation, as in TCP.
+ * would cause a new stream of entries, and a network that reorders messages would be flooded. The
+ * window is small after a loss and doubles with each acknowledgement, as in TCP.
  */
 final class PeerProgress {
   private enum Phase {

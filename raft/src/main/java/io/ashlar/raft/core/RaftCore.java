@@ -9,8 +9,8 @@ import java.util.random.RandomGenerator;
  * returns what has to be done.
  *
  * <p>A core has no clock, no thread, no disk and no network. Time passes when {@link #tick} is
- * called, chance comes from the given generator, and no decision depends on the order of a hash
- * table. So the same inputs give the same outputs on every JVM, and a simulation runs the very code
+ * called, randomness comes from the given generator, and no decision depends on the order of a hash
+ * table. So the same inputs give the same outputs on every JVM, and a simulation runs the same code
  * that runs in production. An engine uses it like this:
  *
  * <pre>{@code
@@ -39,7 +39,7 @@ public final class RaftCore {
 
   private final MemberState state;
   private final Elections elections;
-  private final Acceptance acceptance;
+  private final FollowerReplication acceptance;
   private final Replication replication;
   private final Reads reads;
 
@@ -56,7 +56,7 @@ public final class RaftCore {
   public RaftCore(
       CoreOptions options, Membership membership, StoredState stored, RandomGenerator random) {
     state = new MemberState(options, membership, stored, random);
-    acceptance = new Acceptance(state);
+    acceptance = new FollowerReplication(state);
     replication = new Replication(state);
     reads = new Reads(state, random);
     elections =
@@ -71,7 +71,7 @@ public final class RaftCore {
     }
   }
 
-  /** Counts a tick: the time that passes between two calls is the unit of all timeouts. */
+  /** Advances the logical clock by one tick. All timeouts are measured in ticks. */
   public void tick() {
     state.tick();
     reads.tick();
@@ -83,12 +83,12 @@ public final class RaftCore {
   }
 
   /**
-   * Handles a message of another member.
+   * Handles a message from another member.
    *
    * @param message as received, in any order and any number of times
    * @throws IllegalArgumentException if it is not from another member to this one
    * @throws IllegalStateException if it proves that a member has lost its vote or its log, so that
-   *     the cluster can no longer keep its promises
+   *     the cluster can no longer guarantee safety
    */
   public void step(Message message) {
     requirePeer(message.from());
@@ -186,7 +186,8 @@ public final class RaftCore {
    * Appends a membership (paper, section 6). If it is joint, the leader appends its new half as
    * soon as it is committed. A leader that is not in the new half then hands over.
    *
-   * @param next has the present voters as its old half, and at least one new voter
+   * @param next the new membership, which must have the current voters as its old half and at least
+   *     one voter in its new half
    * @return the index of the entry
    * @throws IllegalStateException unless {@link #canChangeMembership}
    * @throws IllegalArgumentException if the voters would change without a joint membership
@@ -245,7 +246,8 @@ public final class RaftCore {
 
   /**
    * Continues as a new incarnation, which has no vote until a leader adds it. A member whose disk
-   * was rolled back does this: its log is valid, but its old id has made promises that it lost.
+   * was rolled back does this: its log is valid, but it has forgotten votes and acknowledgements
+   * that it sent under its old id.
    *
    * @param id a positive number that no member has had
    */
@@ -367,8 +369,8 @@ public final class RaftCore {
   }
 
   /**
-   * Returns what has to be done since the last call. Call it once after a batch of inputs: entries
-   * of one batch share their messages and their write.
+   * Returns the work that has accumulated since the last call. Call it once after a batch of
+   * inputs: entries of one batch share their messages and their write.
    *
    * @return the output; the caller must carry it out
    */
@@ -423,7 +425,7 @@ public final class RaftCore {
   }
 
   /**
-   * Returns the state of this member, for people.
+   * Returns the state of this member, for diagnostics.
    *
    * @return a copy
    */

@@ -7,9 +7,9 @@ import java.util.RandomAccess;
 /**
  * The entries of a member that no snapshot covers, in memory (paper, section 5.3).
  *
- * <p>The log begins after an entry that is no longer stored, of which index and term are still
- * known: the last one of a snapshot, or index 0 with term 0. Entries lie in a ring whose length is
- * a power of two, at the low bits of their index.
+ * <p>The log remembers the index and term of the entry just before its first one: the last
+ * compacted entry, or index 0 with term 0. Entries are stored in a ring buffer whose length is a
+ * power of two, so the low bits of an index select its slot.
  */
 final class RaftLog {
   final Memberships memberships = new Memberships();

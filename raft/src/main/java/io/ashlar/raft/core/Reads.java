@@ -12,8 +12,9 @@ import java.util.random.RandomGenerator;
  *
  * <p>A read must see every write that was committed before it began. The leader knows these writes
  * as soon as it has committed an entry of its own term. It notes its commit index, then asks a
- * majority whether it still leads: otherwise another leader could have committed more. Each such
- * question is a round, and all reads of a turn share one. A follower asks its leader for the index.
+ * majority whether it still leads: otherwise another leader could have committed more. This check
+ * takes one round of heartbeats, which all reads of an iteration share. A follower asks its leader
+ * for the index.
  */
 final class Reads {
   private final MemberState state;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Replication {
   private final MemberState state;
-  private final Handover handover;
+  private final LeadershipTransfer handover;
   private final List<PeerProgress> peers = new ArrayList<>();
   private final IntToLongFunction durableIndexes = this::durableIndex;
   private int sinceHeartbeat;
@@ -34,7 +34,7 @@ final class Replication {
 
   Replication(MemberState state) {
     this.state = state;
-    this.handover = new Handover(state);
+    this.handover = new LeadershipTransfer(state);
     this.applied = state.log.startIndex();
   }
 

@@ -4,10 +4,10 @@ package io.ashlar.raft.core;
  * A leader replaces a follower's log by a snapshot, because it no longer has the entries that the
  * follower needs (paper, section 7).
  *
- * <p>This message holds no data. The leader's engine sends its snapshot in whatever pieces it likes
- * and this message after them; the follower's engine stores the snapshot and only then hands this
+ * <p>This message holds no data. The leader's engine sends its snapshot in chunks of any size,
+ * followed by this message; the follower's engine stores the snapshot and only then hands this
  * message to its core. The leader repeats the message until it has a response, so an engine ignores
- * it while the same snapshot is under way. The response is an {@link AppendResponse}.
+ * it while the same snapshot is being transferred. The response is an {@link AppendResponse}.
  *
  * @param from the leader
  * @param to the follower

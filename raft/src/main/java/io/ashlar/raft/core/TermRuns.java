@@ -5,8 +5,8 @@ import java.util.Arrays;
 /**
  * The terms of a log, stored as runs: "from index 1 on term 1, from index 40 on term 3".
  *
- * <p>A log has few terms and many entries. So two members find the end of what they have in common
- * in steps of whole terms, not of entries (paper, end of section 5.3).
+ * <p>A log has few terms and many entries. Two members can therefore find the end of their common
+ * prefix by skipping whole terms instead of single entries (paper, end of section 5.3).
  */
 final class TermRuns {
   private long[] firstIndexes = new long[8];

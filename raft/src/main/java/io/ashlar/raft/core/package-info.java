@@ -3,7 +3,7 @@
  *
  * <p>Several members keep copies of one log. Each applies the entries in order to a state machine,
  * so all state machines pass through the same states. This package decides what the log contains.
- * {@link io.ashlar.raft.core.RaftCore} is one member. An engine gives it time, messages and a disk,
+ * {@link io.ashlar.raft.core.RaftCore} is one member. An engine delivers ticks and messages to it,
  * and carries out its {@link io.ashlar.raft.core.Output}.
  *
  * <p>This page explains the algorithm and names the class that enforces each rule. Sections are
@@ -27,12 +27,13 @@
  *
  * <p>An entry is a command with its index, which is its place in the log, and the term of the
  * leader that created it. Only the leader adds entries, and it never changes those that it has
- * (section 5.3). It sends them together with index and term of the entry before. A follower without
- * that entry rejects them. The leader then goes back until it finds an entry that both have, and
- * replaces what follows it.
+ * (section 5.3). It sends them together with the index and term of the preceding entry. A follower
+ * without that entry rejects them. The leader then goes back until it finds an entry that both
+ * have, and replaces what follows it.
  *
- * <p>A leader creates only one entry for an index, and each follower has compared the entry before.
- * So if two logs have an entry of the same index and term, they have the same entries up to it.
+ * <p>A leader creates only one entry for an index, and each follower has checked the preceding
+ * entry. So if two logs have an entry of the same index and term, they have the same entries up to
+ * it.
  *
  * <h2>When an entry is safe</h2>
  *
@@ -41,7 +42,7 @@
  *
  * <ol>
  *   <li>The leader adds it to its log. It sends it to the followers while it writes it to its disk.
- *   <li>Each follower writes it to its disk and confirms it.
+ *   <li>Each follower writes it to its disk and acknowledges it.
  *   <li>Once a majority of the disks has it, the leader applies it and responds to the client.
  *   <li>The followers learn that with the next message of the leader, and apply it, too.
  * </ol>
@@ -53,7 +54,7 @@
  *
  * <p>This argument needs one more rule (section 5.4.2). An entry of an <i>older</i> term may be on
  * a majority of disks, and a candidate without it can still win, if the last entry of its log has a
- * newer term. So a leader counts copies only for entries of its own term; the entries before them
+ * newer term. So a leader counts replicas only for entries of its own term; the entries before them
  * are committed with them. It begins its term with an empty entry, in order not to wait for a
  * client.
  *
@@ -63,18 +64,18 @@
  * majority has it. But if member 1 crashes once more, members 2, 3 and 4 can elect member 5, whose
  * last entry has the newer term, and it replaces the entry everywhere.
  *
- * <h2>What a member may say</h2>
+ * <h2>Persist before responding</h2>
  *
- * <p>All of this relies on what members have said: "I voted for you", "I have entry 7". A member
- * that forgets its word in a power loss can elect a second leader or lose an entry. So messages
- * come in two classes: those that may leave immediately, and those that wait for the disk (section
- * 5.1). The core continues while the disk works.
+ * <p>Safety depends on promises such as "I voted for you" and "I have entry 7". A member that
+ * forgets a promise in a power loss can elect a second leader or lose an entry. So messages come in
+ * two classes: those that may be sent immediately, and those that wait for the disk (section 5.1).
+ * The core continues while the disk works.
  *
  * <h2>Snapshots</h2>
  *
  * <p>A log that only grows would fill the disk. So each member saves its state as a snapshot from
- * time to time, and forgets the entries that the snapshot covers (section 7). If a follower needs
- * entries that the leader has forgotten, it gets the leader's snapshot in their place.
+ * time to time, and discards the entries that the snapshot covers (section 7). If a follower needs
+ * entries that the leader has discarded, it gets the leader's snapshot in their place.
  *
  * <h2>Reads</h2>
  *
@@ -104,21 +105,21 @@
  * <p>The basic algorithm is safe in every network, but some networks keep it from making progress.
  * A member that hears no leader, while the others do, would raise the term again and again. So a
  * member first asks whether it would win, in a pre-vote (thesis, section 9.6), and members that
- * hear a leader reject (section 4.2.3). A leader that no majority acknowledges steps down (section
- * 6.2), and so does one whose disk hangs.
+ * still hear from a leader reject it (section 4.2.3). A leader that no majority acknowledges steps
+ * down (section 6.2), and so does one whose disk hangs.
  *
  * <p>When a leader's process dies, its connections break, and all followers notice it at the same
- * time. They need not wait for their timeouts, but must not divide the votes either. So they take
- * turns, and of two members that ask each other, one gives way.
+ * time. They need not wait for their timeouts, but must avoid a split vote. They therefore campaign
+ * at staggered times, and if two members request pre-votes from each other, one of them yields.
  *
- * <h2>The rules and their places</h2>
+ * <h2>Where each rule is enforced</h2>
  *
  * <table>
  * <caption>Each rule, the class that enforces it, and where it comes from</caption>
  * <tr><th>Rule</th><th>Class</th><th>Section</th></tr>
  * <tr><td>A newer term makes a follower of every member</td><td>{@code MemberState.follow}</td>
  *     <td>5.1</td></tr>
- * <tr><td>Responses of older terms count for nothing</td><td>{@code RaftCore.step}</td>
+ * <tr><td>Responses of older terms are ignored</td><td>{@code RaftCore.step}</td>
  *     <td>5.1</td></tr>
  * <tr><td>One vote in a term, remembered by the disk</td><td>{@code Elections}</td><td>5.2</td></tr>
  * <tr><td>Timeouts are random; only three events restart them</td><td>{@code ElectionTimer}</td>
@@ -130,7 +131,8 @@
  * <tr><td>One of two members that ask each other gives way</td>
  *     <td>{@code Elections.giveWay}</td><td>not in the paper</td></tr>
  * <tr><td>No vote for an older log</td><td>{@code Elections.isUpToDate}</td><td>5.4.1</td></tr>
- * <tr><td>Entries follow an entry that both have</td><td>{@code Acceptance}</td><td>5.3</td></tr>
+ * <tr><td>Entries follow an entry that both have</td><td>{@code FollowerReplication}</td>
+ *     <td>5.3</td></tr>
  * <tr><td>Logs that differ are compared by terms, not by entries</td><td>{@code TermRuns}</td>
  *     <td>5.3, end</td></tr>
  * <tr><td>A leader only appends to its log, and begins with an empty entry</td>
@@ -139,16 +141,18 @@
  *     <td>{@code Replication.tick}</td><td>thesis, 6.2</td></tr>
  * <tr><td>Only entries of the leader's term are committed by counting</td>
  *     <td>{@code Replication.advanceCommit}</td><td>5.4.2</td></tr>
- * <tr><td>Nothing is said before it is durable</td><td>{@code MemberState}, {@code DiskProgress}</td>
+ * <tr><td>Nothing is promised before it is durable</td>
+ *     <td>{@code MemberState}, {@code DiskProgress}</td>
  *     <td>5.1; thesis, 10.2.1</td></tr>
  * <tr><td>A leader sends without waiting for responses</td><td>{@code PeerProgress}</td>
  *     <td>thesis, 10.2.2</td></tr>
- * <tr><td>A snapshot replaces old entries</td><td>{@code Acceptance.onSnapshot}</td><td>7</td></tr>
+ * <tr><td>A snapshot replaces old entries</td><td>{@code FollowerReplication.onSnapshot}</td>
+ *     <td>7</td></tr>
  * <tr><td>Reads ask a majority and write nothing</td><td>{@code Reads}</td><td>thesis, 6.4</td></tr>
  * <tr><td>A joint membership needs both majorities</td><td>{@code Quorum}</td><td>6</td></tr>
  * <tr><td>The newest membership in the log is in effect</td><td>{@code Memberships}</td>
  *     <td>6</td></tr>
- * <tr><td>A leader hands over to an up-to-date voter</td><td>{@code Handover}</td>
+ * <tr><td>A leader hands over to an up-to-date voter</td><td>{@code LeadershipTransfer}</td>
  *     <td>thesis, 3.10</td></tr>
  * <tr><td>A retried command is applied once</td><td>{@code engine.Sessions}</td>
  *     <td>8; thesis, 6.3</td></tr>

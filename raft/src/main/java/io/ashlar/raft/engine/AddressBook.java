@@ -23,11 +23,12 @@ final class AddressBook {
   private final boolean ownsPeers;
   private final RaftCore core;
   private final Network network;
-  private final Witnesses witnesses;
+  private final RollbackDetector witnesses;
   private final Map<String, String> known = new TreeMap<>();
   private final Map<String, Integer> absentChecks = new HashMap<>();
 
-  AddressBook(Peers peers, boolean ownsPeers, RaftCore core, Network network, Witnesses witnesses) {
+  AddressBook(
+      Peers peers, boolean ownsPeers, RaftCore core, Network network, RollbackDetector witnesses) {
     this.peers = peers;
     this.ownsPeers = ownsPeers;
     this.core = core;

@@ -15,16 +15,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the state machine in a thread of its own: commands, queries and the beginnings of snapshots,
- * in the order in which the event loop has added them.
+ * Runs the state machine on a dedicated thread. It applies commands, runs queries and starts
+ * snapshots in the order in which the event loop submitted them.
  *
  * <p>A state machine that has thrown an exception is never used again. Its state lacks a command,
  * so every later result, query and snapshot would be wrong.
  *
- * <p>Many callers propose their next command as soon as one has a response, in the thread that
- * delivers them. A turn of the event loop for each would send each command alone. So these calls
- * wait until all callers of the same task have their responses, and then share a turn: one message
- * to each follower and one write.
+ * <p>Many callers propose their next command from the callback of the previous one. Waking the
+ * event loop for each would send every command separately. These proposals therefore wait until all
+ * callers in the batch have their responses, and then share one iteration: one message to each
+ * follower and one disk write.
  */
 final class Applier {
   private final ReplicatedState state;

@@ -14,10 +14,10 @@ import java.util.Queue;
  * state machine of each follower. Entries that are not applied stay in memory. So without a limit,
  * they would fill the memory of a follower that is slower than the others.
  *
- * <p>While too many entries wait, the algorithm gets each request of the leader as a heartbeat
- * without entries. For the leader, the entries are lost: it stops when its window is full, and
- * sends them again later. It sends the same heartbeats while a follower gets its snapshot, so they
- * are nothing new to the algorithm.
+ * <p>While the backlog is too large, each request from the leader is replaced by an empty heartbeat
+ * before it reaches the core. To the leader, this looks like message loss: it stops when its window
+ * is full, and retransmits the entries later. The core needs no special case, because a leader
+ * sends the same heartbeats during a snapshot transfer.
  *
  * <p>Confined to the event loop.
  */

@@ -16,7 +16,7 @@ import java.util.Map;
 /**
  * Explains the state of a member: who leads or why there is no leader, and a line for each peer.
  */
-record Description(String self, RaftCore core, Network network, Founding founding) {
+record Description(String self, RaftCore core, Network network, GroupBootstrap founding) {
   String text() {
     CoreStatus status = core.status();
     StringBuilder text = new StringBuilder(summary());

@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes to the disk in a thread of its own, in order.
  *
- * <p>While one fsync is in progress, further changes wait. Then all of them are written and made
- * durable by the next fsync. So the number of fsyncs does not depend on the load, and no change
- * waits for a timer. The next fsync begins without a detour through the event loop, which may be
- * busy with the messages of the last one.
+ * <p>Changes that arrive during an fsync are queued, and the next fsync makes all of them durable
+ * (group commit). A higher load therefore makes the batches larger, and no change waits for a
+ * timer. The next fsync begins without a detour through the event loop, which may be busy with the
+ * messages of the last one.
  *
  * <p>Confined to the event loop, except for {@link #writeAll}.
  */

@@ -1,6 +1,6 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.client.Outstanding;
+import io.ashlar.raft.client.PendingRequests;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
@@ -24,7 +24,7 @@ final class Forwarding {
 
   private final RaftCore core;
   private final Network network;
-  private final Outstanding outstanding;
+  private final PendingRequests outstanding;
 
   /** The former leaders with open requests, and the time left for each. */
   private final Map<String, Long> former = new TreeMap<>();
@@ -34,7 +34,7 @@ final class Forwarding {
   Forwarding(RaftCore core, Network network, long firstNumber) {
     this.core = core;
     this.network = network;
-    this.outstanding = new Outstanding(firstNumber);
+    this.outstanding = new PendingRequests(firstNumber);
   }
 
   void forward(Request.Kind kind, byte[] bytes, Consumer<Reply> onReply) {
@@ -73,7 +73,7 @@ final class Forwarding {
     }
   }
 
-  Outstanding outstanding() {
+  PendingRequests outstanding() {
     return outstanding;
   }
 }

@@ -51,7 +51,7 @@ final class Network implements PeerHandler {
   private final RaftSettings settings;
   private final Peers peers;
   private final RaftCore core;
-  private final Witnesses witnesses;
+  private final RollbackDetector witnesses;
   private final Inputs inputs;
   private final boolean mayFound;
   private final int version;
@@ -90,7 +90,7 @@ final class Network implements PeerHandler {
       RaftSettings settings,
       Peers peers,
       RaftCore core,
-      Witnesses witnesses,
+      RollbackDetector witnesses,
       boolean mayFound,
       Inputs inputs) {
     this.settings = settings;

@@ -33,7 +33,7 @@ public final class NodeRuntime {
   /** The time for a handover and for open commands. */
   private static final long DRAIN_MILLIS = 3_000;
 
-  private static final long PATIENCE_MILLIS = 3_000;
+  private static final long CLOSE_TIMEOUT_MILLIS = 3_000;
 
   private final String name;
   private final RaftSettings settings;
@@ -274,7 +274,7 @@ public final class NodeRuntime {
           LOG.atError().addKeyValue("name", name).setCause(failure).log("{} has failed", name);
           return otherwise;
         })
-        .completeOnTimeout(otherwise, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(otherwise, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .join();
   }
 
@@ -314,11 +314,11 @@ public final class NodeRuntime {
     Object unusedToo =
         files
             .thenApply(closed -> true)
-            .completeOnTimeout(false, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+            .completeOnTimeout(false, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
             .join();
     engine.applier().close(name + " is closed");
     MemberDirectory.deleteTemporary(temporary);
-    leadership.awaitTasks(PATIENCE_MILLIS);
+    leadership.awaitTasks(CLOSE_TIMEOUT_MILLIS);
     if (settings.sharedPeers() == null) {
       peers.close();
     }

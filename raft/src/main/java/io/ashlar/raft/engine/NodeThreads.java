@@ -12,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The threads of a node beside its event loop, each with a queue. */
+/** A node's background threads, each with its own queue. */
 final class NodeThreads {
   /** The purpose of the thread that writes to the disk. */
   static final String DISK = "disk";
 
-  private static final long PATIENCE_SECONDS = 2;
+  private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
   private final String name;
   private final @Nullable Function<String, Executor> given;
@@ -80,7 +80,7 @@ final class NodeThreads {
      */
     void awaitEnd() {
       if (Thread.currentThread() != thread
-          && !end.completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS).join()
+          && !end.completeOnTimeout(false, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS).join()
           && isInterruptible) {
         shutdownNow();
       }

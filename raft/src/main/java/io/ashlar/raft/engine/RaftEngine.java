@@ -83,13 +83,13 @@ final class RaftEngine implements Network.Inputs {
   private final Applier applier;
   private final Timeouts timeouts;
   private final DiskWriter disk;
-  private final Witnesses witnesses;
+  private final RollbackDetector witnesses;
   private final Network network;
   private final AddressBook addresses;
-  private final Founding founding;
+  private final GroupBootstrap founding;
   private final Reconfiguration reconfiguration;
   private final Description description;
-  private final Roles roles;
+  private final RoleReporter roles;
   private final Forwarding forwarding;
   private final Admission admission;
   private final Proposals proposals;
@@ -165,15 +165,15 @@ final class RaftEngine implements Network.Inputs {
     disk =
         new DiskWriter(
             directory.storage(), threads.executor(NodeThreads.DISK), loop, this::turn, this::fail);
-    witnesses = new Witnesses(core, disk, directory.record());
+    witnesses = new RollbackDetector(core, disk, directory.record());
     network =
         new Network(
             settings, peers, core, witnesses, directory.mayFound() && !state.isOrphaned(), this);
     addresses = new AddressBook(peers, settings.sharedPeers() == null, core, network, witnesses);
-    founding = new Founding(settings, core, network);
+    founding = new GroupBootstrap(settings, core, network);
     reconfiguration = new Reconfiguration(settings.label(), core, network);
     description = new Description(name, core, network, founding);
-    roles = new Roles(settings.label(), network::nameOf, leadership);
+    roles = new RoleReporter(settings.label(), network::nameOf, leadership);
     timeouts = new Timeouts(loop, settings.ticker(), callbacks, description::text);
     forwarding = new Forwarding(core, network, settings.random().nextLong());
     admission = new Admission(core, settings, settings.coreOptions(id).maxInflightEntries());
@@ -587,7 +587,7 @@ final class RaftEngine implements Network.Inputs {
 
   // The following return objects for any thread.
 
-  Roles roles() {
+  RoleReporter roles() {
     return roles;
   }
 

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's changes of the membership: those that operators request, and those that follow by
- * themselves. It admits new incarnations as learners, promotes learners that have caught up, and
+ * Carries out membership changes on the leader, both automatic ones and those that operators
+ * request. It admits new incarnations as learners, promotes learners that have caught up, and
  * raises the group's version.
  *
  * <p>All progress is in the replicated membership, so the next leader continues a change. Confined

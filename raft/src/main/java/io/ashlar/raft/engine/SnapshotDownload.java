@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * needs next.
  *
  * <p>This member requests one piece after the other, and writes a piece while the next one is in
- * transit. So the leader keeps no state for it, few pieces are in memory, and after a lost
+ * transit. The leader therefore keeps no transfer state, few pieces are in memory, and after a lost
  * connection the transfer resumes where it was. The leader repeats its offer until it gets a
- * response, and an offer without progress since the last one repeats the request.
+ * response. If no piece has arrived since the previous offer, this member sends its request again.
  *
  * <p>Confined to the event loop.
  */

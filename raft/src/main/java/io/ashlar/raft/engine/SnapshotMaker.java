@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes snapshots of the state of this member, by call or when the log has grown.
+ * Takes snapshots of this member's state, on request or when the log exceeds its size limit.
  *
  * <p>Confined to the event loop.
  */

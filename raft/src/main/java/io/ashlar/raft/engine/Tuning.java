@@ -9,8 +9,8 @@ import java.util.function.UnaryOperator;
  *
  * @param core changes the default options of the algorithm
  * @param segmentBytes the size of a segment of the log
- * @param keptBytes at most so many bytes of entries stay in memory after a snapshot, for followers
- *     that are a little behind
+ * @param keptBytes at most this many bytes of entries stay in memory after a snapshot, for
+ *     followers that are a little behind
  * @param pieceBytes the size of the pieces in which a snapshot is transferred
  * @param maxTickNanos the longest tick; short ticks make a failover fast
  */

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that one holder among all clients of the group has.
+ * A distributed lock with at most one holder among all clients of the group.
  *
  * <pre>{@code
  * try (FencedLock.Hold hold = map.lock("report").acquire().join()) {
@@ -71,16 +71,19 @@ public final class FencedLock {
     return granted;
   }
 
-  /** {@return the hold if the lock is free, which must be closed} Blocks for one command. */
+  /**
+   * {@return a hold that must be closed, or empty if the lock is taken} Blocks until the group has
+   * responded.
+   */
   public Optional<Hold> tryAcquire() {
     return tryAcquire(Duration.ZERO);
   }
 
   /**
-   * Waits in the queue for a limited time. Blocks.
+   * Acquires the lock, blocking for a limited time.
    *
-   * @param maxWait the time in the queue; a shorter {@link Deadline} takes precedence
-   * @return the hold, which must be closed; empty if the request has left the queue
+   * @param maxWait how long to wait in the queue; a shorter {@link Deadline} takes precedence
+   * @return the hold, which must be closed; empty if the wait timed out
    * @throws LeaseExpiredException if the lease is lost meanwhile
    */
   public Optional<Hold> tryAcquire(Duration maxWait) {
@@ -219,7 +222,7 @@ public final class FencedLock {
     }
   }
 
-  /** The time during which the lock is held. Thread-safe. */
+  /** One acquisition of the lock. Thread-safe. */
   public static final class Hold implements AutoCloseable {
     private final Caller caller;
     private final Lease lease;
@@ -255,7 +258,7 @@ public final class FencedLock {
     /**
      * Adds a listener that is called if the lock is lost before this hold is closed.
      *
-     * @param listener is called once, also if the lock is lost already
+     * @param listener is called once, even if the lock is already lost
      * @return this hold
      */
     public Hold onLost(Runnable listener) {
@@ -278,7 +281,7 @@ public final class FencedLock {
       }
     }
 
-    /** Releases the lock. Does not wait for that. Idempotent. */
+    /** Releases the lock without waiting for the acknowledgement. Idempotent. */
     @Override
     public void close() {
       if (end.complete(false)) {

@@ -13,7 +13,7 @@ import java.util.List;
  * @param value a copy of the value
  * @param createRevision the revision that created the key
  * @param revision the revision of its last change. Revisions increase over all keys, with gaps
- * @param lease the {@linkplain Lease#id id} of the lease with which it ends, or 0
+ * @param lease the {@linkplain Lease#id id} of the lease to which the key is attached, or 0
  */
 @SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the bytes
 public record KeyValue(String key, byte[] value, long createRevision, long revision, long lease) {

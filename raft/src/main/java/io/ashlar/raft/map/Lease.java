@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps keys and locks alive for as long as this client reaches the group. It is renewed in the
- * background, three times in each time to live. The holder gives it up before the group does,
+ * Keeps keys and locks alive for as long as this client can reach the group. It is renewed in the
+ * background, three times per time to live. The holder considers it expired before the group does,
  * unless the group is {@linkplain io.ashlar.raft.RaftRecovery restored}. Thread-safe.
  */
 public final class Lease implements AutoCloseable {
@@ -129,7 +129,7 @@ public final class Lease implements AutoCloseable {
   /**
    * Adds a listener that is called if the lease is lost rather than closed.
    *
-   * @param listener is called once, also if the lease is lost already
+   * @param listener is called once, even if the lease is already lost
    * @return this lease
    */
   public Lease onLost(Runnable listener) {
@@ -154,7 +154,9 @@ public final class Lease implements AutoCloseable {
             });
   }
 
-  /** Ends the lease, which deletes its keys. Does not wait for that. Idempotent. */
+  /**
+   * Revokes the lease, which deletes its keys, without waiting for the acknowledgement. Idempotent.
+   */
   @Override
   public void close() {
     finish(false);

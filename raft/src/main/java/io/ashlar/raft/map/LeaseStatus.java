@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
  * @param timeToLive how long the lease outlives its last renewal
  * @param remaining about how long it lasts unless it is renewed. Far less than the time to live
  *     means that its client is gone
- * @param keys the number of keys that end with it
+ * @param keys the number of keys attached to it
  * @param lockRequests the number of locks that it holds or waits for
  */
 public record LeaseStatus(

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * A client of a {@link MapStateMachine}: keys with revisions, transactions, watches, leases and
  * locks.
  *
- * <p>All operations are linearizable, and a change takes effect exactly once although it is
- * retried. Timeouts, failures and threads are those of a {@link RaftClient}.
+ * <p>All operations are linearizable, and a change takes effect exactly once even if it is retried.
+ * Timeouts, exceptions and threading are the same as for a {@link RaftClient}.
  *
  * <p>A key or a lock name has at most 2,048 characters, and a value at most 990,000 bytes. Beyond
  * these limits and those of a {@link Transaction}, a call fails with an {@link
@@ -44,7 +44,8 @@ public interface ReplicatedMap extends AutoCloseable {
   /**
    * {@return a map that uses a client, inside or outside the group}
    *
-   * @param client stays open; the state machine of its group is a {@link MapStateMachine}
+   * @param client a client of a group that runs a {@link MapStateMachine}; the map does not close
+   *     it
    */
   static ReplicatedMap of(RaftClient client) {
     return new MapClient(client, () -> {});
@@ -229,7 +230,8 @@ public interface ReplicatedMap extends AutoCloseable {
   /**
    * {@return a new lease, which must be closed}
    *
-   * @param timeToLive how long its keys outlive a silent client, from 1 second to 366 days
+   * @param timeToLive how long its keys survive after the client stops renewing it, from 1 second
+   *     to 366 days
    */
   default Lease lease(Duration timeToLive) {
     throw unsupported("leases");
@@ -258,7 +260,8 @@ public interface ReplicatedMap extends AutoCloseable {
    * {@return a lock that is not taken yet} Locks with the same time to live share one lease.
    *
    * @param name all clients with the same name share the lock
-   * @param timeToLive how long the lock outlives a silent holder, from 1 second to 366 days
+   * @param timeToLive how long the lock stays held after its holder stops renewing the lease, from
+   *     1 second to 366 days
    */
   default FencedLock lock(String name, Duration timeToLive) {
     throw unsupported("locks");

@@ -9,7 +9,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Comparisons and two branches, applied atomically under one revision. Immutable.
+ * A set of conditions and two branches of operations, evaluated and applied atomically at one
+ * revision. Immutable.
  *
  * <pre>{@code
  * Transaction.when(Condition.revisionIs("stock", seen))
@@ -42,7 +43,7 @@ public final class Transaction {
   }
 
   /**
-   * {@return this transaction with further operations for conditions that hold}
+   * {@return a copy with additional operations to run if all conditions hold}
    *
    * @param operations applied in order
    */
@@ -51,7 +52,7 @@ public final class Transaction {
   }
 
   /**
-   * {@return this transaction with further operations for a condition that fails}
+   * {@return a copy with additional operations to run if any condition fails}
    *
    * @param operations applied in order
    */

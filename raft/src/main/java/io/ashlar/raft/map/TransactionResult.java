@@ -7,6 +7,6 @@ import java.util.List;
  *
  * @param succeeded whether all conditions held
  * @param revision the map's revision afterwards, which the changed keys have
- * @param entries those that the branch has read and found, in its order. An absent key has no entry
+ * @param entries the entries that the branch read, in operation order. An absent key has no entry
  */
 public record TransactionResult(boolean succeeded, long revision, List<KeyValue> entries) {}

@@ -13,12 +13,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of the keys with a prefix, in order and without gaps, also across elections and lost
- * connections.
+ * Delivers changes to the keys with a given prefix, in order and without gaps, even across
+ * elections and reconnections.
  *
  * <p>A watch buffers about 1 MiB, and members keep the last 16 MiB of all changes, counting old and
- * new values. A watch that falls behind both ends with a {@link WatchLaggedException}. So does the
- * watch of an outside client if one revision changes about 1 MB. Thread-safe.
+ * new values. A watch that falls further behind than that fails with a {@link
+ * WatchLaggedException}. So does the watch of an outside client if one revision changes about 1 MB.
+ * Thread-safe.
  */
 public final class Watch implements AutoCloseable {
   private static final int MAX_QUEUED_BYTES = 1 << 20;
@@ -136,7 +137,7 @@ public final class Watch implements AutoCloseable {
    * Waits for changes. The changes of one transaction are never split.
    *
    * @param maxWait the longest wait; a shorter {@link Deadline} takes precedence
-   * @return all queued changes, oldest first; empty after the wait
+   * @return all queued changes, oldest first; empty if the wait timed out
    * @throws WatchLaggedException if changes were missed
    * @throws IllegalStateException if this watch or its client is closed
    */

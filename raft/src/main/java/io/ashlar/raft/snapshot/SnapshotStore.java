@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The snapshots of a member on its disk.
  *
- * <p>A snapshot is written into a new folder and gets its name only when all of it is durable. So a
- * folder with a name is complete, and a snapshot never replaces another one in place. The log of
- * the member decides which snapshot counts; the others are deleted.
+ * <p>A snapshot is written into a new folder and gets its final name only when all of it is
+ * durable. So a folder with a final name is complete, and a snapshot never replaces another one in
+ * place. The log of the member decides which snapshot is current; the others are deleted.
  *
  * <p>Used by one thread at a time.
  */

@@ -1,4 +1,4 @@
-/** Snapshots of a state machine: folders of files, and their way from one member to another. */
+/** Stores state machine snapshots as folders of files, and transfers them between members. */
 @NullMarked
 package io.ashlar.raft.snapshot;
 

@@ -17,14 +17,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of a member: everything that it must remember after a power loss, except for the
+ * A member's durable state: everything that it must remember after a power loss, except for the
  * snapshots themselves.
  *
  * <p>All of it is in one write-ahead log, so that one {@link #sync} makes a vote and any number of
  * entries durable. Entries replace all entries at their indexes and after, which is how a follower
- * overwrites entries that were never committed. The newest vote, the newest {@link MemberRecord}
- * and the newest snapshot count. All three are repeated at the beginning of each segment, so that
- * older segments can be deleted.
+ * overwrites entries that were never committed. Recovery uses the newest vote, the newest {@link
+ * MemberRecord} and the newest snapshot. All three are repeated at the beginning of each segment,
+ * so that older segments can be deleted.
  *
  * <p>Used by one thread at a time: first by the one that opens it, then by the disk thread.
  */

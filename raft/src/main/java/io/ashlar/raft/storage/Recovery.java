@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what the log of a member contains.
+ * Rebuilds a member's state by replaying its write-ahead log.
  *
  * <p>The oldest segments are deleted, so the first entry that is found can have any index. Whether
  * one is missing is known only at the end, from the newest snapshot.

@@ -8,8 +8,8 @@ import java.util.List;
  * Consecutive entries in the encoding of {@link EntryFormat}.
  *
  * <p>A leader writes new entries to its log and sends them to all followers. It encodes them once
- * for all of that. Requests can have other limits than the log's records, so each of them copies
- * the bytes of a part.
+ * for all of that. A request may cover a different range of entries than a log record, so each
+ * copies only the bytes that it needs.
  *
  * <p>Immutable: the disk thread and the event loop use the same object.
  */

@@ -3,7 +3,10 @@ package io.ashlar.raft.wire;
 import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 
-/** A message beside those of the algorithm. {@code MessageFormat} decodes it. */
+/**
+ * A message that the engine handles itself, without the Raft core. {@code MessageFormat} decodes
+ * it.
+ */
 public interface EngineMessage {
   /** Returns the kind of the message, one of {@link MessageKind}. */
   byte kind();

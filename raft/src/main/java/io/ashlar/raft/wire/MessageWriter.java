@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes one message at a time into a buffer that is used again. Belongs to one thread.
+ * Encodes one message at a time into a reusable buffer. Confined to one thread.
  *
  * <p>Each method replaces the previous message. The entries of a message are not copied into the
  * buffer: the message ends with their {@linkplain #encode shared bytes}.

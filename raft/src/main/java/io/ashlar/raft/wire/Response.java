@@ -6,7 +6,7 @@ import java.util.function.IntFunction;
 /**
  * The response to a {@link Request}.
  *
- * @param number that of the request
+ * @param number the request's number
  * @param reply the outcome
  */
 public record Response(long number, Reply reply) implements EngineMessage {

@@ -6,7 +6,7 @@ import java.util.function.IntFunction;
 /**
  * A follower asks its leader for the next piece of a snapshot.
  *
- * @param id the snapshot of which the follower has the beginning, 0 if it has none
+ * @param id the snapshot that the follower has partly received, 0 if it has none
  * @param offset how many bytes it has
  */
 public record SnapshotFetch(long id, long offset) implements EngineMessage {

@@ -29,7 +29,7 @@ class CommitTest {
 
   /** Without its own disk, a leader still commits what enough others hold. */
   @Test
-  void theLeadersDiskIsOnlyOneOfMany() {
+  void commitDoesNotRequireTheLeadersDisk() {
     RaftCore leader = Cores.leader(3, StoredState.empty());
     long index = leader.propose(new byte[1]);
     leader.drain();
@@ -58,7 +58,7 @@ class CommitTest {
 
   /** The follower may have replaced these entries since, on behalf of another leader. */
   @Test
-  void responseOfAnOlderTermCountsForNothing() {
+  void responseFromAnOlderTermIsIgnored() {
     RaftCore leader = Cores.leader(3, Cores.stored(3, "1"));
 
     leader.step(holds(2, 3, 2));
@@ -76,7 +76,7 @@ class CommitTest {
   }
 
   @Test
-  void followerAppliesNothingThatItsOwnDiskCouldForget() {
+  void followerAppliesOnlyLocallyDurableEntries() {
     RaftCore follower = Cores.follower(2, 3, StoredState.empty());
     follower.step(new AppendRequest(1, 2, 1, 0, 0, Cores.log("11"), 2, 0));
     Output output = follower.drain();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  */
 class DurabilityTest {
   @Test
-  void voteLeavesAfterItIsWritten() {
+  void voteIsSentOnlyAfterItIsPersisted() {
     RaftCore voter = Cores.follower(2, 3, StoredState.empty());
 
     voter.step(new VoteRequest(1, 2, 1, 0, 0, false, false));
@@ -57,7 +57,7 @@ class DurabilityTest {
   }
 
   @Test
-  void followerConfirmsEntriesWhenTheyAreWritten() {
+  void followerAcknowledgesEntriesOnceTheyArePersisted() {
     RaftCore follower = Cores.follower(2, 3, Cores.stored(1, "1"));
     follower.step(new AppendRequest(1, 2, 1, 1, 1, List.of(Cores.entry(2, 1)), 0, 0));
 
@@ -81,7 +81,7 @@ class DurabilityTest {
   }
 
   @Test
-  void everythingThatCarriesANewTermWaitsForIt() {
+  void messagesWithANewTermWaitUntilItIsPersisted() {
     RaftCore follower = Cores.follower(2, 3, Cores.stored(1, "1"));
 
     follower.step(new AppendRequest(1, 2, 2, 1, 1, List.of(), 0, 0));
@@ -94,7 +94,7 @@ class DurabilityTest {
 
   /** The ABA problem: entry 2 of term 1 is written, replaced, and comes back. */
   @Test
-  void finishedWriteConfirmsNothingThatALaterOneReplaces() {
+  void completedWriteDoesNotAcknowledgeOverwrittenEntries() {
     RaftCore follower = Cores.follower(2, 5, StoredState.empty());
     follower.step(new AppendRequest(1, 2, 1, 0, 0, Cores.log("11"), 0, 0));
     long first = follower.drain().persist().number();

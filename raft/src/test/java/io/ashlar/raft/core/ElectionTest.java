@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** How members choose a leader: paper, sections 5.2 and 5.4.1; thesis, sections 4.2.3 and 9.6. */
 class ElectionTest {
   @Test
-  void memberWithoutLeaderFirstAsksWhetherItWouldWin() {
+  void memberWithoutALeaderStartsWithAPreVote() {
     RaftCore member = Cores.follower(1, 3, StoredState.empty());
 
     Cores.tickUntil(member, Role.PRE_CANDIDATE);
@@ -55,7 +55,7 @@ class ElectionTest {
 
   /** Otherwise they would stand for election together, again and again. */
   @Test
-  void membersWaitForDifferentTimes() {
+  void electionTimeoutsDifferBetweenMembers() {
     Set<Integer> waits = new HashSet<>();
     for (int self = 1; self <= 3; self++) {
       RaftCore member =
@@ -128,7 +128,7 @@ class ElectionTest {
   }
 
   @Test
-  void logsMayBeLongerThanAnIntCanCount() {
+  void logIndexesMayExceedTheIntRange() {
     long last = Integer.MAX_VALUE;
     RaftCore voter = Cores.follower(3, 3, new StoredState(last, 0, last, last, List.of()));
 
@@ -164,7 +164,7 @@ class ElectionTest {
   }
 
   @Test
-  void rejectionsCountForNothingAndResponsesOfOtherTermsNeither() {
+  void rejectionsAndResponsesFromOtherTermsDoNotCountAsVotes() {
     RaftCore member = Cores.follower(1, 5, Cores.stored(4, "1"));
     Cores.tickUntil(member, Role.PRE_CANDIDATE);
 
@@ -253,7 +253,7 @@ class ElectionTest {
 
   /** Otherwise they would often vote for themselves in the same moment. */
   @Test
-  void followersThatLoseTheirConnectionToTheLeaderTakeTurns() {
+  void followersStaggerTheirCampaignsAfterLosingTheLeader() {
     CoreCluster cluster = CoreCluster.of(3);
     cluster.elect(1);
 
@@ -268,7 +268,7 @@ class ElectionTest {
 
   /** Otherwise both would begin the next term, vote for themselves and wait for a timeout. */
   @Test
-  void onlyOneOfTwoMembersThatStandTogetherAsksForVotes() {
+  void onlyOneOfTwoSimultaneousPreCandidatesRequestsVotes() {
     CoreCluster cluster = CoreCluster.of(3);
     cluster.elect(1);
     cluster.isolate(1);
@@ -285,7 +285,7 @@ class ElectionTest {
   }
 
   @Test
-  void memberThatAgreesToARivalWaitsForItsElection() {
+  void memberThatGrantsAPreVoteDelaysItsOwnCampaign() {
     CoreCluster cluster = CoreCluster.of(3);
     cluster.elect(1);
     RaftCore member = cluster.core(3);
@@ -303,7 +303,7 @@ class ElectionTest {
 
   /** It asked too early: the other one still heard the leader then. */
   @Test
-  void memberAsksAgainWhenARivalWithAnOlderLogAsks() {
+  void preVoteFromARivalWithAnOlderLogTriggersANewPreVote() {
     RaftCore member = Cores.follower(1, 3, Cores.stored(1, "11"));
     Cores.tickUntil(member, Role.PRE_CANDIDATE);
     member.step(new VoteResponse(2, 1, 1, HAS_LEADER, true));

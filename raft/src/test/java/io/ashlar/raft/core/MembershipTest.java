@@ -85,7 +85,7 @@ class MembershipTest {
 
   /** Its directory may be an old copy, with less log than the leader remembers. */
   @Test
-  void memberThatIsAddedAgainHasConfirmedNothing() {
+  void readdedMemberStartsWithoutAcknowledgedEntries() {
     RaftCore leader = leader("VVV");
     leader.changeMembership(Cores.membership("VVVL"));
     acknowledge(leader, 2, 4);
@@ -135,7 +135,7 @@ class MembershipTest {
   }
 
   @Test
-  void truncationBringsBackTheEarlierMembership() {
+  void truncationRestoresThePreviousMembership() {
     RaftCore follower =
         Cores.follower(2, 3, new StoredState(1, 0, 0, 0, List.of(entry(1, "VVVL"))));
 

@@ -109,7 +109,7 @@ class ReadIndexTest {
   }
 
   @Test
-  void followerGivesUpAQuestionThatWasLost() {
+  void followerTimesOutALostReadIndexRequest() {
     CoreCluster cluster = CoreCluster.of(3);
     cluster.elect(1);
     RaftCore follower = cluster.core(2);

@@ -54,7 +54,7 @@ class ReplicationTest {
   }
 
   @Test
-  void proposalsOfOneTurnShareOneMessageAndOneWrite() {
+  void proposalsOfOneIterationShareOneMessageAndOneWrite() {
     CoreCluster cluster = CoreCluster.of(3);
     cluster.elect(1);
     RaftCore leader = cluster.core(1);
@@ -71,7 +71,7 @@ class ReplicationTest {
   }
 
   @Test
-  void leaderSendsOnWithoutWaitingForResponsesUntilTheWindowIsFull() {
+  void leaderPipelinesEntriesUntilTheWindowIsFull() {
     CoreOptions options =
         CoreOptions.of(1)
             .withMaxBatchBytes(100)

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** How snapshots replace entries: paper, section 7. */
 class SnapshotTest {
   @Test
-  void followerThatNeedsForgottenEntriesReceivesTheSnapshot() {
+  void followerThatNeedsCompactedEntriesReceivesTheSnapshot() {
     CoreCluster cluster = CoreCluster.of(3);
     cluster.elect(1);
     cluster.isolate(3);
@@ -79,7 +79,7 @@ class SnapshotTest {
   }
 
   @Test
-  void snapshotOlderThanTheOwnOneChangesNothing() {
+  void snapshotOlderThanTheLocalSnapshotIsIgnored() {
     RaftCore follower = Cores.follower(2, 3, new StoredState(1, 0, 5, 1, List.of()));
 
     follower.step(new SnapshotRequest(1, 2, 1, 2, 1, Cores.voters(3)));
@@ -100,7 +100,7 @@ class SnapshotTest {
 
   /** It still knows what it has sent as a leader, but these entries are gone. */
   @Test
-  void formerLeaderMayForgetEntries() {
+  void formerLeaderCanCompactItsLog() {
     CoreCluster cluster = CoreCluster.of(3);
     cluster.elect(1);
     cluster.tick(10);
@@ -130,7 +130,7 @@ class SnapshotTest {
   }
 
   @Test
-  void onlyAppliedEntriesMayBeForgotten() {
+  void onlyAppliedEntriesCanBeCompacted() {
     RaftCore leader = Cores.leader(3, StoredState.empty());
 
     assertThatThrownBy(() -> leader.onSnapshot(1, 0)).hasMessage("index=1, but only 0 is applied");

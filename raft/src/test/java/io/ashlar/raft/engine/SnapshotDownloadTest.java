@@ -84,7 +84,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   }
 
   @Test
-  void handsTheOfferToTheAlgorithmWithWhatTheSnapshotCovers() throws IOException {
+  void passesTheOfferToTheCoreWithTheDownloadedSnapshotsIndex() throws IOException {
     download.offered(OFFER);
 
     respondUntilItHasArrived();
@@ -129,7 +129,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   }
 
   @Test
-  void continuesWhereItWasAfterALostPiece() throws IOException {
+  void resumesAfterALostPiece() throws IOException {
     download.offered(OFFER);
     respond();
     respond();

@@ -22,14 +22,14 @@ public class MapCommandFuzzTest {
       Transaction.when().then(Operation.put("large", new byte[400_000])).encode();
 
   @Seeds(1)
-  void mutatedInputsStopNothing(SeededRandom random) {
+  void survivesMutatedInputs(SeededRandom random) {
     Fuzzing.mutate(
         MapCommandFuzzTest::fuzzerTestOneInput, samples(), random, Tier.select(100, 1_000, 10_000));
   }
 
   @Test
   @Tag("soak")
-  void jazzerStopsNothing() throws IOException, InterruptedException {
+  void survivesJazzerInputs() throws IOException, InterruptedException {
     Fuzzing.withJazzer(getClass(), samples());
   }
 

@@ -149,7 +149,7 @@ class ReplicatedMapTest {
   }
 
   @Test
-  void concurrentClientsSeeOneOrder() {
+  void concurrentOperationsAreLinearizable() {
     awaitLeader();
     var recorder = new HistoryRecorder<RegisterModel.Input<String>, Reply<String>>();
     SplittableRandom random = new SplittableRandom(4);
@@ -220,7 +220,7 @@ class ReplicatedMapTest {
 
   /** As {@link CompletableFuture#orTimeout} does. */
   @Test
-  void callerThatNoLongerWaitsForALockLeavesTheLine() {
+  void abandonedLockRequestLeavesTheQueue() {
     FencedLock.Hold first = result(clients.get("alpha").lock("door").acquire());
     CompletableFuture<FencedLock.Hold> impatient = clients.get("beta").lock("door").acquire();
     result(clients.get("beta").putAsync("key", new byte[0])); // by now the lock was asked for

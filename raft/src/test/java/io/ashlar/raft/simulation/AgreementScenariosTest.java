@@ -16,7 +16,7 @@ class AgreementScenariosTest {
   @Test
   @DisplayName("3B BasicAgree")
   void allServersApplyCommandsInOrder() {
-    Lab lab = Lab.of(3);
+    ScenarioCluster lab = ScenarioCluster.of(3);
     lab.awaitLeader();
 
     long first = lab.agree("1", 3);
@@ -29,7 +29,7 @@ class AgreementScenariosTest {
   @Test
   @DisplayName("3B RPCBytes")
   void eachCommandIsSentToEachFollowerOnce() {
-    Lab lab = Lab.of(3);
+    ScenarioCluster lab = ScenarioCluster.of(3);
     lab.awaitLeader();
     lab.agree("first", 3);
     long before = lab.requestBytes();
@@ -44,7 +44,7 @@ class AgreementScenariosTest {
   @Test
   @DisplayName("3B FollowerFailure")
   void aMajorityGoesOnWithoutAFollowerAndAMinorityDoesNot() {
-    Lab lab = Lab.of(3);
+    ScenarioCluster lab = ScenarioCluster.of(3);
     int leader = lab.awaitLeader();
     lab.agree("all", 3);
 
@@ -60,7 +60,7 @@ class AgreementScenariosTest {
   @Test
   @DisplayName("3B LeaderFailure")
   void aMajorityGoesOnWithoutItsLeaderAndAMinorityDoesNot() {
-    Lab lab = Lab.of(3);
+    ScenarioCluster lab = ScenarioCluster.of(3);
     int first = lab.awaitLeader();
     lab.agree("all", 3);
 
@@ -79,7 +79,7 @@ class AgreementScenariosTest {
   @Test
   @DisplayName("3B FailAgree")
   void followerCatchesUpWhenItIsBack() {
-    Lab lab = Lab.of(3);
+    ScenarioCluster lab = ScenarioCluster.of(3);
     int leader = lab.awaitLeader();
     lab.agree("before", 3);
 
@@ -96,7 +96,7 @@ class AgreementScenariosTest {
   @Test
   @DisplayName("3B FailNoAgree")
   void nothingIsCommittedWithoutAMajority() {
-    Lab lab = Lab.of(5);
+    ScenarioCluster lab = ScenarioCluster.of(5);
     int leader = lab.awaitLeader();
     lab.agree("before", 5);
 
@@ -117,7 +117,7 @@ class AgreementScenariosTest {
   @Test
   @DisplayName("3B ConcurrentStarts")
   void commandsThatAreProposedTogetherAreAllCommitted() {
-    Lab lab = Lab.of(3);
+    ScenarioCluster lab = ScenarioCluster.of(3);
     int leader = lab.awaitLeader();
 
     List<Long> indexes = new ArrayList<>();
@@ -135,7 +135,7 @@ class AgreementScenariosTest {
   @Test
   @DisplayName("3B Rejoin")
   void entriesOfALeaderThatWasCutOffAreReplaced() {
-    Lab lab = Lab.of(3);
+    ScenarioCluster lab = ScenarioCluster.of(3);
     int first = lab.awaitLeader();
     lab.agree("all", 3);
 
@@ -156,7 +156,7 @@ class AgreementScenariosTest {
   @Test
   @DisplayName("3B Backup")
   void longLogsThatDifferAreRepairedQuickly() {
-    Lab lab = Lab.of(5);
+    ScenarioCluster lab = ScenarioCluster.of(5);
     int first = lab.awaitLeader();
     lab.agree("all", 5);
     int partner = first % 5 + 1;
@@ -191,7 +191,7 @@ class AgreementScenariosTest {
     lab.agree("all again", 5);
   }
 
-  private static void propose(Lab lab, int leader, String command, int times) {
+  private static void propose(ScenarioCluster lab, int leader, String command, int times) {
     for (int i = 0; i < times; i++) {
       lab.start(leader, command + " " + i);
     }
@@ -200,7 +200,7 @@ class AgreementScenariosTest {
   @Test
   @DisplayName("3B Count")
   void serversSendFewRequests() {
-    Lab lab = Lab.of(3);
+    ScenarioCluster lab = ScenarioCluster.of(3);
     int leader = lab.awaitLeader();
     long election = lab.requests();
     lab.agree("first", 3);

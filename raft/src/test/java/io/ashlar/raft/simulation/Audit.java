@@ -16,7 +16,7 @@ import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
 import io.ashlar.raft.core.VoteRequest;
 import io.ashlar.raft.core.VoteResponse;
-import io.ashlar.raft.simulation.Ambush.Moment;
+import io.ashlar.raft.simulation.TargetedCrashInjector.Moment;
 import io.ashlar.testkit.simulation.Simulation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

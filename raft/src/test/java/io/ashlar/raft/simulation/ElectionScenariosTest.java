@@ -15,7 +15,7 @@ class ElectionScenariosTest {
   @Test
   @DisplayName("3A InitialElection")
   void oneLeaderIsElectedAndStays() {
-    Lab lab = Lab.of(3);
+    ScenarioCluster lab = ScenarioCluster.of(3);
 
     int leader = lab.awaitLeader();
     lab.run(Duration.ofMillis(100));
@@ -29,33 +29,33 @@ class ElectionScenariosTest {
   @Test
   @DisplayName("3A ReElection")
   void anotherLeaderReplacesOneThatIsCutOff() {
-    Lab lab = Lab.of(3);
+    ScenarioCluster lab = ScenarioCluster.of(3);
     int first = lab.awaitLeader();
 
     lab.disconnect(first);
     int second = lab.awaitLeader();
     lab.connect(first);
-    lab.run(Lab.ELECTION);
+    lab.run(ScenarioCluster.ELECTION);
     assertThat(lab.leader()).isEqualTo(second).isNotEqualTo(first);
 
     // Without a majority there is no leader.
     int other = 6 - first - second;
     lab.disconnect(second);
     lab.disconnect(other);
-    lab.run(Lab.ELECTION.multipliedBy(2));
+    lab.run(ScenarioCluster.ELECTION.multipliedBy(2));
     assertThat(lab.leader()).isZero();
 
     lab.connect(other);
     int third = lab.awaitLeader();
     lab.connect(second);
-    lab.run(Lab.ELECTION);
+    lab.run(ScenarioCluster.ELECTION);
     assertThat(lab.leader()).isEqualTo(third);
   }
 
   @Test
   @DisplayName("3A ManyElections")
   void fourOfSevenServersAlwaysFindALeader() {
-    Lab lab = Lab.of(7);
+    ScenarioCluster lab = ScenarioCluster.of(7);
     lab.awaitLeader();
 
     for (int round = 0; round < 10; round++) {
@@ -70,7 +70,7 @@ class ElectionScenariosTest {
     lab.awaitLeader();
   }
 
-  private static int connected(Lab lab) {
+  private static int connected(ScenarioCluster lab) {
     int count = 0;
     for (int server = 1; server <= lab.size(); server++) {
       count += lab.isConnected(server) ? 1 : 0;
@@ -85,7 +85,7 @@ class ElectionScenariosTest {
    */
   @Test
   void leaderStaysUnderPartialConnectivity() {
-    Lab lab = Lab.of(5);
+    ScenarioCluster lab = ScenarioCluster.of(5);
     lab.cut(4, 1);
     lab.cut(4, 3);
     lab.cut(4, 5);
@@ -93,7 +93,7 @@ class ElectionScenariosTest {
     lab.cut(5, 2);
 
     lab.awaitLeader();
-    lab.run(Lab.ELECTION.multipliedBy(3));
+    lab.run(ScenarioCluster.ELECTION.multipliedBy(3));
     int leader = lab.awaitLeader();
     long term = lab.term(leader);
     lab.run(Duration.ofMinutes(1));

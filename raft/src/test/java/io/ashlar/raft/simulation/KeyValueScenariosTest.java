@@ -84,7 +84,7 @@ class KeyValueScenariosTest {
     "4C SnapshotUnreliableRecoverConcurrentPartition, 5, 5, crashes partitions unreliable",
     "4C SnapshotUnreliableRecoverConcurrentPartitionLinearizable, 7, 15, crashes partitions unreliable"
   })
-  void clientsSeeOneOrder(String name, int servers, int clients, String faults) {
+  void clientHistoriesAreLinearizable(String name, int servers, int clients, String faults) {
     start(servers, name.startsWith("4C"));
     SeededRandom random = simulation.random("scenario");
     if (faults.contains("unreliable")) {

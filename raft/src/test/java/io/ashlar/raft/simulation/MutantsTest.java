@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("ci")
 public class MutantsTest {
   private static final String LEADER = "core/Replication";
-  private static final String FOLLOWER = "core/Acceptance";
+  private static final String FOLLOWER = "core/FollowerReplication";
   private static final String ELECTIONS = "core/Elections";
   private static final String STATE = "core/MemberState";
   private static final String PEER = "core/PeerProgress";
@@ -117,7 +117,7 @@ public class MutantsTest {
             "core/RaftLog",
             "memberships.truncate(firstRemoved);",
             "",
-            "core.MembershipTest.truncationBringsBackTheEarlierMembership"),
+            "core.MembershipTest.truncationRestoresThePreviousMembership"),
         // A restarted member knows no voters.
         new Mutant(
             "a snapshot lacks the membership",
@@ -159,7 +159,7 @@ public class MutantsTest {
             "engine/Reconfiguration",
             "peer.connected().contains(id)",
             "false",
-            "HealingTest.twinDoesNotEvictALivingMember"),
+            "HealingTest.duplicateProcessDoesNotEvictALiveMember"),
         // With an old log, the member elects a leader that lacks a committed command.
         new Mutant(
             "a directory that was rolled back keeps its vote",
@@ -180,7 +180,7 @@ public class MutantsTest {
             "core/RaftCore",
             "    return message.term() == state.term();",
             "    return true;",
-            "core.CommitTest.responseOfAnOlderTermCountsForNothing"),
+            "core.CommitTest.responseFromAnOlderTermIsIgnored"),
         // A member leads without a single vote (thesis, 9.6).
         new Mutant(
             "responses to pre-votes count as votes",
@@ -248,7 +248,7 @@ public class MutantsTest {
             "core/DiskProgress",
             "index = Math.min(index, later.firstIndex - 1);",
             "index = Math.min(index, later.lastIndex);",
-            "core.DurabilityTest.finishedWriteConfirmsNothingThatALaterOneReplaces"),
+            "core.DurabilityTest.completedWriteDoesNotAcknowledgeOverwrittenEntries"),
         // After some losses nothing is sent any more.
         new Mutant(
             "lost entries stay in the window",
@@ -269,7 +269,7 @@ public class MutantsTest {
             ELECTIONS,
             "request.lastIndex() >= state.log.lastIndex()",
             "(int) request.lastIndex() >= (int) state.log.lastIndex()",
-            "core.ElectionTest.logsMayBeLongerThanAnIntCanCount"),
+            "core.ElectionTest.logIndexesMayExceedTheIntRange"),
         // From term 2^31 on, every request looks old.
         new Mutant(
             "a term overflows",
@@ -297,14 +297,14 @@ public class MutantsTest {
             "core/ElectionTimer",
             "(int) ((below(range) + share) % range)",
             "(int) (share - share)",
-            "core.ElectionTest.membersWaitForDifferentTimes"),
+            "core.ElectionTest.electionTimeoutsDifferBetweenMembers"),
         // Each member votes for itself, and both wait for a whole timeout.
         new Mutant(
             "two members that ask each other both stand for election",
             ELECTIONS,
             "      giveWay(rival);\n",
             "",
-            "core.ElectionTest.onlyOneOfTwoMembersThatStandTogetherAsksForVotes"),
+            "core.ElectionTest.onlyOneOfTwoSimultaneousPreCandidatesRequestsVotes"),
         // The disk and the followers receive different entries.
         new Mutant(
             "a buffer is used again while the log reads it",
@@ -363,7 +363,7 @@ public class MutantsTest {
             FOLLOWER,
             "if (request.index() > state.commitIndex()) {",
             "if (request.index() > 0) {",
-            "core.SnapshotTest.snapshotOlderThanTheOwnOneChangesNothing"),
+            "core.SnapshotTest.snapshotOlderThanTheLocalSnapshotIsIgnored"),
         // An append whose response was lost takes effect twice (thesis, 6.3).
         new Mutant(
             "a command that is sent again is executed again",
@@ -416,14 +416,14 @@ public class MutantsTest {
         // A caller learns that its command is committed, although it is not.
         new Mutant(
             "a follower takes the result of another forwarded command",
-            "client/Outstanding",
+            "client/PendingRequests",
             "    lastNumber++;\n",
             "    lastNumber = (lastNumber + 1) % 4;\n",
             "1"),
         // A late result for its earlier incarnation completes another command.
         new Mutant(
             "a restarted follower numbers its forwarded commands from the beginning",
-            "client/Outstanding",
+            "client/PendingRequests",
             "this.lastNumber = firstNumber;",
             "this.lastNumber = 0;",
             "ScriptedLeaderTest.restartedFollowerNumbersItsCommandsDifferently"),
@@ -462,7 +462,7 @@ public class MutantsTest {
             "core/RaftCore",
             "      if (state.isLeader()) {\n        replication.onForgotten();\n      }",
             "      replication.onForgotten();",
-            "core.SnapshotTest.formerLeaderMayForgetEntries"),
+            "core.SnapshotTest.formerLeaderCanCompactItsLog"),
         // The leader does not know yet what earlier leaders have committed.
         new Mutant(
             "a leader serves reads before it has committed an entry",
@@ -473,7 +473,7 @@ public class MutantsTest {
         // The task of the new leader acts on an outdated state.
         new Mutant(
             "a leadership is announced before earlier commands are applied",
-            "engine/Roles",
+            "engine/RoleReporter",
             "    if (next.role() == Role.CANDIDATE) {",
             "    if (next.role() == Role.LEADER) leadership.gained(next.term());\n"
                 + "    if (next.role() == Role.CANDIDATE) {",
@@ -572,7 +572,7 @@ public class MutantsTest {
 
     @Override
     public String apply(long seed) {
-      return failureOf(Tally.simulation(), seed);
+      return failureOf(ChecksumStateMachine.simulation(), seed);
     }
 
     /** Returns how a seed fails, without a search for the faults that matter. */

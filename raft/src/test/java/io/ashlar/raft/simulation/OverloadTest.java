@@ -76,7 +76,13 @@ class OverloadTest {
         new SimulatedCluster(
             simulation,
             new ClusterPlan(
-                3, Tally::new, Duration.ofMillis(450), 0, Long.MAX_VALUE, tuning, false));
+                3,
+                ChecksumStateMachine::new,
+                Duration.ofMillis(450),
+                0,
+                Long.MAX_VALUE,
+                tuning,
+                false));
     cluster.ambush().end();
     simulation.runFor(Duration.ofSeconds(3));
     for (int number = 1; number <= cluster.size(); number++) {

@@ -14,7 +14,7 @@ class PersistenceScenariosTest {
   @Test
   @DisplayName("3C Persist1")
   void serversKeepTheirLogsWhenTheyRestart() {
-    Lab lab = Lab.of(3);
+    ScenarioCluster lab = ScenarioCluster.of(3);
     lab.awaitLeader();
     lab.agree("before", 3);
 
@@ -42,7 +42,7 @@ class PersistenceScenariosTest {
   @Test
   @DisplayName("3C Persist2")
   void differentMajoritiesTakeTurns() {
-    Lab lab = Lab.of(5);
+    ScenarioCluster lab = ScenarioCluster.of(5);
     lab.awaitLeader();
 
     for (int round = 0; round < 5; round++) {
@@ -56,7 +56,7 @@ class PersistenceScenariosTest {
       lab.crash((leader + 3) % 5 + 1);
       lab.restart(leader % 5 + 1);
       lab.restart((leader + 1) % 5 + 1);
-      lab.run(Lab.ELECTION);
+      lab.run(ScenarioCluster.ELECTION);
       lab.restart((leader + 2) % 5 + 1);
       lab.agree("three others " + round, 3);
       lab.restart((leader + 3) % 5 + 1);
@@ -67,7 +67,7 @@ class PersistenceScenariosTest {
   @Test
   @DisplayName("3C Persist3")
   void leaderAndFollowerRestartWhileTheThirdServerIsCutOff() {
-    Lab lab = Lab.of(3);
+    ScenarioCluster lab = ScenarioCluster.of(3);
     int leader = lab.awaitLeader();
     lab.agree("all", 3);
 
@@ -89,7 +89,7 @@ class PersistenceScenariosTest {
   @Test
   @DisplayName("3C Figure8")
   void leadersThatCrashInTurnLoseNothing() {
-    Lab lab = Lab.of(5);
+    ScenarioCluster lab = ScenarioCluster.of(5);
     SeededRandom random = lab.random();
 
     for (int i = 0; i < ITERATIONS; i++) {
@@ -113,7 +113,7 @@ class PersistenceScenariosTest {
     lab.agree("all", 5);
   }
 
-  private static int up(Lab lab) {
+  private static int up(ScenarioCluster lab) {
     int count = 0;
     for (int server = 1; server <= lab.size(); server++) {
       count += lab.isUp(server) ? 1 : 0;
@@ -124,7 +124,7 @@ class PersistenceScenariosTest {
   @Test
   @DisplayName("3C UnreliableAgree")
   void commandsAreCommittedOverABadNetwork() {
-    Lab lab = Lab.unreliable(5);
+    ScenarioCluster lab = ScenarioCluster.unreliable(5);
 
     for (int i = 0; i < 50; i++) {
       int leader = lab.leader();
@@ -140,7 +140,7 @@ class PersistenceScenariosTest {
   @Test
   @DisplayName("3C Figure8Unreliable")
   void leadersThatAreCutOffInTurnLoseNothingOverABadNetwork() {
-    Lab lab = Lab.unreliable(5);
+    ScenarioCluster lab = ScenarioCluster.unreliable(5);
     SeededRandom random = lab.random();
 
     for (int i = 0; i < ITERATIONS; i++) {
@@ -168,7 +168,7 @@ class PersistenceScenariosTest {
     lab.agree("all", 5);
   }
 
-  private static int connected(Lab lab) {
+  private static int connected(ScenarioCluster lab) {
     int count = 0;
     for (int server = 1; server <= lab.size(); server++) {
       count += lab.isConnected(server) ? 1 : 0;
@@ -179,16 +179,16 @@ class PersistenceScenariosTest {
   @Test
   @DisplayName("3C ReliableChurn")
   void serversComeAndGo() {
-    churn(Lab.of(5));
+    churn(ScenarioCluster.of(5));
   }
 
   @Test
   @DisplayName("3C UnreliableChurn")
   void serversComeAndGoOverABadNetwork() {
-    churn(Lab.unreliable(5));
+    churn(ScenarioCluster.unreliable(5));
   }
 
-  private static void churn(Lab lab) {
+  private static void churn(ScenarioCluster lab) {
     SeededRandom random = lab.random();
     for (int i = 0; i < 100; i++) {
       for (int j = 0; j < 10; j++) {

@@ -23,9 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Clusters with random faults, one for each seed. */
 class RaftSimulationTest {
   @Test
-  void clustersKeepTheirPromisesWhateverFails() {
+  void invariantsHoldUnderRandomFaults() {
     SweepResult result =
-        Tally.simulation()
+        ChecksumStateMachine.simulation()
             .runner()
             .demanding(
                 "a follower replaced entries",
@@ -55,7 +55,8 @@ class RaftSimulationTest {
     SimulatedCluster cluster =
         new SimulatedCluster(
             simulation,
-            new ClusterPlan(1, Tally::new, Duration.ofMillis(150), 0, 1 << 20, tuning, false));
+            new ClusterPlan(
+                1, ChecksumStateMachine::new, Duration.ofMillis(150), 0, 1 << 20, tuning, false));
     cluster.ambush().end();
     simulation.runFor(second);
     List<CompletableFuture<Long>> requests = new ArrayList<>();
@@ -76,7 +77,7 @@ class RaftSimulationTest {
   @ValueSource(longs = {342, 5079, 7085})
   @Tag("ci")
   void overloadedMajorityAcknowledgesCommands(long seed) {
-    assertThat(MutantsTest.Trial.failureOf(Tally.simulation(), seed)).isEmpty();
+    assertThat(MutantsTest.Trial.failureOf(ChecksumStateMachine.simulation(), seed)).isEmpty();
   }
 
   /** Members are killed while the simulation changes their directories. */
@@ -84,13 +85,16 @@ class RaftSimulationTest {
   @ValueSource(longs = {3229, 9263})
   @Tag("ci")
   void simulationKeepsAMajorityOfDisks(long seed) {
-    assertThat(MutantsTest.Trial.failureOf(Tally.simulation(), seed)).isEmpty();
+    assertThat(MutantsTest.Trial.failureOf(ChecksumStateMachine.simulation(), seed)).isEmpty();
   }
 
   @Test
   void runsWithoutFaults() {
     SimulationResult result =
-        Tally.simulation().withFaults(Set.of()).withTime(Duration.ofSeconds(3)).check(1);
+        ChecksumStateMachine.simulation()
+            .withFaults(Set.of())
+            .withTime(Duration.ofSeconds(3))
+            .check(1);
 
     assertThat(result.faults()).isEmpty();
   }
@@ -100,7 +104,10 @@ class RaftSimulationTest {
   @Tag("jdk")
   void sameSeedGivesTheSameRunOnEveryJvm() {
     SimulationResult result =
-        Tally.simulation().withTime(Duration.ofSeconds(20)).runner().checkReproducible(2);
+        ChecksumStateMachine.simulation()
+            .withTime(Duration.ofSeconds(20))
+            .runner()
+            .checkReproducible(2);
 
     assertThat(result.traceHash()).isEqualTo(0x8ef950ac51a151eeL);
   }

@@ -32,7 +32,7 @@ final class SimulatedCluster {
   private final List<String> names;
   private final List<MemberProcess> members = new ArrayList<>();
   private final Audit audit;
-  private final Ambush ambush;
+  private final TargetedCrashInjector ambush;
   private final CoreOptions options;
   private LinkConditions conditions = LinkConditions.ofDefaults();
   private Supplier<@Nullable Duration> deadlines = () -> null;
@@ -43,7 +43,7 @@ final class SimulatedCluster {
   SimulatedCluster(Simulation simulation, ClusterPlan plan) {
     this.simulation = simulation;
     this.names = plan.names();
-    this.ambush = new Ambush(simulation);
+    this.ambush = new TargetedCrashInjector(simulation);
     this.options = plan.tuning().core().apply(CoreOptions.of(1));
     long start = plan.start();
     this.audit =
@@ -127,7 +127,7 @@ final class SimulatedCluster {
     return audit;
   }
 
-  Ambush ambush() {
+  TargetedCrashInjector ambush() {
     return ambush;
   }
 

@@ -17,20 +17,20 @@ class SnapshotScenariosTest {
 
   @Test
   @DisplayName("3D SnapshotBasic")
-  void serversGoOnAfterTheyHaveForgottenEntries() {
-    takeTurns(Lab.withSnapshots(3), Absence.NONE);
+  void serversMakeProgressAfterLogCompaction() {
+    takeTurns(ScenarioCluster.withSnapshots(3), Absence.NONE);
   }
 
   @Test
   @DisplayName("3D SnapshotInstall")
   void serverThatWasCutOffReceivesASnapshot() {
-    takeTurns(Lab.withSnapshots(3), Absence.CUT_OFF);
+    takeTurns(ScenarioCluster.withSnapshots(3), Absence.CUT_OFF);
   }
 
   @Test
   @DisplayName("3D SnapshotInstallUnreliable")
   void serverThatWasCutOffReceivesASnapshotOverABadNetwork() {
-    Lab lab = Lab.withSnapshots(3);
+    ScenarioCluster lab = ScenarioCluster.withSnapshots(3);
     lab.reorder(0);
     takeTurns(lab, Absence.CUT_OFF);
   }
@@ -38,19 +38,19 @@ class SnapshotScenariosTest {
   @Test
   @DisplayName("3D SnapshotInstallCrash")
   void serverThatHadCrashedReceivesASnapshot() {
-    takeTurns(Lab.withSnapshots(3), Absence.CRASHED);
+    takeTurns(ScenarioCluster.withSnapshots(3), Absence.CRASHED);
   }
 
   @Test
   @DisplayName("3D SnapshotInstallUnCrash")
   void serverThatHadCrashedReceivesASnapshotOverABadNetwork() {
-    Lab lab = Lab.withSnapshots(3);
+    ScenarioCluster lab = ScenarioCluster.withSnapshots(3);
     lab.reorder(0);
     takeTurns(lab, Absence.CRASHED);
   }
 
   /** Thirty times, one server misses more entries than the others keep. */
-  private static void takeTurns(Lab lab, Absence absence) {
+  private static void takeTurns(ScenarioCluster lab, Absence absence) {
     SeededRandom random = lab.random();
     lab.awaitLeader();
     lab.agree("first", 3);
@@ -78,7 +78,7 @@ class SnapshotScenariosTest {
   @Test
   @DisplayName("3D SnapshotAllCrash")
   void allServersRestartFromTheirSnapshots() {
-    Lab lab = Lab.withSnapshots(3);
+    ScenarioCluster lab = ScenarioCluster.withSnapshots(3);
     lab.awaitLeader();
 
     for (int round = 0; round < 5; round++) {
@@ -93,7 +93,7 @@ class SnapshotScenariosTest {
   @Test
   @DisplayName("3D SnapshotInit")
   void serversThatRestartTwiceKeepTheirSnapshots() {
-    Lab lab = Lab.withSnapshots(3);
+    ScenarioCluster lab = ScenarioCluster.withSnapshots(3);
     lab.awaitLeader();
     for (int i = 0; i < 12; i++) {
       lab.agree("command " + i, 3);
@@ -106,7 +106,7 @@ class SnapshotScenariosTest {
     lab.agree("after the second restart", 3);
   }
 
-  private static void restartAll(Lab lab) {
+  private static void restartAll(ScenarioCluster lab) {
     for (int server = 1; server <= lab.size(); server++) {
       lab.crash(server);
     }

@@ -122,7 +122,7 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void travelsInPiecesOfAnySize() throws IOException {
+  void transfersASnapshotInPiecesOfAnySize() throws IOException {
     Snapshot sent = write(store, 7, "seven");
     for (int size = 1; size <= sent.length() + 1; size += 3) {
       SnapshotStore other = new SnapshotStore(CrashFileSystem.create().getPath("/other"));

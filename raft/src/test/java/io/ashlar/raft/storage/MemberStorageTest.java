@@ -39,7 +39,7 @@ class MemberStorageTest {
   private final Path directory = disk.getPath("/raft");
 
   @Test
-  void findsWhatWasWrittenLast() {
+  void recoversTheLatestState() {
     try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
       assertThat(storage.member()).isNull();
       storage.write(ALPHA);
@@ -255,7 +255,7 @@ class MemberStorageTest {
   }
 
   @Test
-  void rejectsRecordsThatNoMemberWrites() {
+  void rejectsMalformedRecords() {
     List<Entry> late = List.of(entry(9, 1));
     ByteBuffer bytes = EncodedEntries.of(late).part(late);
     byte[] gap = new byte[RecordFormat.size(bytes)];

@@ -51,14 +51,14 @@ class MessageFormatTest {
 
   @ParameterizedTest
   @MethodSource("messages")
-  void messagesArriveAsTheyWereSent(Message message) {
+  void messagesRoundTrip(Message message) {
     byte[] bytes = encode(new MessageWriter(), message);
 
     assertThat(decode(bytes)).containsExactly(message);
   }
 
   @Test
-  void bodiesThatNoMemberSendsAreRejected() {
+  void malformedBodiesAreRejected() {
     SeededRandom random = SeededRandom.of(5);
     int rejected = 0;
     for (int i = 0; i < 20_000; i++) {
@@ -128,7 +128,7 @@ class MessageFormatTest {
   }
 
   @Test
-  void handshakeArrivesAsItWasSent() {
+  void handshakeRoundTrips() {
     Handshake handshake =
         new Handshake(
             new Progress(7, 2, List.of(5L, 6L), 3, 9),

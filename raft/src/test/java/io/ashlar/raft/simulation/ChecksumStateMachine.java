@@ -8,11 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A state machine with snapshots, whose results depend on all earlier commands and their order. */
-final class Tally implements StateMachine {
+final class ChecksumStateMachine implements StateMachine {
   private long hash;
 
   static RaftSimulation simulation() {
-    return RaftSimulation.of(Tally::new, random -> new byte[] {(byte) random.nextInt(256)});
+    return RaftSimulation.of(
+        ChecksumStateMachine::new, random -> new byte[] {(byte) random.nextInt(256)});
   }
 
   @Override

@@ -5,7 +5,7 @@ package io.ashlar.raft.core;
  * those that it has, brings its successor up to date, and sends it {@link TimeoutNow}. No proposal
  * is left with an unknown outcome.
  */
-final class Handover {
+final class LeadershipTransfer {
   private final MemberState state;
 
   /** The successor, 0 if no transfer is in progress. */
@@ -14,7 +14,7 @@ final class Handover {
   private long begunAt;
   private boolean isSent;
 
-  Handover(MemberState state) {
+  LeadershipTransfer(MemberState state) {
     this.state = state;
   }
 

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * silence leaders: the others hear nothing more from them, while their disks still work, and soon
  * they crash.
  */
-final class Ambush {
+final class TargetedCrashInjector {
   /** A moment after which a crash is revealing. */
   enum Moment {
     /** A member gives its vote to another one. */
@@ -52,7 +52,7 @@ final class Ambush {
   private boolean over;
   private int crashes;
 
-  Ambush(Simulation simulation) {
+  TargetedCrashInjector(Simulation simulation) {
     this.simulation = simulation;
     this.random = simulation.random("ambush");
     this.rarity = random.nextInt(4) * random.nextInt(4);

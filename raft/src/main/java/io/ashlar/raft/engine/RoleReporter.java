@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the event loop, except where a method says otherwise.
  */
-final class Roles {
-  private static final Logger LOG = LoggerFactory.getLogger(Roles.class);
+final class RoleReporter {
+  private static final Logger LOG = LoggerFactory.getLogger(RoleReporter.class);
 
   /** After so many checks without a leader the log says why there is none. */
   private static final int PATIENT_CHECKS = 10;
@@ -54,7 +54,7 @@ final class Roles {
   private volatile NodeStatus status =
       new NodeStatus(0, false, Optional.empty(), 0, 0, 0, false, 0);
 
-  Roles(String label, IntFunction<String> names, LeaderListeners leadership) {
+  RoleReporter(String label, IntFunction<String> names, LeaderListeners leadership) {
     this.label = label;
     this.names = names;
     this.leadership = leadership;

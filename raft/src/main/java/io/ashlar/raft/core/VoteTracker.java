@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The responses to one candidacy (paper, section 5.2). A duplicate response counts once. */
-final class Ballot {
+final class VoteTracker {
   private final Map<Integer, VoteDecision> decisions = new HashMap<>();
 
   void begin() {

@@ -17,14 +17,14 @@ import java.util.List;
  *
  * <p>Confined to the event loop.
  */
-final class Founding {
+final class GroupBootstrap {
   private final RaftSettings settings;
   private final RaftCore core;
   private final Network network;
   private final long clusterId;
   private Membership proposed = Membership.NONE;
 
-  Founding(RaftSettings settings, RaftCore core, Network network) {
+  GroupBootstrap(RaftSettings settings, RaftCore core, Network network) {
     this.settings = settings;
     this.core = core;
     this.network = network;

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Requests that were sent to other nodes and have no response yet. Confined to the event loop. */
-public final class Outstanding {
+/**
+ * Tracks requests that were sent to other nodes and await a response. Confined to the event loop.
+ */
+public final class PendingRequests {
   private record Sent(String peer, int bytes, Consumer<Reply> onReply) {}
 
   /** In the order of their numbers. */
@@ -25,7 +27,7 @@ public final class Outstanding {
    *
    * @param firstNumber random: a peer may still respond to an earlier run of this process
    */
-  public Outstanding(long firstNumber) {
+  public PendingRequests(long firstNumber) {
     this.lastNumber = firstNumber;
   }
 

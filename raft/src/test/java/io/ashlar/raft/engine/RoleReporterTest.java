@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** How a member explains its role in the log. */
-class RolesTest {
-  private final Roles roles =
-      new Roles(
+class RoleReporterTest {
+  private final RoleReporter roles =
+      new RoleReporter(
           "alpha", id -> id == 1 ? "alpha" : "beta", new LeaderListeners("alpha", Runnable::run));
-  private final Logger logger = (Logger) LoggerFactory.getLogger(Roles.class);
+  private final Logger logger = (Logger) LoggerFactory.getLogger(RoleReporter.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
   @BeforeEach

@@ -3,14 +3,14 @@ package io.ashlar.raft.core;
 import java.util.List;
 
 /**
- * How a follower takes entries from its leader (paper, section 5.3, and "AppendEntries RPC" in
- * Figure 2).
+ * The follower's side of log replication: accepts entries from its leader (paper, section 5.3, and
+ * "AppendEntries RPC" in Figure 2).
  *
- * <p>A follower confirms entries when its disk holds them. Requests of one turn share one
- * confirmation. A heartbeat is acknowledged immediately with what is durable by then, so that a
- * busy disk does not look like a lost follower.
+ * <p>A follower acknowledges entries once they are durable. Requests that arrive in the same
+ * iteration share one acknowledgement. A heartbeat is acknowledged immediately with the current
+ * durable index, so that the leader does not mistake a busy disk for a failed follower.
  */
-final class Acceptance {
+final class FollowerReplication {
   private final MemberState state;
 
   /** The confirmation that is due at the end of this turn; term 0 if there is none. */
@@ -24,7 +24,7 @@ final class Acceptance {
   /** The newest round of reads that was acknowledged. */
   private long respondedRound;
 
-  Acceptance(MemberState state) {
+  FollowerReplication(MemberState state) {
     this.state = state;
   }
 

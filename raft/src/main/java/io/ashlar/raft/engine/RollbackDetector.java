@@ -10,19 +10,19 @@ import java.util.TreeMap;
 
 /**
  * Detects directories that were rolled back. A member with an old copy of its directory has lost
- * votes and entries on which the others rely. Each member therefore stores how far it has seen the
- * others, and both sides compare that in the handshake.
+ * votes and entries on which the others rely. Each member therefore stores the progress that it has
+ * seen the others make, and both sides check it in the handshake.
  *
  * <p>Confined to the event loop.
  */
-final class Witnesses {
+final class RollbackDetector {
   private final RaftCore core;
   private final DiskWriter disk;
   private final SortedMap<String, Witness> seen;
   private MemberRecord record;
   private boolean hasReincarnated;
 
-  Witnesses(RaftCore core, DiskWriter disk, MemberRecord record) {
+  RollbackDetector(RaftCore core, DiskWriter disk, MemberRecord record) {
     this.core = core;
     this.disk = disk;
     this.record = record;

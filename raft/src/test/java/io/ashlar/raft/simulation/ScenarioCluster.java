@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Servers that a test disconnects, crashes and restarts by hand, in virtual time. The invariants of
  * {@link Audit} are checked after every event.
  */
-final class Lab {
+final class ScenarioCluster {
   /** Within this time, servers that can reach each other have a leader. */
   static final Duration ELECTION = Duration.ofSeconds(1);
 
@@ -45,7 +45,7 @@ final class Lab {
   private final Map<Long, String> applied = new HashMap<>();
   private final Map<Integer, Disturbance> disconnected = new HashMap<>();
 
-  private Lab(int servers, long maxLogBytes) {
+  private ScenarioCluster(int servers, long maxLogBytes) {
     simulation = Simulation.builder(servers).disk(node -> CrashFileSystem.create()).build();
     random = simulation.random("lab");
     cluster =
@@ -74,18 +74,18 @@ final class Lab {
     public void restore(Path folder) {}
   }
 
-  static Lab of(int servers) {
-    return new Lab(servers, Long.MAX_VALUE);
+  static ScenarioCluster of(int servers) {
+    return new ScenarioCluster(servers, Long.MAX_VALUE);
   }
 
   /** Returns servers that take a snapshot after about ten entries. */
-  static Lab withSnapshots(int servers) {
-    return new Lab(servers, 10 * (Entry.OVERHEAD_BYTES + 10));
+  static ScenarioCluster withSnapshots(int servers) {
+    return new ScenarioCluster(servers, 10 * (Entry.OVERHEAD_BYTES + 10));
   }
 
   /** Returns servers whose network loses one message in ten and delays the others. */
-  static Lab unreliable(int servers) {
-    Lab lab = new Lab(servers, Long.MAX_VALUE);
+  static ScenarioCluster unreliable(int servers) {
+    ScenarioCluster lab = new ScenarioCluster(servers, Long.MAX_VALUE);
     lab.reorder(0);
     return lab;
   }
