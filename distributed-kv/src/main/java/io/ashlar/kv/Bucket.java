@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * future with the same exceptions. Thread-safe.
  *
  * <p>Asynchronous calls are concurrent until their futures complete, even if one thread makes them.
- * So of two open writes of one key, either may win.
+ * If two writes to the same key are in flight, either may win.
  *
  * <p>A fake for tests needs only the abstract methods.
  *
@@ -32,14 +32,14 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Bucket<K, V> {
   /**
-   * Returns the same bucket with other quorums for the calls made through it.
+   * Returns a view of this bucket that uses the given quorums.
    *
    * <pre>{@code
    * prices.withQuorums(1, 2).get("tea"); // fast, but perhaps an old value, if the last write wins
    * }</pre>
    *
-   * <p>A linearizable bucket rejects quorums below a majority. Elsewhere, a write that less than a
-   * majority has acknowledged can be lost when a node loses its data or leaves.
+   * <p>A linearizable bucket rejects quorums below a majority. In other buckets, a write
+   * acknowledged by fewer than a majority can be lost when a node loses its data or leaves.
    *
    * @param read how many replicas a read compares, from 1 to the number of replicas
    * @param write how many replicas must acknowledge a write, from 1 to the number of replicas
@@ -54,8 +54,8 @@ public interface Bucket<K, V> {
    *
    * @param key the key
    * @return the value, or null if there is none, or if it was deleted or has expired
-   * @throws NotEnoughReplicasException if too few replicas answer
-   * @throws OverloadedException if the node has too many calls
+   * @throws NotEnoughReplicasException if too few replicas respond
+   * @throws OverloadedException if the node has too many calls in flight
    */
   @Nullable V get(K key);
 
@@ -90,7 +90,8 @@ public interface Bucket<K, V> {
    * @throws UnknownWriteOutcomeException if too few replicas acknowledge; the write may exist
    * @throws OverloadedException if there are too many calls, or a memory budget is exhausted;
    *     nothing was written
-   * @throws ClockSkewException if the last write wins and the clock is wrong; nothing was written
+   * @throws ClockSkewException if the bucket uses last-write-wins and the local clock is skewed;
+   *     nothing was written
    */
   void put(K key, V value);
 
@@ -106,8 +107,8 @@ public interface Bucket<K, V> {
   }
 
   /**
-   * Sets the value of a key for a limited time, by the clock of this process. Afterwards reads do
-   * not return it, and the replicas free its space.
+   * Sets the value of a key with a time to live. After the value expires, reads no longer return it
+   * and the replicas reclaim its space. Expiry follows the clocks of a majority of the nodes.
    *
    * @param key the key
    * @param value the value
@@ -165,7 +166,7 @@ public interface Bucket<K, V> {
    * from its start to its end. It is not a snapshot.
    *
    * @param cursor empty for the first page, then {@link Page#next}
-   * @return some hundred entries, or fewer if they are large
+   * @return a few hundred entries, or fewer if they are large
    * @throws IllegalArgumentException if the cursor is malformed
    */
   default Page<K, V> scan(String cursor) {
@@ -181,16 +182,16 @@ public interface Bucket<K, V> {
   }
 
   /**
-   * {@return the number of keys with a value} It asks a majority of each partition, and rarely
-   * reads values.
+   * {@return the number of keys with a value} It queries a majority of each partition's replicas,
+   * and rarely needs to read the values.
    */
   default long size() {
     return scan().count();
   }
 
   /**
-   * Deletes the bucket with all its data, on all nodes. Calls through objects that were opened
-   * before fail from now on. Opening the name again creates an empty bucket. Idempotent.
+   * Deletes the bucket with all its data, on all nodes. Later calls through existing bucket objects
+   * fail. Opening the name again creates an empty bucket. Idempotent.
    *
    * @throws NotEnoughReplicasException if the metadata group has no majority
    */

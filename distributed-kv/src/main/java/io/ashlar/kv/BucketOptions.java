@@ -9,16 +9,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a bucket. Immutable: each method returns changed options.
+ * The options of a bucket. Immutable: each method returns a modified copy.
  *
  * <pre>{@code
  * BucketOptions.ofDefaults().withReplicas(5).withStorage(BucketStorage.SYNC)
  * }</pre>
  *
- * <p>Consistency, replicas and storage are fixed when the bucket is created. Opening it with others
- * fails; replicas and storage that are not set are those of the existing bucket. The quorums and
- * the time to live apply to the calls of one {@link Bucket} object, and may change with each
- * release.
+ * <p>The consistency model, replication factor and storage are fixed when the bucket is created,
+ * and opening it with different values fails. If you do not set the replication factor or storage,
+ * the existing bucket's values apply. The quorums and the time to live affect only calls through
+ * one {@link Bucket} object, so you can change them whenever you open the bucket.
  */
 public final class BucketOptions {
   private static final BucketOptions DEFAULTS = new BucketOptions(null, 0, 0, 0, null, null);
@@ -48,8 +48,8 @@ public final class BucketOptions {
   }
 
   /**
-   * {@return the default options} A bucket is linearizable, has three replicas, and uses
-   * majorities. It is on disk if the nodes have directories, otherwise in memory. Its values do not
+   * {@return the default options} A bucket is linearizable, has three replicas, and uses majority
+   * quorums. It is on disk if the nodes have directories, otherwise in memory. Its values do not
    * expire.
    */
   public static BucketOptions ofDefaults() {
@@ -59,7 +59,7 @@ public final class BucketOptions {
   /**
    * Sets the consistency. Default: {@link Consistency#LINEARIZABLE}.
    *
-   * @param model the same wherever the bucket is opened
+   * @param model the consistency model, which must be the same wherever the bucket is opened
    * @return changed options
    */
   public BucketOptions withConsistency(Consistency model) {
@@ -92,7 +92,7 @@ public final class BucketOptions {
 
   /**
    * Sets how many replicas must acknowledge each write, known as W. Default: a majority. A write
-   * that fewer have acknowledged can be lost when a node loses its data or leaves.
+   * acknowledged by fewer than a majority can be lost when a node loses its data or leaves.
    *
    * @param count from 1 to the number of replicas; at least a majority in a linearizable bucket
    * @return changed options
@@ -112,7 +112,7 @@ public final class BucketOptions {
   /**
    * Sets where the replicas are kept.
    *
-   * @param where on disk only if the nodes have directories
+   * @param where the storage; disk storage requires nodes with directories
    * @return changed options
    */
   public BucketOptions withStorage(BucketStorage where) {
@@ -121,7 +121,8 @@ public final class BucketOptions {
   }
 
   /**
-   * Sets the time to live of values that are put without one. Default: unlimited. Not for siblings.
+   * Sets the time to live of values that are put without one. Default: unlimited. Sibling buckets
+   * do not support this option.
    *
    * @param duration at least a millisecond
    * @return changed options

@@ -9,11 +9,11 @@ public enum BucketStorage {
   MEMORY,
 
   /**
-   * On disk, acknowledged when the operating system has the data. Survives the end of all
+   * On disk, acknowledged when the operating system has the data. Survives a crash of all
    * processes. If all nodes lose power at the same time, the last writes may be lost.
    */
   OS_BUFFERED,
 
-  /** On disk, acknowledged when the disk has the data. Survives a loss of power of all nodes. */
+  /** On disk, acknowledged after an fsync. Survives a power loss on all nodes. */
   SYNC
 }

@@ -3,9 +3,9 @@ package io.ashlar.kv;
 import io.ashlar.resilience.Outcome;
 
 /**
- * The node's time of day differs too much from that of the other nodes, so the node writes nothing
- * that is ordered by time. The call had no effect. Correct the clock: the node notices it by
- * itself.
+ * Thrown when a last-write-wins write is rejected because the local wall clock differs too much
+ * from the other nodes' clocks. The call had no effect. Writes resume automatically once the clock
+ * is corrected.
  */
 public final class ClockSkewException extends KvException {
   private static final long serialVersionUID = 1L;

@@ -21,8 +21,8 @@ public final class ClusterChange {
   }
 
   /**
-   * {@return the addition of a node, with weight 1 and without a zone} For a node that is leaving,
-   * it cancels that.
+   * {@return a change that adds a node with weight 1 and no zone} If the node is currently leaving,
+   * the change cancels its removal.
    *
    * @param member as {@code name=host:port}
    */
@@ -31,7 +31,8 @@ public final class ClusterChange {
   }
 
   /**
-   * {@return the removal of a node, which may be down} For a node that is joining, it cancels that.
+   * {@return a change that removes a node, which may be down} If the node is currently joining, the
+   * change cancels the join.
    *
    * @param name the node
    */
@@ -40,7 +41,7 @@ public final class ClusterChange {
   }
 
   /**
-   * {@return the exchange of a node for a new one, in one move}
+   * {@return a change that replaces a node with a new one in a single move}
    *
    * @param name the node that leaves, which may be down
    * @param member the new node, as {@code name=host:port}

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A cluster as one process sees it, at most a heartbeat old. {@link #toString} is meant to be read.
+ * A cluster as one process sees it, at most a heartbeat old. {@link #toString} returns a
+ * human-readable report.
  *
  * @param clusterId the random id that the cluster got when it was founded
  * @param epoch rises when partitions move and when a node starts
@@ -23,7 +24,8 @@ public record ClusterStatus(
    * @param isJoining whether it joins in the present move
    * @param isLeaving whether it leaves in the present move
    * @param leadsGroup whether it leads the metadata group
-   * @param partitions of how many partitions it is a replica, summed over all replication factors
+   * @param partitions the number of partitions that it replicates, summed over all replication
+   *     factors
    * @param shardsToCopy how many partitions of buckets it has yet to copy
    * @param divergedShards how many partitions of buckets differ from another replica in a way that
    *     anti-entropy cannot repair. Anything but zero needs an operator
@@ -56,8 +58,8 @@ public record ClusterStatus(
   }
 
   /**
-   * {@return whether all members serve, no replicas have diverged and nothing moves, so that one of
-   * them may be stopped}
+   * {@return whether all members serve, no replicas have diverged and no partitions are moving, so
+   * that it is safe to stop one member}
    */
   public boolean isHealthy() {
     return !isMoving

@@ -1,9 +1,9 @@
 package io.ashlar.kv;
 
-/** The consistency model of a {@link Bucket}. A bucket keeps its consistency for life. */
+/** The consistency model of a {@link Bucket}. It cannot be changed after the bucket is created. */
 public enum Consistency {
   /**
-   * Each call takes effect at one moment between its start and its end, whatever the clocks say. A
+   * Each call takes effect at one moment between its start and its end, regardless of clock skew. A
    * read sees every write that has succeeded, and no later read sees an older value. A write takes
    * two round trips to a majority, and a read usually one.
    */

@@ -3,8 +3,8 @@ package io.ashlar.kv;
 import io.ashlar.kv.coordinator.KeyContext;
 
 /**
- * The siblings that the reader of a key has seen. A write with this context replaces exactly these.
- * Immutable, and valid for one key only.
+ * The causal context of a read, which identifies the siblings that the reader has seen. A write
+ * with this context replaces exactly those siblings. Immutable, and valid for one key only.
  */
 public interface Context {
   /**
@@ -20,7 +20,7 @@ public interface Context {
    * {@return the context of a token}
    *
    * @param token from {@link #token}, in any process
-   * @throws IllegalArgumentException if the string is no token
+   * @throws IllegalArgumentException if the string is not a valid token
    */
   static Context parse(String token) {
     return KeyContext.parse(token);

@@ -41,7 +41,8 @@ public class DataType<T> {
   }
 
   /**
-   * {@return a class with the compact codec} A {@code byte[]} is stored as it is.
+   * {@return the data type for a class, using the compact codec} A {@code byte[]} is stored as it
+   * is.
    *
    * @param type a class without type parameters
    * @param <T> the class
@@ -53,7 +54,8 @@ public class DataType<T> {
   /**
    * {@return this type with another codec}
    *
-   * @param other must encode equal keys to equal bytes. A bucket keeps its codec for life
+   * @param other the codec, which must encode equal keys to equal bytes. A bucket's codec cannot be
+   *     changed later
    */
   public final DataType<T> with(Codec other) {
     return new DataType<>(type, other);

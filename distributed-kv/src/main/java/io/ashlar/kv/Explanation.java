@@ -3,8 +3,8 @@ package io.ashlar.kv;
 import java.util.List;
 
 /**
- * The versions that the replicas of a key hold, and the result of a read. {@link #toString} is
- * meant to be read.
+ * The versions that the replicas of a key hold, and the result of a read. {@link #toString} returns
+ * a human-readable report.
  *
  * @param bucket the name of the bucket
  * @param key the key as text; a {@code byte[]} in hexadecimal

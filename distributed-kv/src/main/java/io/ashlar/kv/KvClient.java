@@ -5,7 +5,7 @@ import io.ashlar.network.Cluster;
 import java.util.Objects;
 
 /**
- * A client that holds no data, so that applications scale apart from the store.
+ * A client that holds no data, so that applications scale independently of the store.
  *
  * <pre>{@code
  * KvClient client = KvClient.connect(Cluster.ofClient("host1:7000,host2:7000"));
@@ -13,8 +13,8 @@ import java.util.Objects;
  * }</pre>
  *
  * <p>It learns the members and the partition table from any node, follows their changes, and gives
- * the same guarantees as a node. It stays with the cluster that it has found first: if another one
- * takes its place, calls fail with a {@link KvException}, unless the client {@linkplain
+ * the same guarantees as a node. It stays with the cluster that it first connected to: if another
+ * one takes its place, calls fail with a {@link KvException}, unless the client {@linkplain
  * Cluster#withFollowReplacement follows replacements}. It reads values of any size, and writes at
  * most 1,000,000 bytes.
  */

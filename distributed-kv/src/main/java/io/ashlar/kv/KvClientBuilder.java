@@ -2,7 +2,7 @@ package io.ashlar.kv;
 
 import io.ashlar.network.Cluster;
 
-/** The options of a {@link KvClient}. All have defaults. Not thread-safe. */
+/** Builds a {@link KvClient}. All options have defaults. Not thread-safe. */
 public final class KvClientBuilder extends KvStoreBuilder<KvClientBuilder> {
   KvClientBuilder(Cluster cluster) {
     super(cluster, null);

@@ -6,9 +6,9 @@ import io.ashlar.resilience.ResilienceException;
 /**
  * A call that did not succeed. The message says what is known about its effect and what to do next.
  *
- * <p>The subclasses are the outcomes that programs treat differently. An exception of this class
- * itself means that the call cannot succeed as it is, for example because two nodes define a bucket
- * differently. An overloaded node rejects calls as a guard does, with an {@link
+ * <p>Subclasses represent the outcomes that a program may want to handle separately. A plain {@code
+ * KvException} means that retrying the same call will not help, for example because two nodes
+ * define a bucket differently. An overloaded node rejects calls with an {@link
  * OverloadedException}.
  */
 public class KvException extends ResilienceException {

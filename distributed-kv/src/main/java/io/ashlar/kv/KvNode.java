@@ -14,10 +14,11 @@ import java.util.Objects;
  * capitals.put("France", "Paris");
  * }</pre>
  *
- * <p>Each key has several replicas, and a call needs a majority of them. Calls have no leader, so
- * the loss of a node interrupts none (G. DeCandia and others, <i>Dynamo: Amazon's Highly Available
- * Key-value Store</i>, SOSP 2007). A Raft group on up to five nodes agrees on the rest: the
- * members, the partition table, the buckets, and which nodes have all their data.
+ * <p>Each key has several replicas, and a call needs a majority of them. Reads and writes are
+ * leaderless, so losing one node does not interrupt them (G. DeCandia and others, <i>Dynamo:
+ * Amazon's Highly Available Key-value Store</i>, SOSP 2007). A Raft group on up to five nodes
+ * manages the metadata: the members, the partition table, the buckets, and which nodes have all
+ * their data.
  */
 public final class KvNode extends KvStore {
   KvNode(KvSettings settings) {
@@ -27,9 +28,9 @@ public final class KvNode extends KvStore {
   /**
    * {@return the builder of a node with connections of its own}
    *
-   * <p>A new cluster forms when all its configured members have met once. Afterwards the replicated
-   * members count, and {@link #change} changes them. A node that returns under its name is the same
-   * node, whatever its address and whatever is left of its directory.
+   * <p>A new cluster forms when all its configured members have connected. From then on, the
+   * replicated membership replaces the configured list; use {@link #change} to change it. A node is
+   * identified by its name, even if it restarts with a different address or without its data.
    *
    * @param cluster the members and this node. Without a directory, everything is in memory
    */
@@ -40,7 +41,8 @@ public final class KvNode extends KvStore {
   /**
    * {@return the builder of a node that shares its port and its event loop with other modules}
    *
-   * @param peers their cluster is used as in {@link #builder(Cluster)}; they stay open
+   * @param peers their cluster is used as in {@link #builder(Cluster)}; the node does not close
+   *     them
    */
   public static KvNodeBuilder builder(Peers peers) {
     return new KvNodeBuilder(peers.cluster(), peers);
@@ -51,7 +53,7 @@ public final class KvNode extends KvStore {
     return runtime.settings.name();
   }
 
-  /** {@return the state of this node} It can make calls in any state but the last. */
+  /** {@return the state of this node} A node can make calls in any state until it is closed. */
   public NodeState state() {
     return runtime.state();
   }
@@ -66,9 +68,9 @@ public final class KvNode extends KvStore {
 
   /**
    * {@return the result for a readiness probe} It is true while the node serves. It is also true
-   * while no node serves and this one only waits for members whose names come later. So a
-   * StatefulSet can start its pods one after the other, and a rolling update still waits for each
-   * catch-up.
+   * while no node serves and this one only waits for members whose names sort after its own. A
+   * Kubernetes StatefulSet can therefore start its pods one after the other, and a rolling update
+   * still waits for each catch-up.
    */
   public boolean isReady() {
     return runtime.isReady();

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a {@link KvNode}. All have defaults. Not thread-safe. */
+/** Builds a {@link KvNode}. All options have defaults. Not thread-safe. */
 public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
   private static final long MIN_STORE_BYTES = 8 << 20;
 
@@ -42,7 +42,7 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
    * Has no effect once the cluster has formed; a later node gets them from {@link
    * ClusterChange#withPlacement}.
    *
-   * @param host has the name of a member; the same on all founders
+   * @param host a member's name, zone and weight, which must be the same on all founders
    * @return this builder
    */
   public KvNodeBuilder host(Host host) {
@@ -69,7 +69,7 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
   }
 
   /**
-   * Sets the memory for the write buffers and caches of the store on disk, apart from {@link
+   * Sets the memory for the write buffers and caches of the store on disk, in addition to {@link
    * #memoryBytes}. Default: an eighth of the maximum heap, and at most 128 MiB.
    *
    * @param bytes at least 8 MiB
@@ -81,8 +81,9 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
   }
 
   /**
-   * Sets how fast this node copies from others: in anti-entropy, after a start and in moves. The
-   * limit applies to buckets in memory and to those on disk separately. Default: 64 MiB a second.
+   * Limits the rate at which this node copies data from other nodes for anti-entropy, catch-up and
+   * partition moves. The limit applies to buckets in memory and to those on disk separately.
+   * Default: 64 MiB a second.
    *
    * @param bytes at least 1 KiB
    * @return this builder
@@ -105,11 +106,12 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
 
   /**
    * Sets the certificates of clients that may change the members from other machines. Default:
-   * none, so that needs loopback.
+   * none, so membership changes require a loopback connection.
    *
-   * @param names their common names or DNS names
+   * @param names the common names or DNS names in the certificates
    * @return this builder
-   * @throws IllegalStateException if the node shares its connections, whose builder has this option
+   * @throws IllegalStateException if the node shares its connections; set the option on their
+   *     builder instead
    */
   public KvNodeBuilder administrators(String... names) {
     if (peers != null) {

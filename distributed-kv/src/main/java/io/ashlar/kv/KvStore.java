@@ -23,10 +23,10 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The buckets and the administration of a cluster, through a {@link KvNode} that holds data or a
- * {@link KvClient} that holds none. Both send each call directly to the replicas of its key.
+ * Opens buckets and administers a cluster, through either a {@link KvNode}, which stores data, or a
+ * {@link KvClient}, which does not. Both send each call directly to the replicas of its key.
  *
- * <p><b>Threads.</b> All methods are thread-safe. Futures complete in a thread for callbacks, where
+ * <p><b>Threads.</b> All methods are thread-safe. Futures complete on a callback thread, where
  * dependent stages may block. A blocking method throws a {@link CallAbandonedException} if its
  * thread is interrupted. All threads are daemons.
  */
@@ -74,9 +74,9 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * {@return a bucket with generic types or other codecs} Keep the result: opening a bucket
    * inspects its types.
    *
-   * <p>The cluster stores a description of both types. The type of the keys can never change. That
-   * of the values may lose and reorder components, which are matched by name, and gain components
-   * with a {@link io.ashlar.network.codec.Default}.
+   * <p>The cluster stores a description of both types. The key type can never change. Components of
+   * the value type are matched by name, so you can remove or reorder them, and add components with
+   * a {@link io.ashlar.network.codec.Default}.
    *
    * <p>A bucket can be opened before the cluster is available. Its calls then wait for the cluster,
    * and throw what this method would have thrown.
@@ -90,7 +90,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @throws KvException if the bucket exists with another consistency, storage, number of replicas
    *     or type, or if it is new and the cluster has 500 buckets already
    * @throws IllegalArgumentException if a type cannot be encoded, a key contains a set or a map, or
-   *     an option is not possible
+   *     an option is invalid
    */
   public final <K, V> Bucket<K, V> bucket(
       String name, DataType<K> keys, DataType<V> values, BucketOptions options) {
@@ -123,7 +123,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param name the name of the bucket, which is created if it is new
    * @param keys the class of the keys
    * @param values the class of the values
-   * @param options without a consistency and a time to live
+   * @param options the options, which must not set a consistency model or a time to live
    * @param <K> the type of the keys
    * @param <V> the type of the values
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
@@ -139,7 +139,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param name the name of the bucket, which is created if it is new
    * @param keys the type of the keys
    * @param values the type of the values
-   * @param options without a consistency and a time to live
+   * @param options the options, which must not set a consistency model or a time to live
    * @param <K> the type of the keys
    * @param <V> the type of the values
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
@@ -189,7 +189,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
   /**
    * {@return the members and buckets of the cluster}
    *
-   * @throws NotEnoughReplicasException if this process knows no cluster within its timeout
+   * @throws NotEnoughReplicasException if this process does not discover the cluster within its
+   *     timeout
    */
   public final ClusterStatus status() {
     runtime.awaitTopology();
@@ -275,7 +276,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
   }
 
   /**
-   * Exchanges a node for a new one, as {@link #change} does.
+   * Replaces a node with a new one, as {@link #change} does.
    *
    * @param name the node that leaves, which may be down
    * @param member as for {@link #join}
@@ -354,13 +355,13 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
     }
   }
 
-  /** {@return the state of this process and of its connections, and their causes, for people} */
+  /** {@return a human-readable explanation of the state of this process and its connections} */
   public final String describe() {
     return runtime.describe();
   }
 
   /**
-   * Stops this process's part. Calls in progress fail. A node remains a member of its cluster, and
+   * Stops this node or client. Calls in progress fail. A node remains a member of its cluster, and
    * syncs its buckets on disk. Takes a few seconds at most. Idempotent.
    */
   @Override

@@ -48,8 +48,8 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
 
   /**
    * Sets how long a call may take. A shorter {@link Deadline} of the caller takes precedence.
-   * Default: 3 seconds. Nodes keep tombstones at least this long, so give clients no longer
-   * timeout.
+   * Default: 3 seconds. Nodes keep tombstones at least this long, so do not give clients a longer
+   * timeout than the nodes.
    *
    * @param timeout from 1 millisecond to a day
    * @return this builder
@@ -60,9 +60,9 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
   }
 
   /**
-   * Sets for how long after the start calls wait for the cluster, beyond their timeout. The wait
-   * ends at the caller's {@link Deadline}, and for good when a quorum has responded. Default: 10
-   * seconds.
+   * Sets how long after startup calls may wait for the cluster to become available, even beyond
+   * their timeout. The caller's {@link Deadline} still applies. This grace period ends as soon as a
+   * quorum has responded. Default: 10 seconds.
    *
    * @param wait from 0 to a day
    * @return this builder
@@ -73,9 +73,9 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
   }
 
   /**
-   * Sets how far the time of day of two processes may differ. A process that is further off rejects
-   * writes to buckets in which the last write wins. Expiry does not depend on this setting, because
-   * it follows the clocks of a majority. Default: 5 seconds.
+   * Sets the maximum wall-clock skew between processes. A process whose clock is further off
+   * rejects writes to last-write-wins buckets. Expiry does not depend on this setting, because it
+   * follows the clocks of a majority. Default: 5 seconds.
    *
    * @param skew from 100 milliseconds, because messages take time, to a day
    * @return this builder
@@ -114,8 +114,8 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
   }
 
   /**
-   * Sets how many calls this process carries out at a time. Further ones fail with an {@link
-   * OverloadedException}. Default: 4,096.
+   * Sets the maximum number of in-flight calls in this process. Additional calls fail with an
+   * {@link OverloadedException}. Default: 4,096.
    *
    * @param count from 1 to 1,048,576
    * @return this builder
@@ -131,7 +131,8 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
   /**
    * Sets the transport, for example a simulated one. Default: TCP with the cluster's TLS.
    *
-   * @param transport has one thread, which becomes the event loop; stays open
+   * @param transport a single-threaded transport, whose thread becomes the event loop. The store
+   *     does not close it
    * @return this builder
    * @throws IllegalStateException if the node shares its connections, which have a transport
    */
@@ -144,7 +145,7 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
   }
 
   /**
-   * Sets the source of the time of day.
+   * Sets the wall clock.
    *
    * @param time by default the system's clock
    * @return this builder
@@ -157,7 +158,7 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
   /**
    * Sets the source of elapsed time.
    *
-   * @param nanos returns nanoseconds that do not go back; by default {@link System#nanoTime}
+   * @param nanos returns monotonic nanoseconds; by default {@link System#nanoTime}
    * @return this builder
    */
   public final B ticker(LongSupplier nanos) {

@@ -4,13 +4,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The transfers that a change of the members will cause. {@link #toString} is meant to be read.
+ * The transfers that a change of the members will cause. {@link #toString} returns a human-readable
+ * report.
  *
  * @param transfers one for each node that gains or loses partitions
  */
 public record MovePlan(List<Transfer> transfers) {
   /**
-   * The part of one node.
+   * The partitions that one node gains and loses.
    *
    * @param node its name
    * @param gained the partitions that it will copy

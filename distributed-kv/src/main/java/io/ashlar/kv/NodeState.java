@@ -5,15 +5,15 @@ public enum NodeState {
   /** The cluster has not formed, or has not registered this start of the node yet. */
   STARTING,
 
-  /** The node copies what it has missed or lost. It counts for no quorum. */
+  /** The node is copying data that it missed or lost. It does not count toward quorums. */
   CATCHING_UP,
 
-  /** The cluster has confirmed that the node has all its data. It counts for quorums. */
+  /** The cluster has confirmed that the node has all its data. It counts toward quorums. */
   SERVING,
 
   /**
-   * The node cannot write to its disk, has found a corrupt file or forked metadata, or differs from
-   * its cluster in having a directory.
+   * The node cannot write to its disk, has found a corrupt file or forked metadata, or has a
+   * directory while its cluster runs without directories, or vice versa.
    */
   FAILED,
 

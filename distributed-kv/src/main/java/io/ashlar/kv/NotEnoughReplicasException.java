@@ -4,7 +4,7 @@ import io.ashlar.resilience.Outcome;
 
 /**
  * Fewer replicas of the key can be reached than the call requires. Nothing was written, so the call
- * can be repeated.
+ * can be retried.
  */
 public final class NotEnoughReplicasException extends KvException {
   private static final long serialVersionUID = 1L;

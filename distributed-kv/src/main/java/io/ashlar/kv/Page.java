@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * A part of a scan.
+ * One page of a scan.
  *
  * @param entries in no meaningful order; may be empty on the last page
- * @param next the cursor of the next page, or nothing after the last one. It is URL-safe, and stays
+ * @param next the cursor of the next page, or empty after the last one. It is URL-safe, and stays
  *     valid in other processes and after restarts and moves
  * @param <K> the type of the keys
  * @param <V> the type of the values

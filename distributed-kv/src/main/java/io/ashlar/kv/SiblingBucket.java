@@ -8,16 +8,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated map that loses no write: values written at the same time are kept side by side until
- * a writer that has read them replaces them.
+ * A replicated map that keeps concurrently written values side by side, as siblings, until a writer
+ * that has read them replaces them.
  *
  * <pre>{@code
  * carts.merge("ada", versions -> union(versions, "tea"));
  * }</pre>
  *
- * <p>Each write names what its author has read, as a {@link Context}, and replaces exactly that.
- * The blocking methods wait for at most the node's {@linkplain KvStoreBuilder#timeout timeout}, or
- * until the caller's {@link io.ashlar.resilience.Deadline}. Thread-safe.
+ * <p>Each write carries the {@link Context} of an earlier read, and replaces exactly the values
+ * that this read returned. The blocking methods wait for at most the node's {@linkplain
+ * KvStoreBuilder#timeout timeout}, or until the caller's {@link io.ashlar.resilience.Deadline}.
+ * Thread-safe.
  *
  * <p>Keys are compared by their encoded bytes, as in a {@link Bucket}.
  *
@@ -28,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SiblingBucket<K, V> {
   /**
-   * Returns the same bucket with other quorums for the calls made through it.
+   * Returns a view of this bucket that uses the given quorums.
    *
-   * <p>A write that less than a majority has acknowledged can be lost when a node loses its data or
+   * <p>A write acknowledged by fewer than a majority can be lost when a node loses its data or
    * leaves.
    *
    * @param read how many replicas a read compares, from 1 to the number of replicas
@@ -46,8 +47,8 @@ public interface SiblingBucket<K, V> {
    *
    * @param key the key
    * @return the values that no writer has replaced
-   * @throws NotEnoughReplicasException if too few replicas answer
-   * @throws OverloadedException if the node has too many calls
+   * @throws NotEnoughReplicasException if too few replicas respond
+   * @throws OverloadedException if the node has too many calls in flight
    */
   Versions<V> get(K key);
 
@@ -121,7 +122,7 @@ public interface SiblingBucket<K, V> {
    * both results are kept, and the next reader merges them.
    *
    * @param key the key
-   * @param merger returns the new value for the present ones, of which there may be none
+   * @param merger computes the new value from the current siblings; the list may be empty
    * @return the new value
    * @throws KvException as {@link #get} and {@link #put} do
    */
@@ -137,7 +138,7 @@ public interface SiblingBucket<K, V> {
    * from its start to its end. It is not a snapshot.
    *
    * @param cursor empty for the first page, then {@link Page#next}
-   * @return some hundred entries, or fewer if they are large
+   * @return a few hundred entries, or fewer if they are large
    * @throws IllegalArgumentException if the cursor is malformed
    */
   default Page<K, Versions<V>> scan(String cursor) {
@@ -153,16 +154,16 @@ public interface SiblingBucket<K, V> {
   }
 
   /**
-   * {@return the number of keys with a value} It asks a majority of each partition, and rarely
-   * reads values.
+   * {@return the number of keys with a value} It queries a majority of each partition's replicas,
+   * and rarely needs to read the values.
    */
   default long size() {
     return scan().count();
   }
 
   /**
-   * Deletes the bucket with all its data, on all nodes. Calls through objects that were opened
-   * before fail from now on. Opening the name again creates an empty bucket. Idempotent.
+   * Deletes the bucket with all its data, on all nodes. Later calls through existing bucket objects
+   * fail. Opening the name again creates an empty bucket. Idempotent.
    *
    * @throws NotEnoughReplicasException if the metadata group has no majority
    */

@@ -6,8 +6,9 @@ import io.ashlar.resilience.Outcome;
  * Too few replicas have acknowledged a write in time. The write may exist on some of them, and if
  * so it spreads to the others.
  *
- * <p>Read the key to learn what became of it, or repeat the write. Repeating is safe if the value
- * does not depend on the one before. Among siblings, the value may then exist twice.
+ * <p>Read the key to find out whether the write took effect, or retry it. Retrying is safe if the
+ * new value does not depend on the previous one. In a sibling bucket, a retry may create a
+ * duplicate sibling.
  */
 public final class UnknownWriteOutcomeException extends KvException {
   private static final long serialVersionUID = 1L;

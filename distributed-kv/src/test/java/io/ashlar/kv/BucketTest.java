@@ -183,7 +183,7 @@ class BucketTest {
   }
 
   @Test
-  void otherDefinitionOfABucketIsRejected() {
+  void conflictingBucketDefinitionIsRejected() {
     ada.bucket("fixed", String.class, String.class).put("k", "v");
 
     Map<String, ThrowingCallable> changes =
@@ -236,7 +236,7 @@ class BucketTest {
   record Named(String name) {}
 
   @Test
-  void keysWithoutFaithfulBytesAreRejected() {
+  void keysWithoutACanonicalEncodingAreRejected() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ada.bucket("tagged", Tagged.class, String.class))
         .withMessageContaining("contains a Map");
@@ -265,7 +265,7 @@ class BucketTest {
   }
 
   @Test
-  void droppedBucketFailsItsOldObjectsAndReturnsEmpty() {
+  void droppedBucketInvalidatesOldHandlesAndReopensEmpty() {
     Bucket<String, String> bucket = client.bucket("dropped", String.class, String.class);
     bucket.put("k", "v");
 
@@ -280,7 +280,7 @@ class BucketTest {
   }
 
   @Test
-  void contextTravelsAsAStringAndFitsOnlyItsKey() {
+  void contextRoundTripsAsAStringAndIsValidOnlyForItsKey() {
     SiblingBucket<String, String> notes = ada.siblingBucket("notes", String.class, String.class);
     notes.put("k", "one", notes.emptyContext("k"));
     notes.putAsync("k", "two", notes.emptyContext("k")).join();

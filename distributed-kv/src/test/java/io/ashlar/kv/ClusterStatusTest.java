@@ -24,7 +24,7 @@ class ClusterStatusTest {
   }
 
   @Test
-  void textSaysWhatEachNodeIsDoing() {
+  void toStringDescribesEachNode() {
     assertThat(status(true, ADA, BOB))
         .hasToString(
             """

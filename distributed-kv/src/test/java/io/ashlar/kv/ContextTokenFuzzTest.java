@@ -27,14 +27,14 @@ public class ContextTokenFuzzTest {
   }
 
   @Seeds(1)
-  void mutatedInputsStopNothing(SeededRandom random) {
+  void survivesMutatedInputs(SeededRandom random) {
     Fuzzing.mutate(
         ContextTokenFuzzTest::fuzzerTestOneInput, samples(), random, Tier.select(50, 500, 5_000));
   }
 
   @Test
   @Tag("soak")
-  void jazzerStopsNothing() throws IOException, InterruptedException {
+  void survivesJazzerInputs() throws IOException, InterruptedException {
     Fuzzing.withJazzer(getClass(), samples());
   }
 

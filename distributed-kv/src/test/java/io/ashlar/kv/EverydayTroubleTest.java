@@ -293,7 +293,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void nodeThatStartsAgainIsMeasured() {
+  void restartedNodePublishesMetrics() {
     MeterRegistry registry = new SimpleMeterRegistry();
     try (LocalCluster cluster = LocalCluster.inMemory("ada")) {
       try (KvNode first = cluster.start("ada")) {

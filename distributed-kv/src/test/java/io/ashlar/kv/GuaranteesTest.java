@@ -37,7 +37,7 @@ class GuaranteesTest {
 
   @ParameterizedTest
   @MethodSource("rows")
-  void someHistoryBreaksWhatIsNotGuaranteed(Row row) {
+  void findsACounterexampleForEachPropertyThatIsNotGuaranteed(Row row) {
     for (int seed = row.seed; seed < row.seed + MAX_SEEDS; seed++) {
       Result result = ShortHistory.run(row.combination, row.size, seed);
       assertThat(result.broken()).as(result.story()).isGreaterThanOrEqualTo(row.broken);
@@ -50,7 +50,7 @@ class GuaranteesTest {
   }
 
   @Test
-  void timestampedMajoritiesWithEqualClocksAreFresh() {
+  void lastWriteWinsReadsAreFreshWithMajoritiesAndSynchronizedClocks() {
     for (int seed = 0; seed < Tier.select(10, 15, 600); seed++) {
       Result result =
           ShortHistory.run(new Combination(Model.LAST_WRITE_WINS, 2, 2, false), 3, seed);

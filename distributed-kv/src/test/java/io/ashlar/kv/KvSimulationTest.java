@@ -18,7 +18,7 @@ class KvSimulationTest {
   private static final int MIN_SEEDS_FOR_FULL_COVERAGE = 300;
 
   @Test
-  void keepsEachPromiseUnderFaultsAndMoves() {
+  void guaranteesHoldUnderFaultsAndMoves() {
     // The quick tier has one seed, which must reach every situation by itself.
     SweepResult result =
         SimulatedCluster.check()
@@ -37,7 +37,7 @@ class KvSimulationTest {
 
   @Test
   @Tag("ci")
-  void keepsEachPromiseOnSlowDisksThatOftenLosePower() {
+  void guaranteesHoldOnSlowDisksThatOftenLosePower() {
     System.out.println(
         SimulatedCluster.checkOnSlowDisks().sweep(FIRST + 2_000, Tier.select(1, 3, 200)));
   }

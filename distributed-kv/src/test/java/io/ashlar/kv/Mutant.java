@@ -98,7 +98,7 @@ enum Mutant {
       "store.completeSince(bucket.storage()) >= registered.served()",
       "true"),
   ACKNOWLEDGES_BEFORE_THE_SYNC(
-      scripted(BucketStorage.SYNC, Scripts::syncedWritesSurviveABlackout, "blackout"),
+      scripted(BucketStorage.SYNC, Scripts::syncedWritesSurviveAClusterWidePowerLoss, "blackout"),
       "storage/DiskStore",
       "needsSync |= isSynced;",
       ""),

@@ -67,8 +67,8 @@ class ScriptedFaultsTest {
 
   @Test
   @Tag("ci")
-  void syncedWritesSurviveABlackout() {
-    Scripts.run(BucketStorage.SYNC, Scripts::syncedWritesSurviveABlackout);
+  void syncedWritesSurviveAClusterWidePowerLoss() {
+    Scripts.run(BucketStorage.SYNC, Scripts::syncedWritesSurviveAClusterWidePowerLoss);
   }
 
   @Test
@@ -248,7 +248,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
-  void wrongClockStopsOnlyTimestampsAndExpiresNothing() {
+  void wrongClockBlocksOnlyTimestampedWritesAndExpiresNothing() {
     Scripts.run(
         BucketStorage.MEMORY,
         script -> {

@@ -327,7 +327,7 @@ final class Scripts {
   }
 
   /** All nodes lose power immediately after a write. */
-  void syncedWritesSurviveABlackout() {
+  void syncedWritesSurviveAClusterWidePowerLoss() {
     // Each disk may keep unsynced bytes by chance, and one of the three would save the value.
     for (int round = 0; round < 40; round++) {
       put("n0", "k", "v" + round);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs many calls of one thread, a bounded number at a time. A call that is rejected as overloaded
- * had no effect, so it is repeated, and the window shrinks. Not thread-safe.
+ * had no effect, so it is retried, and the window shrinks. Not thread-safe.
  */
 final class CallWindow implements AutoCloseable {
   private static final int MAX_CALLS = 256;

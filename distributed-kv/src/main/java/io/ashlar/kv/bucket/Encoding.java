@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of one type. Thread-safe.
+ * Encodes and decodes the keys or values of one type. Thread-safe.
  *
  * @param <T> the type
  */

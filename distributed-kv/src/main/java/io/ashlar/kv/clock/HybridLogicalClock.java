@@ -6,7 +6,7 @@ import java.time.InstantSource;
 import java.util.Objects;
 
 /**
- * A clock whose timestamps are close to the time of day and still respect causality: the timestamp
+ * A clock whose timestamps are close to wall-clock time and still respect causality: the timestamp
  * of an event is greater than those of all events that this node has seen before.
  *
  * <h2>Timestamps</h2>
@@ -16,14 +16,14 @@ import java.util.Objects;
  *
  * <h2>Rules</h2>
  *
- * A new timestamp is the time of day with counter 0, or the last timestamp plus one if the time of
- * day is not greater. Because both parts share one number, a full counter carries over into the
+ * A new timestamp is the wall-clock time with counter 0, or the last timestamp plus one, whichever
+ * is greater. Because both parts share one number, a full counter carries over into the
  * milliseconds and never wraps. A timestamp from another node raises the last timestamp, unless it
- * is further ahead of the time of day than the clocks may differ. One node with a wrong clock would
- * otherwise drag all others into the future, where they stay.
+ * is ahead of the wall clock by more than the maximum skew. Without this check, one node with a
+ * wrong clock would drag all other clocks into the future.
  *
- * <p>A time of day that goes back has no effect except that the counter grows until the time has
- * caught up.
+ * <p>If the wall clock jumps backward, the counter keeps timestamps increasing until the wall clock
+ * has caught up.
  *
  * <p>S. Kulkarni, M. Demirbas, D. Madappa, B. Avva and M. Leone, <i>Logical Physical Clocks</i>,
  * OPODIS 2014, figure 5.
@@ -43,8 +43,8 @@ public final class HybridLogicalClock {
   /**
    * Creates a clock.
    *
-   * @param clock the time of day
-   * @param maxSkew how far a timestamp of another node may be ahead of the time of day
+   * @param clock the wall clock
+   * @param maxSkew how far a timestamp of another node may be ahead of the wall clock
    */
   public HybridLogicalClock(InstantSource clock, Duration maxSkew) {
     this.clock = Objects.requireNonNull(clock, "clock");
@@ -73,11 +73,11 @@ public final class HybridLogicalClock {
   }
 
   /**
-   * Takes note of a timestamp from another node.
+   * Advances this clock to a timestamp received from another node, if that timestamp is greater.
    *
    * @param timestamp the timestamp
-   * @return false if it is too far ahead of the time of day; it is ignored then, and the data that
-   *     carries it should be rejected
+   * @return false if it is too far ahead of the wall clock. In that case it is ignored, and the
+   *     data that carries it should be rejected
    */
   public boolean observe(long timestamp) {
     if (Long.compareUnsigned(timestamp, last) <= 0) {
@@ -100,8 +100,8 @@ public final class HybridLogicalClock {
   }
 
   /**
-   * Continues after a timestamp that was returned or observed before a restart, whatever the time
-   * of day is now.
+   * Continues after a timestamp that was returned or observed before a restart, regardless of the
+   * current wall-clock time.
    *
    * @param timestamp the greatest timestamp in the store
    */
@@ -112,9 +112,9 @@ public final class HybridLogicalClock {
   }
 
   /**
-   * Returns a timestamp of given parts.
+   * Builds a timestamp from its parts.
    *
-   * @param millis milliseconds since 1970; times outside of the range become the nearest in it
+   * @param millis milliseconds since 1970; values out of range are clamped
    * @param counter from 0 to 65,535
    * @return the timestamp
    */
@@ -126,7 +126,7 @@ public final class HybridLogicalClock {
   }
 
   /**
-   * Returns the time of day in a timestamp.
+   * Returns the wall-clock time in a timestamp.
    *
    * @param timestamp the timestamp
    * @return milliseconds since 1970

@@ -1,4 +1,7 @@
-/** Logical clocks: hybrid timestamps for one order of all writes, vectors for concurrency. */
+/**
+ * Logical clocks: hybrid timestamps that order all writes, and vector clocks that detect concurrent
+ * events.
+ */
 @NullMarked
 package io.ashlar.kv.clock;
 

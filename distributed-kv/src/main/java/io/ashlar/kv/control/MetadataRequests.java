@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of this process to the controller. Each is repeated until it has a response. A
- * client sends them to any node, which passes them on. Confined to the event loop.
+ * The requests of this process to the controller. Each is retried until it has a response. A client
+ * sends them to any node, which forwards them. Confined to the event loop.
  */
 public final class MetadataRequests {
   private static final long RESEND_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the voters of the metadata group on up to five members that stay. Confined to the event
- * loop.
+ * Chooses up to five members that are not leaving as the voters of the metadata group. Confined to
+ * the event loop.
  */
 final class VoterSelector {
   /** The group's list of members is half a second old, so changes keep this distance. */

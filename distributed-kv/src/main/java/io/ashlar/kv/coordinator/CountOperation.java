@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Counts the values of a partition without reading them, if a quorum agrees on its root. */
+/** Counts the values of a partition without reading them, if a quorum agrees on its Merkle root. */
 public final class CountOperation extends QuorumOperation<OptionalLong> {
   private final int partition;
   private final Set<Long> roots = new HashSet<>();

@@ -12,8 +12,8 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many calls of each kind have ended with which outcome. Written by the node's thread, and read
- * by any.
+ * Counts completed calls by kind and outcome. The event loop writes the counts, and any thread may
+ * read them.
  */
 public final class KvStats {
   /** The outcomes, as metrics show them. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A call that consists of rounds. A round sends one request to replicas of a partition, and ends
- * when a quorum has responded in one epoch. Requests are idempotent, so a round repeats them after
+ * when a quorum has responded in one epoch. Requests are idempotent, so a round retries them after
  * transient rejections and lost connections.
  *
  * @param <T> the type of its result

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Writes a value or a tombstone. The write gets its tag once, before any replica has seen it.
  *
  * <p>In a linearizable bucket, a first round asks a majority for the greatest counter of the key's
- * shard. Each completed write is known to one of them, so the new tag is greater, whatever the
- * clocks say. If the last write wins, a hybrid timestamp takes the place of that round.
+ * shard. Each completed write is known to one of them, so the new tag is greater, regardless of
+ * clock skew. In a last-write-wins bucket, a hybrid timestamp takes the place of that round.
  */
 public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   private final byte[] encodedKey;

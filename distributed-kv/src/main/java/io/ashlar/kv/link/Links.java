@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  * The channel of a node or a client. Confined to the event loop, except where a method says
  * otherwise.
  *
- * <p>Messages collect in a batch for each peer and lane until the end of the turn. A batch begins
- * with its lane and its sender's epoch. A node sends batches to itself as to any other replica.
+ * <p>Messages collect in a batch for each peer and lane until the end of the event loop iteration.
+ * A batch begins with its lane and its sender's epoch. A node sends batches to itself as to any
+ * other replica.
  */
 public final class Links implements Outbox, PeerHandler {
   private static final String CHANNEL = "kv";

@@ -9,12 +9,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer for the time of one connection, or this node itself. Confined to the event loop.
+ * A peer for the lifetime of one connection, or this node itself. Confined to the event loop.
  *
- * <p><b>Clocks.</b> A message is delayed, so a neighbor's time of day always seems too early, never
- * too late. The latest that was seen within some seconds is closest to the truth. It is kept
- * relative to the ticker, which does not jump, so a jump of this node's own time of day shows
- * immediately.
+ * <p><b>Clocks.</b> Because messages take time to arrive, a neighbor's clock always appears to be
+ * behind its true value. The highest reading of the last few seconds is therefore the most
+ * accurate. It is stored relative to the monotonic ticker, so a jump of this node's own wall clock
+ * is detected immediately.
  */
 public final class Neighbor {
   /** At this suspicion, one silence in a hundred million is innocent. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Completes the futures of asynchronous calls, away from the event loop. One thread does that for
- * all calls of a turn. If a callback blocks it, another thread takes over the queue.
+ * all calls of an iteration. If a callback blocks it, another thread takes over the queue.
  */
 final class Callbacks {
   private static final int MAX_THREADS = 512;

@@ -43,11 +43,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The event loop of a node or a client, which carries out all its work in turns.
+ * The event loop of a node or a client, which carries out all its work in iterations.
  *
- * <p>A turn begins with messages, with calls of the application, or with a timer. At its end,
- * everything that it has produced is sent as one batch to each peer. So the more there is to do,
- * the less each call costs. Nothing in a turn blocks, reads a disk or runs code of the application.
+ * <p>An iteration is triggered by messages, application calls or a timer. At its end, all output is
+ * sent as one batch per peer, so the cost per call falls as the load rises. An iteration never
+ * blocks, reads the disk or runs application code.
  */
 public final class Engine implements Links.Listener, Coordinator.Environment, Server.Loop {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);

@@ -6,16 +6,16 @@ import java.util.Arrays;
 /**
  * A table that is being filled: each partition has a slot for each of its replicas.
  *
- * <p><b>From nothing</b>, the hosts take the slots in turn, zone by zone: the first copies of all
- * partitions, then the second copies, and so on. A host takes no more than one slot of each
- * partition, because its slots are consecutive and no more than the partitions; the same holds for
- * zones. (R. McNaughton, <i>Scheduling with Deadlines and Loss Functions</i>, 1959, fills machines
- * like this.) Exchanges at random follow, so that the partitions of one host have their other
- * copies on all hosts.
+ * <p><b>For a new table</b>, the hosts take the slots in turn, zone by zone: the first replicas of
+ * all partitions, then the second replicas, and so on. A host takes no more than one slot of each
+ * partition, because its slots are consecutive and do not outnumber the partitions; the same holds
+ * for zones. (R. McNaughton, <i>Scheduling with Deadlines and Loss Functions</i>, 1959, fills
+ * machines like this.) Random swaps then spread the other replicas of each host's partitions over
+ * all hosts.
  *
  * <p><b>From an earlier table</b>, hosts below their quota take slots of hosts above theirs, and of
- * those that have left. If none of these slots is allowed, a chain of exchanges over other hosts is
- * searched.
+ * those that have left. If none of these slots is allowed, the algorithm searches for a chain of
+ * swaps through other hosts.
  */
 final class Allocation {
   /** In place of a host: the slot is free. */

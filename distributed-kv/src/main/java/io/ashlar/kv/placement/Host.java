@@ -3,15 +3,15 @@ package io.ashlar.kv.placement;
 import java.util.Objects;
 
 /**
- * A node that can hold copies. Placement depends on nothing else: a node that returns under its
- * name has its partitions again, whatever its address.
+ * A node that can hold replicas. Placement depends only on the name, zone and weight, so a node
+ * that restarts at a different address keeps its partitions.
  *
  * @param name the name of the node, unique in the cluster
- * @param zone the rack or data centre, whose nodes may fail together; empty if there is only one
+ * @param zone the rack or data center, whose nodes may fail together; empty if there is only one
  * @param weight the share of the replicas in proportion to the other hosts, from 0 to 65,535
  */
 public record Host(String name, String zone, double weight) {
-  private static final double MOST = 65_535;
+  private static final double MAX_WEIGHT = 65_535;
 
   /**
    * Checks the weight.
@@ -23,9 +23,9 @@ public record Host(String name, String zone, double weight) {
   public Host {
     Objects.requireNonNull(name, "name");
     Objects.requireNonNull(zone, "zone");
-    if (!(weight >= 0 && weight <= MOST)) {
+    if (!(weight >= 0 && weight <= MAX_WEIGHT)) {
       throw new IllegalArgumentException(
-          "weight=" + weight + " of " + name + ", must be from 0 to " + MOST);
+          "weight=" + weight + " of " + name + ", must be from 0 to " + MAX_WEIGHT);
     }
   }
 

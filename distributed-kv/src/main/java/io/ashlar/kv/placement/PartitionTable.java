@@ -15,13 +15,13 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Which hosts hold the replicas of a key. Immutable.
+ * Maps each key to the hosts that hold its replicas. Immutable.
  *
  * <h2>Partitions instead of points</h2>
  *
  * The hashes are divided into partitions of equal size, whose number never changes, and a table
  * names the hosts of each partition. A ring with random points needs many points for an even load,
- * cuts the data at other places whenever a host joins, and cannot respect zones and weights at the
+ * changes the range boundaries whenever a host joins, and cannot respect zones and weights at the
  * same time. With fixed partitions, a partition is the unit that is compared and copied. (G.
  * DeCandia and others, <i>Dynamo: Amazon's Highly Available Key-value Store</i>, SOSP 2007, section
  * 6.2: strategy 3 has the best balance and needs the least membership data.)
@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
  *   <li>Each host has its share of the replicas by weight, rounded to whole partitions. Zones limit
  *       that: with three replicas and three zones, each zone has a third of the replicas, whatever
  *       the weight of its hosts.
- *   <li>{@link #with} moves copies only from hosts that have too many to hosts that have too few.
+ *   <li>{@link #with} moves replicas only from hosts that have too many to hosts that have too few.
  *   <li>The table depends on the names, zones and weights of the hosts, not on their order.
  * </ul>
  *
@@ -61,9 +61,10 @@ public final class PartitionTable implements Placement<Host> {
   /**
    * Returns a new table.
    *
-   * @param hosts have different names
-   * @param partitions from 1 to 65,536; 50 for each host keep the load within some percent
-   * @param replicas how many hosts hold each key; at least 1, at most the hosts with a weight
+   * @param hosts the hosts, whose names must be distinct
+   * @param partitions from 1 to 65,536; 50 per host balance the load to within a few percent
+   * @param replicas how many hosts hold each key; at least 1, at most the number of hosts with a
+   *     positive weight
    * @return the table
    */
   public static PartitionTable of(Collection<Host> hosts, int partitions, int replicas) {
@@ -116,10 +117,10 @@ public final class PartitionTable implements Placement<Host> {
   }
 
   /**
-   * Returns a table for other hosts, with as few copies in other places as possible.
+   * Returns a table for a new set of hosts, moving as few replicas as possible.
    *
    * @param newHosts all hosts of the new table; those with the name of an old one keep its replicas
-   * @return the table, with the same number of partitions and copies
+   * @return the table, with the same number of partitions and replicas
    */
   public PartitionTable with(Collection<Host> newHosts) {
     List<Host> sorted = checked(newHosts, replicas);
@@ -161,7 +162,7 @@ public final class PartitionTable implements Placement<Host> {
    * Returns the partition of a key.
    *
    * @param keyHash the {@link Murmur3#hash64(byte[])} of the key
-   * @return from 0 to the number of partitions less one
+   * @return from 0 to the number of partitions minus one
    */
   public int partition(long keyHash) {
     return (int) (((keyHash >>> 32) * partitions()) >>> 32);
@@ -170,8 +171,8 @@ public final class PartitionTable implements Placement<Host> {
   /**
    * Returns a host of a partition.
    *
-   * @param partition from 0 to the number of partitions less one
-   * @param copy from 0 to the number of replicas less one, in the order in which they are asked
+   * @param partition from 0 to the number of partitions minus one
+   * @param copy from 0 to the number of replicas minus one, in the order in which they are asked
    * @return the index of the host in {@link #members}, which are sorted by name
    */
   public int hostIndex(int partition, int copy) {
@@ -181,7 +182,7 @@ public final class PartitionTable implements Placement<Host> {
   /**
    * Returns the hosts of a partition.
    *
-   * @param partition from 0 to the number of partitions less one
+   * @param partition from 0 to the number of partitions minus one
    * @return different hosts, in the order in which they are asked
    */
   public List<Host> hosts(int partition) {
@@ -206,7 +207,7 @@ public final class PartitionTable implements Placement<Host> {
   /**
    * {@inheritDoc}
    *
-   * <p>The substitutes are the other hosts of the key. If none of these is available, the hosts of
+   * <p>The fallbacks are the other hosts of the key. If none of these is available, the hosts of
    * the next partitions follow.
    */
   @Override
@@ -222,7 +223,7 @@ public final class PartitionTable implements Placement<Host> {
   }
 
   /**
-   * Returns a number that differs between tables, with near certainty.
+   * Returns a hash of this table. Different tables almost certainly have different fingerprints.
    *
    * @return the same number in all processes
    */

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 /**
  * How many replicas each host should hold: its share by weight, within what its zone may hold.
  *
- * <p>Copies of one partition are spread over the zones, so a zone with much weight cannot have its
- * full share. What it cannot take is divided among the others.
+ * <p>A partition's replicas are spread across zones, so a heavily weighted zone may not get its
+ * full share. The excess is divided among the other zones.
  */
 final class Quotas {
   private static final int BISECTIONS = 100;

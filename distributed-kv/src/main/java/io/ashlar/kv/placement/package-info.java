@@ -1,4 +1,4 @@
-/** Where copies are kept: a table of partitions, of which each has its hosts. */
+/** Replica placement: a table that assigns each partition to its hosts. */
 @NullMarked
 package io.ashlar.kv.placement;
 

@@ -1,8 +1,9 @@
 package io.ashlar.kv.protocol;
 
 /**
- * Bounds on the time of day that hold even if one clock is wrong, in milliseconds since 1970. A
- * time to live starts at the upper bound and ends by the lower bound, so a doubt only prolongs it.
+ * Bounds on the wall-clock time that hold even if one clock is wrong, in milliseconds since 1970. A
+ * time to live starts at the upper bound and ends by the lower bound, so uncertainty can only
+ * extend it.
  *
  * @param earliestMillis this time has certainly passed
  * @param latestMillis the time is certainly not later than this

@@ -4,7 +4,7 @@ import io.ashlar.network.bytes.ByteInput;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data by which two peers admit each other.
+ * The data that two peers exchange to decide whether to accept each other.
  *
  * @param clusterId 0 for a client, and for a node that has no topology yet
  * @param placement the configured partitions and hosts, on which founders must agree

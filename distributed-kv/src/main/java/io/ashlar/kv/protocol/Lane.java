@@ -2,7 +2,10 @@ package io.ashlar.kv.protocol;
 
 import io.ashlar.kv.BucketStorage;
 
-/** The part of a node that receives a batch of messages. The order is that of the format. */
+/**
+ * The part of a node that receives a batch of messages. The order of the constants is part of the
+ * format.
+ */
 public enum Lane {
   /** Heartbeats, topologies and requests to change them. */
   CONTROL,

@@ -1,6 +1,6 @@
 package io.ashlar.kv.protocol;
 
-/** The meaning of a {@link Message}. The order is that of the format. */
+/** The meaning of a {@link Message}. The order of the constants is part of the format. */
 public enum MessageType {
   /** The successful response to any request. */
   OK,

@@ -2,7 +2,9 @@ package io.ashlar.kv.protocol;
 
 import io.ashlar.network.bytes.ByteOutput;
 
-/** Collects messages in batches, which leave at the end of the turn. Confined to one thread. */
+/**
+ * Collects messages in batches, which are sent at the end of the iteration. Confined to one thread.
+ */
 public interface Outbox {
   /** A batch is not extended beyond this size, so that it fits into one frame. */
   int BATCH_BYTES = 120_000;

@@ -1,7 +1,7 @@
 package io.ashlar.kv.protocol;
 
 /**
- * How far the replicas of a node are with what a topology requires of them.
+ * A node's progress in copying the data that a topology assigns to it.
  *
  * @param incarnation of the node in that topology; 0 if it was not registered
  * @param layout of that topology

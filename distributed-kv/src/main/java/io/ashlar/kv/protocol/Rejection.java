@@ -1,6 +1,6 @@
 package io.ashlar.kv.protocol;
 
-/** Why a replica has rejected a request. The order is that of the format. */
+/** Why a replica has rejected a request. The order of the constants is part of the format. */
 public enum Rejection {
   OTHER_EPOCH(true, "has another version of the partition table"),
 

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the roots of all shards with their other replicas once a second, and pulls those that
- * differ. Catch-up, moves and the purge of tombstones all rest on these pulls.
+ * Compares the Merkle roots of all shards with their other replicas once a second, and pulls those
+ * that differ. Catch-up, moves and the purge of tombstones all rest on these pulls.
  *
  * <p>A few pulls run at a time, and each has one page in flight. So calls never wait behind much
  * repair, and a byte rate limits it further. An interrupted transfer resumes by itself, because the

@@ -22,8 +22,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the requests of coordinators. Everything that a client sends is untrusted, and so is
- * every context, which may have passed through a browser.
+ * Serves the requests of coordinators. Everything that a client sends is untrusted, and so is every
+ * context, which may have passed through a browser.
  */
 final class CallServer {
   /** A smaller cell is always sent, because its digest would save little. */

@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
  * shard moves to this node.
  *
  * <p>Each acknowledged write is on a majority of the current replicas. So it suffices to pull from
- * enough <i>complete</i> replicas to meet each majority. This node counts as one only if its data
- * is from the last incarnation that has served. The pulls begin in a new epoch, which their sources
- * then have too. A write that was in progress must therefore collect its quorum again, and the
- * acknowledgement of a lost incarnation stops counting (E. Michael, D. Ports, N. Sharma and A.
+ * enough <i>complete</i> replicas to intersect every majority. This node counts as one only if its
+ * data is from the last incarnation that has served. The pulls begin in a new epoch, which their
+ * sources then have too. A write that was in progress must therefore collect its quorum again, and
+ * the acknowledgement of a lost incarnation stops counting (E. Michael, D. Ports, N. Sharma and A.
  * Szekeres, <i>Recovering Shared Objects Without Stable Storage</i>, DISC 2017).
  *
  * <p>The node also pulls from every other replica that responds. That repairs a rollback within one

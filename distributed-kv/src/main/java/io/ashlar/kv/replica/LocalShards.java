@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The shards that the topology assigns to this node on one medium. */
+/** The shards that the topology assigns to this node in one store (memory or disk). */
 final class LocalShards {
   final ReplicaSettings settings;
   final Lane lane;
@@ -40,7 +40,7 @@ final class LocalShards {
   private Map<Integer, @Nullable HeldShard[]> buckets = new HashMap<>();
 
   /**
-   * The bucket of the last look-up, which is usually that of the next one. No bucket has the id 0.
+   * The bucket of the last lookup, which is usually that of the next one. No bucket has the id 0.
    */
   private int lastBucket;
 

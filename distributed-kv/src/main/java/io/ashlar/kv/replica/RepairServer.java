@@ -20,7 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Answers the requests of replicas that pull from this one. It keeps no state about them. */
+/** Serves the requests of replicas that pull from this one. It keeps no state about them. */
 final class RepairServer {
   private final LocalShards local;
   private final Outbox outbox;

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shards of one node on one medium, as a state machine without threads or I/O of its own.
- * Confined to one thread. Its owner commits the store before any message leaves.
+ * The shards of one node in one store (memory or disk), as a state machine without threads or I/O
+ * of its own. Confined to one thread. Its owner commits the store before any message leaves.
  */
 public final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
@@ -92,9 +92,9 @@ public final class Replica {
   }
 
   /**
-   * Loads the entries of a group of requests into the processor's cache. Each look-up waits for
-   * main memory several times. In short loops over all keys, the processor overlaps those waits (S.
-   * Chen and others, <i>Improving Hash Join Performance through Prefetching</i>, 2004).
+   * Loads the entries of a group of requests into the processor's cache. Each lookup waits for main
+   * memory several times. In short loops over all keys, the processor overlaps those waits (S. Chen
+   * and others, <i>Improving Hash Join Performance through Prefetching</i>, 2004).
    */
   private void prefetch(int count) {
     int found = 0;

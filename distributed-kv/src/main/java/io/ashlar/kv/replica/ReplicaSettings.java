@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * The environment of a {@link Replica}.
  *
  * @param run identifies this start of the node
- * @param timeout how long a write may be on its way
+ * @param timeout how long a write may be in flight
  * @param time returns the cluster's time as of the last heartbeat, in any thread
  */
 public record ReplicaSettings(

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code WANT} fetches the offered cells that are newer.
  * </ol>
  *
- * <p>So the bytes follow the differences, and values flow only to the replica that is behind.
+ * <p>The traffic is therefore proportional to the differences, and values flow only to the replica
+ * that is behind.
  */
 final class ShardPull {
   /** Bounds the entries that one request lists, and so the time for which it occupies a replica. */

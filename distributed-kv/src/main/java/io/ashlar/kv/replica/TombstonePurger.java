@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Frees the space of tombstones and expired values, without a risk that a value returns.
+ * Frees the space of tombstones and expired values, without resurrecting deleted values.
  *
  * <p>A tombstone is needed while any replica or any delayed message has an older value. Each shard
  * rules out both in three steps, which the replicas learn from each other's summaries:
@@ -20,7 +20,7 @@ import java.util.Set;
  *   <li><b>Sync.</b> A replica has pulled from all others after they were sealed. It now has every
  *       write up to that counter that will ever exist.
  *   <li><b>Purge.</b> All replicas have synced, in one epoch. The counter becomes the purge floor,
- *       and the tombstones up to it go. {@link Merge} uses the floor in their place.
+ *       and the tombstones up to it are deleted. {@link Merge} uses the floor in their place.
  * </ol>
  *
  * <p>An absent replica blocks these steps until it returns or is removed.

@@ -7,7 +7,7 @@ import io.ashlar.network.bytes.ByteInput;
  * The owner of a directory, and how complete its data is.
  *
  * <p>The incarnations are only claims. The cluster knows which incarnation has served last, so an
- * older copy of a directory gives itself away.
+ * older copy of a directory is detected.
  *
  * @param synced the last incarnation of which no synced write is lost
  * @param buffered the last one of which no write at all is lost

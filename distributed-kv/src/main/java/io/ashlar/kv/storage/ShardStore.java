@@ -3,7 +3,7 @@ package io.ashlar.kv.storage;
 import io.ashlar.kv.BucketStorage;
 import java.util.Set;
 
-/** The shards of one node on one medium. Confined to the thread of its replica. */
+/** The shards of one node in one store (memory or disk). Confined to the thread of its replica. */
 public interface ShardStore {
   /** Returns a shard, which is empty if it is new. */
   Shard open(int bucket, int partition, BucketStorage storage);

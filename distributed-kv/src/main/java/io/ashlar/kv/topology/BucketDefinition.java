@@ -9,8 +9,8 @@ import java.util.List;
 /**
  * A bucket as the cluster knows it.
  *
- * @param id never used again, also not for a later bucket of the same name
- * @param replicas the replication factor, once the cluster has so many nodes
+ * @param id a unique id that is never reused, even for a later bucket with the same name
+ * @param replicas the replication factor, once the cluster has that many nodes
  * @param values each version of the value's type that was ever opened. A stored value begins with
  *     its position in this list
  */

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
  * The members that hold one partition. Immutable.
  *
  * <p>While the partition moves, it has <i>current</i> and <i>target</i> replicas. Reads ask the
- * current ones. Writes need a quorum of both, so they survive the switch and its cancellation. Sets
- * of replicas are bit masks of positions, of which the current replicas have the first.
+ * current ones. Writes need a quorum of both, so they survive the switch and its cancellation. A
+ * subset of the replicas is represented as a bit mask, in which the current replicas come first.
  */
 public final class ReplicaSet {
   private final List<Integer> current;

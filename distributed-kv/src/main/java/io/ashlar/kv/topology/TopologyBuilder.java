@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The next topology while it is being changed. A method that throws a {@link KvException} leaves
- * the draft unusable. Not thread-safe.
+ * Builds the next topology. A method that throws a {@link KvException} leaves the builder unusable.
+ * Not thread-safe.
  */
 public final class TopologyBuilder {
   /** The limit of the metadata group's connections. */

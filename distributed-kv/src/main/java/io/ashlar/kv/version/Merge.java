@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each side comes with its <i>purge floor</i>. A replica has seen every write up to its floor.
  * So if it lacks such a write, the write was replaced, even though no tombstone says so any more.
- * This is why an old copy of a directory revives nothing.
+ * This is why an old copy of a directory cannot resurrect deleted values.
  */
 @SuppressWarnings("ReferenceEquality") // the identity of the result shows that nothing has changed
 public final class Merge {

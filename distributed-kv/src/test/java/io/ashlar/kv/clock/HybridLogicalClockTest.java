@@ -77,7 +77,7 @@ class HybridLogicalClockTest {
   }
 
   @Test
-  void lateTimestampsAreComparedWithoutASign() {
+  void timestampsAreComparedAsUnsigned() {
     millis = Instant.parse("7000-01-01T00:00:00Z").toEpochMilli();
     long late = clock.next();
 
@@ -88,7 +88,7 @@ class HybridLogicalClockTest {
   }
 
   @Test
-  void lastTimestampIsNotFollowedByTheFirst() {
+  void maximumTimestampDoesNotWrapAround() {
     clock.restore(-1);
 
     assertThatThrownBy(clock::next)

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class VectorClockTest {
   @Test
-  void tellsCausesFromConcurrentEvents() {
+  void distinguishesCausallyOrderedFromConcurrentEvents() {
     VectorClock first = VectorClock.empty().increment("ada");
     VectorClock byBob = first.increment("bob");
     VectorClock byCyd = first.increment("cyd");
@@ -41,7 +41,7 @@ class VectorClockTest {
 
   /** Compares the clocks with the true causes, which each event carries as a set. */
   @Seeds(20)
-  void agreesWithTheTrueCausesOfEvents(SeededRandom random) {
+  void agreesWithTheHappenedBeforeRelation(SeededRandom random) {
     record Event(VectorClock clock, Set<Integer> causes) {}
     List<Event> latest = new ArrayList<>();
     List<Event> all = new ArrayList<>();

@@ -22,7 +22,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void onlyCallMayExceedTheBudget() {
+  void singleCallMayExceedTheBudget() {
     assertThat(budget.tryReserve(0, 100 * MIB)).isTrue();
     assertThat(budget.tryReserve(100 * MIB, MIB)).isTrue();
     assertThat(budget.tryReserve(0, 1)).isFalse();

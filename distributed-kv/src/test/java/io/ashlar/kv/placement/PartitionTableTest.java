@@ -32,7 +32,7 @@ class PartitionTableTest {
   }
 
   @Test
-  void eachPartitionHasItsCopiesOnDifferentHosts() {
+  void eachPartitionHasItsReplicasOnDifferentHosts() {
     PartitionTable table = PartitionTable.of(plainHosts(5), 64, 3);
 
     for (int partition = 0; partition < 64; partition++) {
@@ -42,7 +42,7 @@ class PartitionTableTest {
   }
 
   @Test
-  void threeNodesWithThreeCopiesHoldEverything() {
+  void threeNodesWithThreeReplicasHoldEverything() {
     PartitionTable table = PartitionTable.of(plainHosts(3), 16, 3);
 
     assertThat(copiesByHost(table).values()).containsOnly(16);
@@ -60,7 +60,7 @@ class PartitionTableTest {
 
   /** A table in the tools of the load balancer. */
   @Test
-  void firstCopiesAreBalancedAsAPlacement() {
+  void firstReplicasAreBalancedAcrossHosts() {
     PartitionTable table = PartitionTable.of(plainHosts(10), 1024, 3);
     KeyDistribution balance = RingAnalyzer.balance(table);
 
@@ -70,7 +70,7 @@ class PartitionTableTest {
   }
 
   @Test
-  void substituteIsTheNextHostOfTheKeyThenAnyOther() {
+  void fallsBackToTheNextReplicaAndThenToAnyHost() {
     PartitionTable table = PartitionTable.of(plainHosts(5), 64, 3);
     long hash = Murmur3.hash64("key");
     List<Host> hosts = table.hosts(table.partition(hash));

@@ -61,7 +61,7 @@ class FormatsTest {
   }
 
   @Seeds(3)
-  void anyBytesAreReadOrReported(SeededRandom random) {
+  void arbitraryBytesAreDecodedOrRejected(SeededRandom random) {
     List<Consumer<ByteInput>> readers =
         List.of(
             new Message()::read,

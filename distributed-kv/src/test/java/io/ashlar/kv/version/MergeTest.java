@@ -19,7 +19,7 @@ class MergeTest {
   }
 
   @Test
-  void greaterTagWinsAndWritersBreakTiesWithoutASign() {
+  void greaterTagWinsAndUnsignedWriterIdsBreakTies() {
     Cell low = value(5, 1);
     Cell high = value(5, -1);
 
@@ -83,7 +83,7 @@ class MergeTest {
   }
 
   @Seeds(3)
-  void anyBytesAreACellOrReported(SeededRandom random) {
+  void arbitraryBytesAreDecodedAsACellOrRejected(SeededRandom random) {
     byte[] valid = Cell.siblings(9, SiblingSet.EMPTY.with(1, 9, new byte[3])).toByteArray();
     for (int i = 0; i < 2_000; i++) {
       byte[] bytes = Arrays.copyOf(valid, 1 + random.nextInt(valid.length + 4));

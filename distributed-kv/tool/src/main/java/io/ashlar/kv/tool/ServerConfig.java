@@ -21,8 +21,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file of {@code server --config}: Java properties, in which {@code ${NAME}} is an environment
- * variable.
+ * The configuration file for {@code server --config}: Java properties, in which {@code ${NAME}} is
+ * an environment variable.
  */
 final class ServerConfig {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
