@@ -13,19 +13,21 @@ import java.lang.annotation.Target;
  *
  * <p>The annotation cannot be ignored by accident: unless it is anonymous, the method runs only
  * after an {@link Authenticator} has returned a principal, and a server rejects an implementation
- * that has another one. It also rejects an interface that inherits a method with another one.
+ * that declares a different {@code @Allow}. It also rejects an interface that inherits a method
+ * with conflicting annotations.
  */
 @Documented
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Allow {
   /**
-   * {@return the scopes that the token needs, all of them} Without any, each valid token suffices.
+   * {@return the required scopes, all of which the token must have} If the list is empty, no scope
+   * is required.
    */
   String[] value() default {};
 
   /**
-   * {@return the roles that the caller needs, all of them} See {@link
+   * {@return the required roles, all of which the caller must have} See {@link
    * io.ashlar.rpc.auth.JwtAuthenticationBuilder#rolesClaim}.
    */
   String[] roles() default {};

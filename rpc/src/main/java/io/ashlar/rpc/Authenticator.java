@@ -5,10 +5,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a caller may make a call, from its metadata and its certificate. It runs before
- * the server gives the call a share of its capacity, and before any {@link ServerInterceptor}.
- * {@link io.ashlar.rpc.auth.JwtAuthentication} is the implementation for bearer tokens.
- * Implementations must be thread-safe.
+ * Decides whether a caller may make a call, based on its metadata and its certificate. It runs
+ * before the server gives the call a share of its capacity, and before any {@link
+ * ServerInterceptor}. {@link io.ashlar.rpc.auth.JwtAuthentication} is the implementation for bearer
+ * tokens. Implementations must be thread-safe.
  */
 @FunctionalInterface
 public interface Authenticator {
@@ -26,7 +26,7 @@ public interface Authenticator {
 
   /**
    * {@return whether this authenticator enforces the scopes and roles of {@link Allow}} The default
-   * is false, and then a server with a method that names any does not start.
+   * is false, in which case the server fails to start if any method requires a scope or a role.
    */
   default boolean checksPermissions() {
     return false;

@@ -1,7 +1,7 @@
 package io.ashlar.rpc;
 
 /**
- * A step before each attempt of a client: the place for credentials and logging.
+ * Runs before each attempt of a client call, for example to add credentials or to log the call.
  *
  * <pre>{@code
  * ClientInterceptor token = call -> call.setMetadata(call.metadata().with("token", tokens.get()));
@@ -12,9 +12,9 @@ public interface ClientInterceptor {
   /**
    * Runs once for each attempt. An exception reaches the caller, and the attempt is not made.
    *
-   * <p>The first attempt runs in the thread of the caller. Later ones begin with the metadata of
-   * the one before, and run with the caller's MDC and propagated context in a thread of the
-   * transport, where this method must not block.
+   * <p>For the first attempt, this method runs on the caller's thread. For retries, it runs on a
+   * transport thread with the caller's MDC and propagated context, and must not block. Each retry
+   * starts with the metadata of the previous attempt.
    *
    * @param call the call
    */

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a method that may be executed twice with the same effect as once, as reads may. Its calls
- * are retried after a lost connection, and may be hedged.
+ * Marks a method that has the same effect whether it is executed once or several times, such as a
+ * read. Its calls are retried after a lost connection, and may be hedged.
  */
 @Documented
 @Target(ElementType.METHOD)

@@ -26,7 +26,7 @@ public interface IncomingCall {
   String method();
 
   /**
-   * Returns what the caller has sent with the call.
+   * Returns the request metadata.
    *
    * @return the metadata
    */
@@ -47,8 +47,8 @@ public interface IncomingCall {
   @Nullable Principal peer();
 
   /**
-   * Returns whether the caller no longer waits. A long calculation may check this from time to
-   * time.
+   * Returns whether the caller has stopped waiting for the result. A long calculation may check
+   * this from time to time.
    *
    * @return true once the call was cancelled, its deadline passed or the connection was lost
    */
@@ -58,16 +58,16 @@ public interface IncomingCall {
   Method javaMethod();
 
   /**
-   * Sets what is sent with the response or the failure.
+   * Sets the metadata to send with the response or the failure.
    *
    * @param metadata replaces an earlier value
    */
   void setResponseMetadata(Metadata metadata);
 
   /**
-   * Adds an action that runs once if the caller gives up, immediately if it has already. The server
-   * never cancels the future of a handler, because other calls may share it. A handler that owns
-   * its future can do that here.
+   * Adds an action that runs once if the caller gives up, or immediately if the call is already
+   * cancelled. The server never cancels the future of a handler, because other calls may share it.
+   * A handler that owns its future can cancel it in this action.
    *
    * @param action runs in a thread of the transport and must not block
    */

@@ -12,13 +12,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Short strings by key that travel with a call: a token, a tenant, a criticality.
+ * String key-value pairs that are sent with a call, such as a token, a tenant or a criticality.
  *
  * <pre>{@code
  * Metadata metadata = Metadata.empty().with("tenant", "acme");
  * }</pre>
  *
- * <p>Reuse an object for many calls: a connection encodes it once. Immutable and thread-safe.
+ * <p>Reuse one instance where you can, because a connection encodes it only once for consecutive
+ * calls. Immutable and thread-safe.
  */
 public final class Metadata {
   /**
@@ -54,7 +55,7 @@ public final class Metadata {
    *
    * @param entries keys and values as for {@link #with(String, String)}; copied
    * @return new metadata
-   * @throws IllegalArgumentException if a character is not allowed, or if the whole exceeds {@link
+   * @throws IllegalArgumentException if a character is not allowed, or if the result exceeds {@link
    *     #MAX_BYTES} or {@link #MAX_ENTRIES}
    */
   public static Metadata of(Map<String, String> entries) {
@@ -82,13 +83,13 @@ public final class Metadata {
   }
 
   /**
-   * Returns these metadata with another entry.
+   * Returns a copy with an additional entry.
    *
    * @param key lower-case letters, digits, hyphens, dots and underscores; replaces an entry with
    *     the same key
    * @param value text without control characters
    * @return new metadata
-   * @throws IllegalArgumentException if a character is not allowed, or if the whole exceeds {@link
+   * @throws IllegalArgumentException if a character is not allowed, or if the result exceeds {@link
    *     #MAX_BYTES} or {@link #MAX_ENTRIES}
    */
   public Metadata with(String key, String value) {
@@ -98,13 +99,13 @@ public final class Metadata {
   }
 
   /**
-   * Returns these metadata with the importance of the call. An overloaded server with a {@linkplain
-   * RpcServerBuilder#shedder load shedder} serves critical calls first. The calls that a handler
-   * makes are as important as its own one, unless they have a criticality themselves.
+   * Returns a copy with the given criticality. An overloaded server with a {@linkplain
+   * RpcServerBuilder#shedder load shedder} serves critical calls first. A handler's outgoing calls
+   * inherit the criticality of the incoming call, unless they set their own.
    *
    * @param criticality replaces an earlier one
    * @return new metadata
-   * @throws IllegalArgumentException if the whole exceeds {@link #MAX_BYTES} or {@link
+   * @throws IllegalArgumentException if the result exceeds {@link #MAX_BYTES} or {@link
    *     #MAX_ENTRIES}
    */
   public Metadata with(Criticality criticality) {
@@ -112,7 +113,7 @@ public final class Metadata {
   }
 
   /**
-   * Returns the importance of the call.
+   * Returns the call's criticality.
    *
    * @return {@link Criticality#NORMAL} if there is none or an unknown one
    */
@@ -157,7 +158,8 @@ public final class Metadata {
   }
 
   /**
-   * Sends this metadata with the remote calls that some code starts in the current thread.
+   * Runs the given code, and attaches this metadata to the remote calls that it starts on the
+   * current thread.
    *
    * <pre>{@code
    * Item item = Metadata.empty().with("tenant", "acme").call(() -> stock.take("nut", 2));

@@ -18,14 +18,14 @@ public interface OutgoingCall {
   String method();
 
   /**
-   * Returns what is sent with the call.
+   * Returns the request metadata.
    *
    * @return the metadata
    */
   Metadata metadata();
 
   /**
-   * Replaces what is sent with the call.
+   * Replaces the request metadata.
    *
    * @param metadata usually {@code metadata().with(key, value)}, or an object that many calls share
    */
@@ -45,7 +45,10 @@ public interface OutgoingCall {
   /** {@return the number of this attempt, from 1} */
   int attempt();
 
-  /** {@return what the server has sent with its response} It is empty before {@link #onEnd}. */
+  /**
+   * {@return the metadata that the server sent with its response} It is empty before {@link
+   * #onEnd}.
+   */
   Metadata responseMetadata();
 
   /**

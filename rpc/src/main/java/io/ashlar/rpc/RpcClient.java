@@ -14,13 +14,13 @@ import java.util.concurrent.CompletableFuture;
  * int left = stock.query(item);
  * }</pre>
  *
- * <p><b>Connections.</b> There is one to each server, shared by all calls. It is opened in advance,
- * and again when it is lost. A call that finds no connection waits for one until its deadline, so a
- * client may start before its servers.
+ * <p><b>Connections.</b> The client keeps one connection to each server, which all calls share. It
+ * connects eagerly, and reconnects when a connection is lost. A call that finds no connection waits
+ * for one until its deadline, so a client may start before its servers.
  *
- * <p><b>Deadlines.</b> Every call has one: the earlier of the client's {@linkplain
- * RpcClientBuilder#timeout timeout} and the caller's {@link Deadline}. The server learns the time
- * that is left, and the calls that its handler makes share it.
+ * <p><b>Deadlines.</b> Every call has a deadline: the earlier of the client's {@linkplain
+ * RpcClientBuilder#timeout timeout} and the caller's {@link Deadline}. The remaining time is sent
+ * to the server, and also applies to the calls that the handler makes.
  *
  * <pre>{@code
  * int left = Deadline.after(Duration.ofMillis(300)).call(() -> stock.query(item));
@@ -41,7 +41,7 @@ public final class RpcClient implements AutoCloseable {
   /**
    * Returns a builder.
    *
-   * @return a builder that needs no more than an address
+   * @return a builder that requires only an address
    */
   public static RpcClientBuilder builder() {
     return new RpcClientBuilder();
@@ -50,8 +50,8 @@ public final class RpcClient implements AutoCloseable {
   /**
    * Returns an implementation of a service interface whose methods are remote calls.
    *
-   * <p>A method that returns a {@code CompletionStage} or a {@code CompletableFuture} starts the
-   * call, and any other method waits for its end. Default methods run locally.
+   * <p>A method that returns a {@code CompletionStage} or a {@code CompletableFuture} is
+   * asynchronous, and other unary methods block until the call ends. Default methods run locally.
    *
    * <p>A {@link java.util.concurrent.Flow.Publisher} or a {@link CloseableIterator}, as the result
    * or as one parameter, is a stream. A publisher that is returned makes a new call for each
@@ -63,7 +63,8 @@ public final class RpcClient implements AutoCloseable {
    * @param service an interface; its methods are checked here
    * @param <T> the interface
    * @return the same object each time, thread-safe
-   * @throws IllegalArgumentException if a method cannot be remote; names it and the reason
+   * @throws IllegalArgumentException if a method cannot be remote; the message names the method and
+   *     the reason
    */
   public <T> T service(Class<T> service) {
     return service.cast(engine.service(service));
@@ -79,7 +80,7 @@ public final class RpcClient implements AutoCloseable {
   }
 
   /**
-   * Returns the state of the connections, for people.
+   * Returns a human-readable description of the connections.
    *
    * @return a line for each endpoint
    */
@@ -92,9 +93,9 @@ public final class RpcClient implements AutoCloseable {
   }
 
   /**
-   * Ends all calls with {@link StatusCode#CANCELLED} and closes the connections. Wait for the
-   * futures of calls that must not be lost first. A transport or an executor that was given to the
-   * builder stays open.
+   * Ends all calls with {@link StatusCode#CANCELLED} and closes the connections. To let in-flight
+   * calls finish, wait for their futures before closing. A transport or an executor that was given
+   * to the builder stays open.
    */
   @Override
   public void close() {

@@ -27,7 +27,10 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The options of an {@link RpcClient}. All but the servers have defaults. Not thread-safe. */
+/**
+ * Builds an {@link RpcClient}. Only the server address or an endpoint source is required. Not
+ * thread-safe.
+ */
 public final class RpcClientBuilder {
   private static final Duration MAX_DURATION = Duration.ofDays(366);
 
@@ -67,7 +70,7 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets the only server. For several ones use {@link #source}.
+   * Sets the address of a single server. For several servers, use {@link #source}.
    *
    * @param host a name, resolved again at each connect, or an address
    * @param port the port
@@ -89,9 +92,9 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets how calls are divided among the servers. Default: the options of {@link LoadBalancer}.
+   * Configures how calls are balanced across servers. Default: the options of {@link LoadBalancer}.
    *
-   * @param options changes a builder that has its name, its source and its time source already
+   * @param options customizes a builder whose name, endpoint source and time source are already set
    * @return this builder
    */
   public RpcClientBuilder balancing(UnaryOperator<LoadBalancerBuilder> options) {
@@ -101,14 +104,15 @@ public final class RpcClientBuilder {
 
   /**
    * Sets how often and when failed calls are retried. Default: up to three attempts within the
-   * deadline, after random waits of up to 10 milliseconds and more, paid by a budget that all calls
-   * of this client share.
+   * deadline, with jittered exponential backoff that starts at up to 10 milliseconds. All calls of
+   * this client share one retry budget.
    *
-   * <p>Which calls are retryable is not an option: calls of {@link Idempotent} methods whose server
-   * was unavailable or overloaded, and calls that have certainly not reached a handler. Each
-   * attempt goes to another server if there is one.
+   * <p>You cannot change which calls are retryable. The client retries calls of {@link Idempotent}
+   * methods whose server was unavailable or overloaded, and calls that have certainly not reached a
+   * handler. Each attempt goes to another server if there is one.
    *
-   * @param options changes a builder that has the defaults; its condition is replaced
+   * @param options customizes a builder that has the defaults; the client overrides its retry
+   *     condition
    * @return this builder
    */
   public RpcClientBuilder retry(UnaryOperator<RetryBuilder> options) {
@@ -117,8 +121,8 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Also sends slow calls of {@link Idempotent} methods to another server, without waiting for the
-   * first response. Default: off.
+   * Enables hedging: the client also sends slow calls of {@link Idempotent} methods to another
+   * server, without waiting for the first response. Default: off.
    *
    * @param options changes a builder with the defaults of {@link Hedge}
    * @return this builder
@@ -131,7 +135,8 @@ public final class RpcClientBuilder {
   /**
    * Sets the transport. Default: a {@link TcpTransport} that the client closes.
    *
-   * @param transport several clients and servers may share one; stays open
+   * @param transport a transport, which several clients and servers may share. The client does not
+   *     close it
    * @return this builder
    */
   public RpcClientBuilder transport(Transport transport) {
@@ -151,8 +156,8 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets the longest time for a call, with all its attempts. Default: 10 seconds. A shorter {@link
-   * io.ashlar.resilience.Deadline} of the caller shortens it.
+   * Sets the timeout for a call, including all its attempts. Default: 10 seconds. A shorter {@link
+   * io.ashlar.resilience.Deadline} of the caller takes precedence.
    *
    * @param timeout from 1 millisecond to 366 days
    * @return this builder
@@ -176,11 +181,11 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets the time-outs of single methods, which may be longer than {@link #timeout}. For a method
-   * with a stream, it is also the {@linkplain #streamIdleTimeout idle time-out}.
+   * Sets per-method timeouts, which may be longer than {@link #timeout}. For a method with a
+   * stream, it is also the {@linkplain #streamIdleTimeout idle timeout}.
    *
-   * @param timeouts returns the time-out of a method, or null for the general one. It is called by
-   *     {@link RpcClient#service}
+   * @param timeouts returns the timeout of a method, or null for the client's default. It is called
+   *     by {@link RpcClient#service}
    * @return this builder
    */
   public RpcClientBuilder timeoutOf(Function<? super Method, @Nullable Duration> timeouts) {
@@ -189,7 +194,7 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Lets a call fail with {@link StatusCode#UNAVAILABLE} as soon as the attempts to connect to all
+   * Makes a call fail with {@link StatusCode#UNAVAILABLE} as soon as the attempts to connect to all
    * servers have failed. Default: it waits for a connection until its deadline.
    *
    * @return this builder
@@ -203,7 +208,7 @@ public final class RpcClientBuilder {
    * Encrypts the connections of the client's own transport. Default: none. A {@link #transport} has
    * its own settings instead.
    *
-   * @param tls whom the client trusts, and its own identity if it needs one
+   * @param tls the authorities that the client trusts, and its own certificate for mutual TLS
    * @return this builder
    */
   public RpcClientBuilder tls(Tls tls) {
@@ -212,8 +217,9 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets after which silence a connection is checked by a ping, if calls wait for responses or
-   * before the next call. Default: 15 seconds.
+   * Sets how long a connection may be silent before the client checks it with a ping, and how long
+   * it waits for the response. Connections without calls are pinged about twice per interval.
+   * Default: 15 seconds.
    *
    * @param keepAlive from 1 millisecond to 366 days
    * @return this builder
@@ -224,8 +230,8 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets the age at which a connection is replaced, 10 % more or less. Default: 30 minutes. It lets
-   * proxies between client and server balance their load.
+   * Sets the age at which a connection is replaced, with 10% jitter. Default: 30 minutes.
+   * Reconnecting lets proxies between the client and the server rebalance their load.
    *
    * @param maxAge from 1 millisecond to 366 days
    * @return this builder
@@ -244,7 +250,7 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets the longest response that is accepted. Default: 4 MiB.
+   * Sets the maximum size of a response. Default: 4 MiB.
    *
    * @param bytes at least 1,024
    * @return this builder
@@ -269,9 +275,10 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Adds a step before each call. The steps run in the order in which they were added.
+   * Adds an interceptor that runs before each attempt. Interceptors run in the order in which they
+   * were added.
    *
-   * @param interceptor the step
+   * @param interceptor the interceptor
    * @return this builder
    */
   public RpcClientBuilder interceptor(ClientInterceptor interceptor) {
@@ -280,10 +287,10 @@ public final class RpcClientBuilder {
   }
 
   /**
-   * Sets where futures are completed and the code of streams runs. Default: threads of the client's
-   * own, like {@linkplain RpcServerBuilder#executor those} of a server.
+   * Sets the executor that completes futures and runs stream callbacks. By default, the client
+   * starts its own threads, {@linkplain RpcServerBuilder#executor as a server does}.
    *
-   * @param executor is never shut down here
+   * @param executor the executor, which the client never shuts down
    * @return this builder
    */
   public RpcClientBuilder executor(Executor executor) {
@@ -294,7 +301,7 @@ public final class RpcClientBuilder {
   /**
    * Completes the futures of asynchronous calls in the connection's thread, which saves a thread
    * hand-off for each call. Use it only if no code that depends on them blocks or computes for
-   * long: it would stop all other calls.
+   * long, because that would stall all other calls on the thread.
    *
    * @return this builder
    */
@@ -306,7 +313,7 @@ public final class RpcClientBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker returns monotonic nanoseconds from any origin
    * @return this builder
    */
   public RpcClientBuilder ticker(LongSupplier ticker) {

@@ -16,14 +16,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The failure of a remote call.
  *
- * <p>A handler throws one to tell its caller more than that something went wrong:
+ * <p>A handler throws one to send its caller a specific status code, a reason and an optional
+ * detail:
  *
  * <pre>{@code
  * throw new RpcException(StatusCode.NOT_FOUND, "no item " + id, new MissingItem(id));
  * }</pre>
  *
- * <p>The caller gets an exception with the same code, reason and detail, and with what its own side
- * knows: the server, the number of attempts and the time spent.
+ * <p>The caller gets an exception with the same code, reason and detail, plus client-side
+ * information: the server, the number of attempts and the time spent.
  */
 public final class RpcException extends ResilienceException {
   private static final long serialVersionUID = 1L;
@@ -56,17 +57,17 @@ public final class RpcException extends ResilienceException {
   private final boolean hasSource;
 
   /**
-   * Creates the exception of a handler.
+   * Creates an exception for a handler to throw.
    *
    * @param code the kind of failure
-   * @param reason explains it to the caller; null, as the messages of some exceptions, is allowed
+   * @param reason explains the failure to the caller; may be null
    */
   public RpcException(StatusCode code, @Nullable String reason) {
     this(code, reason, null);
   }
 
   /**
-   * Creates the exception of a handler with a detail.
+   * Creates an exception with a structured detail, for a handler to throw.
    *
    * @param code the kind of failure
    * @param reason explains it to the caller; may be null
@@ -88,7 +89,7 @@ public final class RpcException extends ResilienceException {
   }
 
   /**
-   * Creates the exception of a caller. Only this module can name the parameter types.
+   * Creates the exception that a caller receives. Only this module can name the parameter types.
    *
    * @param failure what the server or the connection has reported
    * @param attempt the last attempt
@@ -138,7 +139,7 @@ public final class RpcException extends ResilienceException {
   }
 
   /**
-   * Returns the explanation alone, without what the message adds to it.
+   * Returns the reason alone, without the context that the exception message adds.
    *
    * @return the reason
    */
@@ -151,7 +152,7 @@ public final class RpcException extends ResilienceException {
    *
    * @param type the class of the detail, which both sides know
    * @param <T> the class
-   * @return the detail, or nothing if there is none of a class with this simple name
+   * @return the detail, or empty if there is none or its class has a different simple name
    * @throws io.ashlar.network.bytes.CodecException if the class differs from the server's
    */
   public <T> Optional<T> detail(Class<T> type) {
@@ -231,7 +232,8 @@ public final class RpcException extends ResilienceException {
   }
 
   /**
-   * Returns what the failure says about the server: nothing, if it has only rejected the request.
+   * Returns how this failure counts toward the server's health. Rejecting an invalid request does
+   * not count against the server.
    */
   @Override
   public Outcome outcome() {

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *   exemplars if {@link RpcTracing} is used. A {@code MeterFilter} can change its buckets</td></tr>
  * </table>
  *
- * <p>All meters also have the tag {@code name}. Those of a client count attempts, so a retried call
+ * <p>All meters also have the tag {@code name}. Client meters count attempts, so a retried call
  * counts twice. Closing the client or server removes them, and a successor with the same name
  * replaces them, with a warning if the first is still open. Needs {@code
  * io.micrometer:micrometer-core}, which is an optional dependency.
@@ -71,7 +71,7 @@ public final class RpcMetrics implements MeterBinder {
   /**
    * Creates the meters of a client.
    *
-   * @param client the client, whose later methods are measured, too
+   * @param client the client; services that are obtained from it later are measured too
    */
   public RpcMetrics(RpcClient client) {
     this(client, Tags.empty());

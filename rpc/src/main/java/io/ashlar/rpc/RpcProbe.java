@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Asks the servers of this protocol for their health and their load, for the load balancer.
+ * Probes RPC servers for their health and load on behalf of a load balancer.
  *
  * <pre>{@code
  * RpcProbe probe = RpcProbe.of(transport);
@@ -26,7 +26,8 @@ import java.util.function.LongSupplier;
  *     .balancing(options -> options.checks(ActiveChecks.by(probe)))
  * }</pre>
  *
- * <p>It keeps one connection to each server, apart from those of the calls. Thread-safe.
+ * <p>It keeps one connection to each server, separate from the connections that carry calls.
+ * Thread-safe.
  */
 public final class RpcProbe implements HealthProbe, LoadProbe, AutoCloseable {
   private final Transport transport;
@@ -43,7 +44,7 @@ public final class RpcProbe implements HealthProbe, LoadProbe, AutoCloseable {
   /**
    * Returns a probe.
    *
-   * @param transport opens the connections; stays open
+   * @param transport opens the connections; the probe does not close it
    * @return a new probe without connections
    */
   public static RpcProbe of(Transport transport) {

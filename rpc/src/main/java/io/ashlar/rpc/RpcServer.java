@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p><b>Handlers</b> run in threads of their own and may block. Within a handler, the caller's
  * deadline is the {@linkplain io.ashlar.resilience.Deadline#current current} one, and {@link
- * IncomingCall#current} has the metadata. An exception that is no {@link RpcException} is logged
- * here, and the caller learns only that the method has failed.
+ * IncomingCall#current} has the metadata. An exception other than an {@link RpcException} is logged
+ * on the server, and the caller learns only that the method has failed.
  *
- * <p><b>Lifecycle.</b> The process does not end before the server is closed.
+ * <p><b>Lifecycle.</b> An open server keeps the JVM alive.
  *
  * <p><b>HTTP.</b> {@code GET /health} on the same port returns 200 or 503.
  *
@@ -36,7 +36,7 @@ public final class RpcServer implements AutoCloseable {
   /**
    * Returns a builder.
    *
-   * @return a builder that needs no more than a service
+   * @return a builder that requires only a service
    */
   public static RpcServerBuilder builder() {
     return new RpcServerBuilder();
@@ -62,7 +62,7 @@ public final class RpcServer implements AutoCloseable {
   }
 
   /**
-   * Returns the methods with their numbers of calls, for people.
+   * Returns a human-readable list of the methods and their call counts.
    *
    * @return a line for each method
    */
@@ -77,13 +77,12 @@ public final class RpcServer implements AutoCloseable {
   }
 
   /**
-   * Shuts down without losing a call: accepts no more connections, asks the clients to make their
-   * further calls elsewhere, and waits until the running ones have ended, but not longer than the
-   * {@linkplain RpcServerBuilder#drainTime drain time}. If a client has left, it waits until the
-   * handlers have returned, but not for their futures. If another thread is closing the server
-   * already, the method waits as well.
+   * Shuts down gracefully. The server stops accepting connections, tells clients to send new calls
+   * elsewhere, and waits up to the {@linkplain RpcServerBuilder#drainTime drain time} for in-flight
+   * calls. For calls whose client has disconnected, it waits for the handlers to return, but not
+   * for their futures. If another thread is already closing the server, this method waits too.
    *
-   * <p>A handler may call it: the method does not wait then, because the handler's own call is
+   * <p>When called from a handler, this method does not wait, because the handler's own call is
    * running. A transport or an executor that was given to the builder stays open.
    */
   @Override

@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The options of an {@link RpcServer}. All but the services have defaults. Not thread-safe. */
+/** Builds an {@link RpcServer}. Only a service is required. Not thread-safe. */
 public final class RpcServerBuilder {
   private static final int MAX_DRAIN_MINUTES = 60;
 
@@ -108,7 +108,7 @@ public final class RpcServerBuilder {
   /**
    * Sets the transport. Default: a {@link TcpTransport} that the server closes.
    *
-   * @param transport stays open
+   * @param transport the transport, which the server does not close
    * @return this builder
    */
   public RpcServerBuilder transport(Transport transport) {
@@ -142,7 +142,8 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets the check of each caller's credentials. By default, all callers are admitted.
+   * Sets the authenticator that checks each caller's credentials. By default, all callers are
+   * admitted.
    *
    * @param authenticator for example a {@link io.ashlar.rpc.auth.JwtAuthentication}
    * @return this builder
@@ -158,9 +159,9 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Adds a step around each call. The first one that was added is the outermost.
+   * Adds an interceptor around each call. The first interceptor added is the outermost.
    *
-   * @param interceptor the step
+   * @param interceptor the interceptor
    * @return this builder
    */
   public RpcServerBuilder interceptor(ServerInterceptor interceptor) {
@@ -172,8 +173,8 @@ public final class RpcServerBuilder {
    * Sets where handlers run. Default: a pool that grows while its threads block, with virtual
    * threads on JDK 21 and later.
    *
-   * @param executor is never shut down here; a call that it rejects fails with {@link
-   *     StatusCode#RESOURCE_EXHAUSTED}
+   * @param executor the executor, which the server never shuts down. A call that it rejects fails
+   *     with {@link StatusCode#RESOURCE_EXHAUSTED}
    * @return this builder
    */
   public RpcServerBuilder executor(Executor executor) {
@@ -183,7 +184,8 @@ public final class RpcServerBuilder {
 
   /**
    * Runs handlers in the connection's thread, which saves a thread hand-off for each call. Use it
-   * only if no handler blocks or computes for long: it would stop all other calls.
+   * only if no handler blocks or computes for long, because that would stall all other calls on the
+   * thread.
    *
    * @return this builder
    */
@@ -193,7 +195,7 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Limits the running calls while the server is overloaded. Further ones wait for a short time,
+   * Limits the running calls while the server is overloaded. Excess calls wait for a short time,
    * the {@linkplain Metadata#with(io.ashlar.resilience.shedding.Criticality) critical} ones first.
    * A rejected call fails with {@link StatusCode#RESOURCE_EXHAUSTED} before it reaches its handler,
    * so that its client can retry it at another server. Default: no limit apart from {@link
@@ -210,7 +212,8 @@ public final class RpcServerBuilder {
   /**
    * Sets the response to health checks. Default: healthy until {@link RpcServer#close}.
    *
-   * @param health returns quickly whether the services can do their work; an exception means no
+   * @param health returns quickly whether the services can do their work; an exception counts as
+   *     unhealthy
    * @return this builder
    */
   public RpcServerBuilder health(BooleanSupplier health) {
@@ -219,7 +222,7 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets the longest request that is accepted. Default: 4 MiB.
+   * Sets the maximum size of a request. Default: 4 MiB.
    *
    * @param bytes at least 1,024
    * @return this builder
@@ -233,8 +236,8 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets how many calls of one connection may run at a time. Default: 1,000. Clients hold further
-   * ones back. Calls with streams count against {@link #maxStreams} instead.
+   * Sets how many calls of one connection may run at a time. Default: 1,000. Clients queue
+   * additional calls. Calls with streams count against {@link #maxStreams} instead.
    *
    * @param calls at least 1
    * @return this builder
@@ -251,7 +254,7 @@ public final class RpcServerBuilder {
    * Encrypts the connections of the server's own transport. Default: none. A {@link #transport} has
    * its own settings instead.
    *
-   * @param tls the identity of the server, and whom it admits
+   * @param tls the server's certificate, and the client certificates that it trusts
    * @return this builder
    */
   public RpcServerBuilder tls(Tls tls) {
@@ -260,7 +263,7 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets the size of the metadata that a call may have. Default: 8 KiB.
+   * Sets the maximum size of a call's metadata. Default: 8 KiB.
    *
    * @param bytes from 1 to {@link Metadata#MAX_BYTES}
    * @return this builder
@@ -276,10 +279,10 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets the memory for encoded requests, responses and stream messages, over all connections.
-   * Default: an eighth of the maximum heap.
+   * Sets the memory budget for encoded requests, responses and stream messages, over all
+   * connections. Default: an eighth of the maximum heap.
    *
-   * <p>When it is used up, the server ends the calls that hold the most and make the least
+   * <p>When it is used up, the server ends the calls that hold the most memory and make the least
    * progress. If there are none, it rejects the call that needs more. Both fail with {@link
    * StatusCode#RESOURCE_EXHAUSTED}.
    *
@@ -345,7 +348,7 @@ public final class RpcServerBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker returns monotonic nanoseconds from any origin
    * @return this builder
    */
   public RpcServerBuilder ticker(LongSupplier ticker) {
@@ -379,7 +382,8 @@ public final class RpcServerBuilder {
    *
    * @return a new server
    * @throws IllegalStateException if it has no service
-   * @throws IllegalArgumentException if a method cannot be offered; names it and the reason
+   * @throws IllegalArgumentException if a method cannot be offered; the message names the method
+   *     and the reason
    * @throws java.io.UncheckedIOException if the address cannot be used
    */
   public RpcServer build() {

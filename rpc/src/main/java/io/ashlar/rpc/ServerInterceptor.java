@@ -4,7 +4,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A step around each admitted call of a server: the place for logging, tracing and thread-locals.
+ * Wraps each call that a server admits, for example for logging, tracing or setting thread-locals.
  * Check credentials in an {@link Authenticator} instead, so that rejected callers take no capacity.
  *
  * <pre>{@code

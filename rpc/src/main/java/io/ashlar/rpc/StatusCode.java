@@ -2,7 +2,7 @@ package io.ashlar.rpc;
 
 /** The reasons for which a call can fail: the sixteen canonical codes, numbered as in gRPC. */
 public enum StatusCode {
-  /** The caller no longer waits. */
+  /** The call was cancelled, typically by the caller. */
   CANCELLED,
   /** The handler threw an exception that has no code. */
   UNKNOWN,
@@ -10,9 +10,9 @@ public enum StatusCode {
   INVALID_ARGUMENT,
   /** The deadline passed. The call may have had its effect, unless it was never sent. */
   DEADLINE_EXCEEDED,
-  /** Something that the call names does not exist. */
+  /** A requested entity does not exist. */
   NOT_FOUND,
-  /** Something that the call would create exists already. */
+  /** An entity that the call tried to create already exists. */
   ALREADY_EXISTS,
   /** The caller is known and not allowed to make this call. */
   PERMISSION_DENIED,
@@ -22,7 +22,7 @@ public enum StatusCode {
   FAILED_PRECONDITION,
   /** A conflict with another call, such as a failed transaction. */
   ABORTED,
-  /** The arguments lie beyond the end of something. */
+  /** An argument is beyond the valid range, such as an offset past the end of a file. */
   OUT_OF_RANGE,
   /** The server does not know the method or the codec. */
   UNIMPLEMENTED,
@@ -30,7 +30,7 @@ public enum StatusCode {
   INTERNAL,
   /** No server could be reached, or the connection was lost. */
   UNAVAILABLE,
-  /** Data were lost or corrupt. */
+  /** Data was lost or corrupted. */
   DATA_LOSS,
   /** The caller has not proven who it is. */
   UNAUTHENTICATED

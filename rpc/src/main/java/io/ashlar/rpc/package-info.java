@@ -16,7 +16,7 @@
  *       has done so before ({@code ClientCall}).
  * </ol>
  *
- * The queue is the reason for the speed: waking a thread and a system call cost more than all other
+ * The queue enables batching. Waking a thread and making a system call cost more than all other
  * work on a small message, and both are shared by the messages of an iteration.
  */
 @NullMarked

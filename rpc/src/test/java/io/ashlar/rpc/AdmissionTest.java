@@ -349,7 +349,7 @@ class AdmissionTest {
   }
 
   @Test
-  void descriptionOfAnotherVersionCostsOnlyItsBytesBeforeACallIsAdmitted() throws IOException {
+  void decoderForAnotherVersionIsNotBuiltBeforeAdmission() throws IOException {
     start(RpcServer.builder());
     ByteOutput method = new ByteOutput(64);
     method.writeVarint(1);

@@ -219,7 +219,7 @@ class BrokenCodeTest {
 
   /** Otherwise a measurement that fails would make a payment look failed. */
   @Test
-  void failureOfAnInterceptorsListenerIsNotThatOfTheCall() {
+  void failingInterceptorListenerDoesNotFailTheCall() {
     AtomicInteger ends = new AtomicInteger();
     Client client =
         client(

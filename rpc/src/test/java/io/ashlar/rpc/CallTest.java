@@ -314,7 +314,7 @@ class CallTest {
   }
 
   @Test
-  void longMessagesTravelInPiecesBothWays() {
+  void largeMessagesAreFragmentedInBothDirections() {
     Echo echo = echo();
     Random random = new Random(1);
     List<CompletableFuture<?>> calls = new ArrayList<>();
@@ -340,7 +340,7 @@ class CallTest {
   }
 
   @Test
-  void messagesAboveTheLimitsAreRejectedWithBothNumbers() {
+  void oversizedMessageErrorReportsTheSizeAndTheLimit() {
     RpcServer server = server(RpcServer.builder().maxMessageBytes(100_000));
     Echo echo = client(server, RpcClient.builder().maxMessageBytes(50_000)).service(Echo.class);
 
@@ -498,7 +498,7 @@ class CallTest {
 
   /** The last connection may end, and with it the transport, while the server is being closed. */
   @Test
-  void serverClosesWhoseLastConnectionEndsMeanwhile() throws Exception {
+  void serverCloseCompletesWhenItsLastConnectionEndsConcurrently() throws Exception {
     TcpTransport tcp = TcpTransport.ofDefaults();
     Transport endsMeanwhile =
         (Transport)

@@ -173,7 +173,7 @@ class ClientProtocolTest {
 
   /** Any process may listen at the port. */
   @Test
-  void serverWithoutAPrefaceIsReportedSo() throws IOException {
+  void reportsAServerThatSendsNoPreface() throws IOException {
     try (Socket accepted = server.accept()) {
       assertThat(accepted.getInputStream().read()).isEqualTo('A');
 
@@ -184,7 +184,7 @@ class ClientProtocolTest {
 
   /** Without this hint, a server with TLS looks like one that is down. */
   @Test
-  void serverThatEndsConnectionsWithoutAPrefaceIsReportedSo() throws IOException {
+  void reportsAServerThatDisconnectsBeforeItsPreface() throws IOException {
     CompletableFuture<String> unused = mail.send("a");
     server.accept().close();
     // The client opens another connection only after it has noticed the end of the first.
@@ -199,7 +199,7 @@ class ClientProtocolTest {
 
   /** Red if the reason of the first failure is still reported after a connection. */
   @Test
-  void serverThatWasConnectedIsNotTakenForOneWithTls() throws IOException {
+  void previouslyConnectedServerIsNotMistakenForATlsServer() throws IOException {
     CompletableFuture<String> call = mail.send("a");
     server.accept().close();
     try (Accepted connection = new Accepted()) {

@@ -86,7 +86,7 @@ class DeadlineTest {
   }
 
   @Test
-  void blockingCallerReturnsByItsOwnClockWhateverTheConnectionDoes() {
+  void blockingCallTimesOutIndependentlyOfTheConnection() {
     TcpTransport transport = resources.closing(TcpTransport.ofDefaults());
     RpcServer server = server(new Worker());
     RpcClient client =
@@ -120,7 +120,7 @@ class DeadlineTest {
   }
 
   @Test
-  void timeOutOfTheClientAppliesIfNothingIsNearer() {
+  void clientTimeoutAppliesWithoutAShorterDeadline() {
     RpcServer server = server(new Worker());
     RpcClient client =
         resources.closing(
@@ -137,7 +137,7 @@ class DeadlineTest {
   }
 
   @Test
-  void callHasTenSecondsByDefault() {
+  void defaultTimeoutIsTenSeconds() {
     Worker worker = new Worker();
     RpcClient client =
         resources.closing(RpcClient.builder().address("localhost", server(worker).port()).build());
@@ -295,7 +295,7 @@ class DeadlineTest {
 
   /** The server accepts one call at a time. Such a call can be retried safely. */
   @Test
-  void callThatWasNeverSentSaysSo() {
+  void unsentCallIsReportedAsNotExecuted() {
     Worker worker = new Worker();
     RpcServer server =
         resources.closing(

@@ -343,7 +343,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void largeMetadataNeedTheOptionOfTheServer() {
+  void largeMetadataRequiresAHigherServerLimit() {
     Metadata token = Metadata.empty().with("token", "x".repeat(20_000));
     Task strict = connect(serve(() -> "ok"), patient()).service(Task.class);
     Task generous =

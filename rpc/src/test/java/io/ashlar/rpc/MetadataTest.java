@@ -19,7 +19,7 @@ class MetadataTest {
   }
 
   @Test
-  void comesBackEqualAndWithoutANewObjectIfItIsTheSameAgain() {
+  void metadataRoundTripsAndRepeatedMetadataReusesTheInstance() {
     Metadata metadata =
         Metadata.empty().with("tenant", "acmé").with("trace-id", "1").with("tenant", "b");
 

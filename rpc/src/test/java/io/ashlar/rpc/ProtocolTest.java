@@ -136,7 +136,7 @@ class ProtocolTest {
 
   /** Each breach ends the connection with a GOAWAY that names it. */
   @Test
-  void breachesOfTheProtocolAreNamed() throws IOException {
+  void protocolViolationsAreReported() throws IOException {
     assertEnds("stream=1, must be above 1", PREFACE, METHOD, REQUEST, REQUEST);
     assertEnds("frame length 16777215", PREFACE, "FFFFFF 01 00 01 00000001");
     assertEnds("must be below 4096", PREFACE, "000004 06 00 00 00000000 FF FF 03 01");
@@ -218,7 +218,7 @@ class ProtocolTest {
 
   /** Otherwise a client could fill the memory with names that it never calls. */
   @Test
-  void unknownNamesAreKeptInPart() throws IOException {
+  void unknownNamesAreTruncated() throws IOException {
     String name = "91 4E" + "61".repeat(10_000);
     try (RawClient client = new RawClient()) {
       client.send(PREFACE, "002713 06 00 00 00000000 00", name, REQUEST).skipPreface();
@@ -252,7 +252,7 @@ class ProtocolTest {
   }
 
   @Test
-  void orchestratorsAskForHealthInHttp() throws IOException {
+  void servesHealthChecksOverHttp() throws IOException {
     String get = "GET /health HTTP/1.1\r\nHost: a\r\n\r\n";
 
     assertThat(http(get)).startsWith("HTTP/1.1 200 OK\r\n").endsWith("\r\n\r\nserving\n");

@@ -98,7 +98,7 @@ class RetryTest {
   }
 
   @Test
-  void elapsedTimeIsThatOfAllAttempts() {
+  void elapsedTimeCoversAllAttempts() {
     AtomicLong seconds = new AtomicLong();
     RpcServer busy =
         resources.closing(

@@ -178,7 +178,7 @@ class RpcMetricsTest {
 
   @Test
   @Timeout(120)
-  void callThatTheClientCancelsIsNoErrorOfTheServer() {
+  void clientCancellationDoesNotCountAsAServerError() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     CompletableFuture<Void> entered = new CompletableFuture<>();
     Later pending =

@@ -19,7 +19,7 @@ class RpcSimulationTest {
           .demanding("success", "DEADLINE_EXCEEDED", "UNAVAILABLE");
 
   @Test
-  void callsKeepTheirPromisesUnderFaults() {
+  void guaranteesHoldUnderFaults() {
     SweepResult result =
         check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", Tier.select(5, 300, 300)));
     System.out.println(result);
@@ -37,7 +37,7 @@ class RpcSimulationTest {
 
   @Test
   @Tag("soak")
-  void callsKeepTheirPromisesUnderFaultsForLong() {
+  void guaranteesHoldUnderFaultsInALongRun() {
     System.out.println(check.sweep(FIRST + 1_000_000, 10_000));
   }
 }

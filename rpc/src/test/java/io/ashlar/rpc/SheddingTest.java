@@ -86,7 +86,8 @@ class SheddingTest {
   /** Otherwise the payment's call for the stock would be shed, and the payment with it. */
   @ParameterizedTest
   @ValueSource(strings = {"CRITICAL", "SHEDDABLE"})
-  void callsOfAHandlerAreAsImportantAsItsOwn(Criticality criticality) throws Exception {
+  void outgoingCallsInheritTheCriticalityOfTheIncomingCall(Criticality criticality)
+      throws Exception {
     Kitchen behind =
         resources
             .closing(RpcClient.builder().address("localhost", kitchen(false).port()).build())

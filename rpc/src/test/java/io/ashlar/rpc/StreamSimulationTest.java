@@ -3,7 +3,7 @@ package io.ashlar.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.network.simulation.SimulatedTransport;
-import io.ashlar.rpc.stream.Windows;
+import io.ashlar.rpc.stream.ReceiveWindows;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.FaultKind;
@@ -197,15 +197,17 @@ class StreamSimulationTest {
       /** A consumer may hold the beginning of one message in addition to its window. */
       @Override
       public Piece next() {
-        check(buffered < (hasAsked ? Windows.MAX + maxSize : Windows.MIN), "window of a stream");
+        check(
+            buffered < (hasAsked ? ReceiveWindows.MAX + maxSize : ReceiveWindows.MIN),
+            "window of a stream");
         long total =
             pipes.stream()
                 .filter(pipe -> pipe.isUpload == isUpload && pipe.closes == 0)
-                .mapToLong(pipe -> pipe.buffered - Windows.MIN - 2L * pipe.maxSize)
+                .mapToLong(pipe -> pipe.buffered - ReceiveWindows.MIN - 2L * pipe.maxSize)
                 .filter(bytes -> bytes > 0)
                 .sum();
-        check(total <= Windows.BUDGET, "budget of a connection");
-        if (buffered > Windows.MAX / 4) {
+        check(total <= ReceiveWindows.BUDGET, "budget of a connection");
+        if (buffered > ReceiveWindows.MAX / 4) {
           simulation.reached("large window");
         }
         Piece piece = new Piece(produced++, new byte[random.nextInt(maxSize)]);

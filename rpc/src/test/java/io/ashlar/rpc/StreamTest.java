@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.shedding.LoadShedder;
-import io.ashlar.rpc.stream.Windows;
+import io.ashlar.rpc.stream.ReceiveWindows;
 import io.micrometer.context.ContextRegistry;
 import java.time.Duration;
 import java.util.Iterator;
@@ -97,7 +97,7 @@ class StreamTest {
     for (int i = 0; i < stalled; i++) {
       resources.closing(feed.open());
     }
-    long perWindow = Windows.MIN / 1_000 + 1;
+    long perWindow = ReceiveWindows.MIN / 1_000 + 1;
     await().until(() -> produced.get() >= stalled * perWindow);
     assertThat(produced).hasValue(stalled * perWindow);
     assertThat(server.describe()).contains("300 open");
@@ -109,7 +109,8 @@ class StreamTest {
     }
 
     await().until(() -> closed.get() == 1);
-    assertThat(produced.get()).isLessThan(stalled * perWindow + 5_000 + Windows.MAX / 1_000 + 2);
+    assertThat(produced.get())
+        .isLessThan(stalled * perWindow + 5_000 + ReceiveWindows.MAX / 1_000 + 2);
   }
 
   @Test
@@ -172,7 +173,7 @@ class StreamTest {
 
   @Test
   @Tag("ci")
-  void streamHasAnIdleTimeOutInsteadOfADeadline() {
+  void streamHasAnIdleTimeoutInsteadOfADeadline() {
     RpcClientBuilder builder =
         serve(
             RpcServer.builder()
@@ -432,7 +433,7 @@ class StreamTest {
   }
 
   @Test
-  void signaturesThatCannotBeRemoteAreRejectedWithTheWayOut() {
+  void unsupportedSignaturesAreRejectedWithASuggestedFix() {
     RpcClient client = client(this::endless);
 
     assertThatThrownBy(() -> client.service(TwoStreams.class))

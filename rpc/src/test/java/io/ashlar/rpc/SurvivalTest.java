@@ -278,7 +278,7 @@ class SurvivalTest {
 
   /** The connection was forgotten by everything between the two sides, without a reset. */
   @Test
-  void firstCallAfterAQuietNightSucceeds() {
+  void firstCallAfterALongIdlePeriodSucceeds() {
     startServer("a");
     startClient(options -> options);
     simulation.runFor(Duration.ofSeconds(1));
@@ -382,7 +382,7 @@ class SurvivalTest {
 
   /** A suspended process keeps its connections, and with them the memory of its servers. */
   @Test
-  void clientThatTakesNoResponsesLosesItsConnection() {
+  void clientThatReadsNoResponsesIsDisconnected() {
     AtomicReference<RpcServer> archive = new AtomicReference<>();
     simulation.addNode(
         "archive",

@@ -250,7 +250,7 @@ class VersionsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("rows")
-  void rightValueArrivesOrTheCallNamesTheChange(
+  void changedTypeIsDecodedCorrectlyOrTheErrorNamesTheChange(
       String change, Class<?> changed, String oldToNew, String newToOld) throws Exception {
     Object value = changed.getField("VALUE").get(null);
     Object equivalent =

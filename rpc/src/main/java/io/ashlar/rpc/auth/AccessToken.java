@@ -3,7 +3,7 @@ package io.ashlar.rpc.auth;
 import java.time.Duration;
 
 /**
- * A token as a provider issues it. The client never looks into it.
+ * A token as a provider issues it. The client treats it as opaque.
  *
  * @param value the token, without the word {@code Bearer}
  * @param lifetime how long it is valid, counted from the request

@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
  * does a response with {@link StatusCode#UNAUTHENTICATED}. Calls wait for the provider only if
  * there is no token with a tenth of its lifetime left: at the start, and after a long pause.
  * Asynchronous calls then block their thread, too, at most until their deadline. The first token is
- * requested when the interceptor is created. If they get no token, they fail with {@link
+ * requested when the interceptor is created. Calls that get no token fail with {@link
  * StatusCode#UNAVAILABLE} and are not sent. A call that has its own {@code authorization} entry
  * fails with an {@link IllegalStateException}. Several clients may share one object. Thread-safe.
  */
@@ -67,7 +67,7 @@ public final class BearerTokens implements ClientInterceptor {
    * Returns an interceptor with another time source.
    *
    * @param source as for {@link #of(Callable)}
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker returns monotonic nanoseconds from any origin
    * @return a new interceptor
    */
   public static BearerTokens of(Callable<AccessToken> source, LongSupplier ticker) {

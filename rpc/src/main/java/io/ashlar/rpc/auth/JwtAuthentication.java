@@ -54,15 +54,16 @@ import org.slf4j.LoggerFactory;
  *     .build()
  * }</pre>
  *
- * <p>The token is the metadata entry {@code authorization: Bearer ...}. It needs an RSA or ECDSA
- * signature by a key of the issuer, the issuer, the audience and an expiry. The handler finds the
- * caller in {@link JwtPrincipal#current}. A stream is checked once, at its start.
+ * <p>The token is the metadata entry {@code authorization: Bearer ...}. It must have an RSA or
+ * ECDSA signature from one of the issuer's keys, the configured issuer and audience, and an
+ * expiration time. The handler finds the caller in {@link JwtPrincipal#current}. A stream is
+ * checked once, at its start.
  *
  * <p>A call fails with {@link StatusCode#UNAUTHENTICATED} without a valid token, with {@link
- * StatusCode#PERMISSION_DENIED} without a scope, and with {@link StatusCode#UNAVAILABLE} if its key
- * cannot be loaded. Keys are renewed after five minutes, and when no known one fits a token, at
- * most twice a second. If the provider is unreachable, known keys are accepted for an hour.
- * Thread-safe.
+ * StatusCode#PERMISSION_DENIED} if a required scope or role is missing, and with {@link
+ * StatusCode#UNAVAILABLE} if its key cannot be loaded. Keys are reloaded after five minutes, and
+ * when no known key matches a token, at most twice a second. If the provider is unreachable, known
+ * keys are accepted for an hour. Thread-safe.
  */
 public final class JwtAuthentication implements Authenticator {
   private static final Logger LOG = LoggerFactory.getLogger(JwtAuthentication.class);

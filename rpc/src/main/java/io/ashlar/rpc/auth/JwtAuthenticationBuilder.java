@@ -9,7 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a {@link JwtAuthentication}. Not thread-safe. */
+/** Builds a {@link JwtAuthentication}. Not thread-safe. */
 public final class JwtAuthenticationBuilder {
   private static final Duration MAX_SKEW = Duration.ofMinutes(10);
 
@@ -101,7 +101,7 @@ public final class JwtAuthenticationBuilder {
   }
 
   /**
-   * Sets the clock that tokens expire by. Default: that of the system.
+   * Sets the clock used to check token expiry. Default: the system clock.
    *
    * @param clock the clock
    * @return this builder
@@ -112,9 +112,9 @@ public final class JwtAuthenticationBuilder {
   }
 
   /**
-   * Sets the time source that keys age by. Default: {@link System#nanoTime}.
+   * Sets the time source used to decide when to reload the keys. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker returns monotonic nanoseconds from any origin
    * @return this builder
    */
   public JwtAuthenticationBuilder ticker(LongSupplier ticker) {

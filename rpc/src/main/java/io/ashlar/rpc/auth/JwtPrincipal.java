@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The caller that a valid token stands for.
+ * The caller that a valid token identifies.
  *
  * @param subject the claim {@code sub}, or an empty string if the token has none
- * @param scopes those of the claim "scope" or "scp"
+ * @param scopes the scopes in the claim "scope" or "scp"
  * @param roles the roles in the {@linkplain JwtAuthenticationBuilder#rolesClaim configured claim}
  * @param claims all claims, as JSON values
  */
@@ -36,7 +36,7 @@ public record JwtPrincipal(
   /**
    * Returns the caller of the handler that the current thread runs.
    *
-   * @return the caller, or nothing outside of a handler or for an anonymous method
+   * @return the caller, or empty outside of a handler or for an anonymous method
    */
   public static Optional<JwtPrincipal> current() {
     IncomingCall call = IncomingCall.current();

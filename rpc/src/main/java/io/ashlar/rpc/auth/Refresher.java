@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest value of an identity provider. Loads run one at a time in the background, with a
- * minimum interval, so neither a crowd of callers nor an attacker can flood the provider. A failed
- * load keeps the previous value. It has no thread while it does not load. Thread-safe.
+ * Caches and refreshes a value from an identity provider. Loads run one at a time in the
+ * background, with a minimum interval, so neither a crowd of callers nor an attacker can flood the
+ * provider. A failed load keeps the previous value. It uses a thread only while loading.
+ * Thread-safe.
  *
  * @param <T> the type of the value
  */

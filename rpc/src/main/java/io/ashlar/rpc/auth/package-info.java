@@ -1,7 +1,7 @@
 /**
  * Bearer tokens: {@link io.ashlar.rpc.auth.JwtAuthentication} checks them at a server, and {@link
  * io.ashlar.rpc.auth.BearerTokens} sends and renews them at a client. Parsing and cryptography are
- * those of {@code com.nimbusds:nimbus-jose-jwt}, which is an optional dependency.
+ * provided by {@code com.nimbusds:nimbus-jose-jwt}, which is an optional dependency.
  */
 @NullMarked
 package io.ashlar.rpc.auth;

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running handler, as the calls that it makes see it. They share its deadline and its
- * criticality, and they are cancelled with it.
+ * The context that a running handler passes on to its outgoing calls. They inherit its deadline and
+ * criticality, and are cancelled with it.
  */
 public abstract class CallScope implements IncomingCall {
   private static final ThreadLocal<@Nullable CallScope> CURRENT = new ThreadLocal<>();
@@ -19,7 +19,7 @@ public abstract class CallScope implements IncomingCall {
   private volatile boolean isAbandoned;
 
   /** Guarded by this object. */
-  private @Nullable Unfinished<Child> children;
+  private @Nullable PendingWork<Child> children;
 
   /** A call that a handler has made. */
   public interface Child {
@@ -78,7 +78,7 @@ public abstract class CallScope implements IncomingCall {
 
   /** Ends the children that were added before {@link #markAbandoned}. */
   protected final void abandonChildren() {
-    Unfinished<Child> unfinished;
+    PendingWork<Child> unfinished;
     synchronized (this) {
       unfinished = children;
       children = null;
@@ -93,7 +93,7 @@ public abstract class CallScope implements IncomingCall {
     synchronized (this) {
       if (!isAbandoned) {
         if (children == null) {
-          children = new Unfinished<>(Child::hasEnded);
+          children = new PendingWork<>(Child::hasEnded);
         }
         children.add(child);
         return;

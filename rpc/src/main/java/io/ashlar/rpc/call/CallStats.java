@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The calls of one method: how many ended with which code. Thread-safe. */
+/** Counts one method's completed calls by status code. Thread-safe. */
 public final class CallStats {
   private static final Logger LOG = LoggerFactory.getLogger(CallStats.class);
   private static final int CODES = StatusCode.values().length + 1;

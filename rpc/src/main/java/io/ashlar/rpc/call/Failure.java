@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of a call without a result, as one side tells the other.
+ * Describes why a call failed, in the form that is sent to the other side.
  *
  * @param code the reason
  * @param message explains it
@@ -81,7 +81,7 @@ public record Failure(
           "the buffered messages have reached maxBufferedBytes of the server",
           null);
 
-  /** Returns the end of a stream on which nothing has moved for its idle time-out. */
+  /** Returns the end of a stream on which nothing has moved for its idle timeout. */
   public static Failure idle(long nanos) {
     return of(
         StatusCode.DEADLINE_EXCEEDED,

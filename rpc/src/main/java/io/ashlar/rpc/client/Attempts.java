@@ -10,7 +10,7 @@ import io.ashlar.rpc.ClientInterceptor;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.call.Failure;
-import io.ashlar.rpc.call.Unfinished;
+import io.ashlar.rpc.call.PendingWork;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,11 +24,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one way of a call through its {@link Retry} and its {@link Hedge}.
+ * Runs a call through its {@link Retry} and its {@link Hedge}.
  *
  * <p>Calls nearly always succeed immediately. So the first attempt is made without the guards,
- * which see a call only when it has failed, and a success costs no more than its payment into the
- * budget. Only calls with a hedge begin here.
+ * which see a call only when it has failed, and a success costs no more than a deposit into the
+ * retry budget. Only calls with a hedge begin here.
  */
 final class Attempts {
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -37,7 +37,7 @@ final class Attempts {
   private final Retry retry;
   private final @Nullable Hedge hedge;
   private final ClientInterceptor[] interceptors;
-  private final Unfinished<Guarded> guarded = new Unfinished<>(call -> call.response.isDone());
+  private final PendingWork<Guarded> guarded = new PendingWork<>(call -> call.response.isDone());
 
   private record Guarded(ClientCall template, CompletableFuture<@Nullable Object> response) {}
 

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * One attempt of a call.
  *
- * <p>Several threads may want to end it: the connection's with a response, the timer, a caller that
- * no longer waits. The first one wins ({@link #tryEnd}) and closes the lease, and the others do
- * nothing.
+ * <p>Several threads may want to end it: the connection's thread with a response, the timer, or a
+ * caller that gives up. The first one wins ({@link #tryEnd}) and closes the lease, and the others
+ * do nothing.
  *
- * <p>Until it is sent, an attempt may move from one connection to another. It is in at most one
- * place at a time, whose thread owns the fields that are not final: the thread that looks for a
- * connection, the queue of those that wait for one, or the connection.
+ * <p>Until it is sent, an attempt may move from one connection to another. It has at most one owner
+ * at a time, which alone may access its mutable fields: the thread that looks for a connection, the
+ * queue of calls that wait for one, or the connection.
  */
 abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child {
   private static final VarHandle ENDED;

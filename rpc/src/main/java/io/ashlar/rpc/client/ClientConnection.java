@@ -9,7 +9,7 @@ import io.ashlar.resilience.Outcome;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.stream.Duplex;
-import io.ashlar.rpc.stream.Windows;
+import io.ashlar.rpc.stream.ReceiveWindows;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.FramedConnection;
 import io.ashlar.rpc.wire.LongMessage;
@@ -36,10 +36,10 @@ import org.slf4j.LoggerFactory;
  * executed, and goes to another connection. Neither has a call whose stream is above the one that
  * the server's GOAWAY names. All others may have been executed, and their callers are told so.
  *
- * <p><b>A connection after a quiet night.</b> Firewalls and suspended machines forget connections
- * silently. So idle connections are pinged. One from which nothing has come for a while all the
- * same is not trusted with a call: it gets a ping first, and the call waits for the response.
- * Without a response within a second, the connection is reset and the call goes elsewhere.
+ * <p><b>Idle connections.</b> Firewalls and suspended machines forget connections silently. So idle
+ * connections are pinged. If a connection has nevertheless been silent for a while, the client
+ * pings it before sending a call, and the call waits for the response. Without a response within a
+ * second, the connection is reset and the call goes elsewhere.
  *
  * <p>All fields are confined to the connection's thread.
  */
@@ -62,7 +62,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   private final ClientSettings settings;
   private final StreamTable<ClientCall> streams = new StreamTable<>();
 
-  private final Windows windows = new Windows();
+  private final ReceiveWindows windows = new ReceiveWindows();
   private final DeadlineWheel wheel;
   private final ArrayDeque<ClientCall> waiting = new ArrayDeque<>();
 

@@ -7,12 +7,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deadlines of the calls of one thread: adding and removing one takes constant time and no
- * object.
+ * The deadlines of the calls of one thread: adding and removing one takes constant time and
+ * allocates nothing.
  *
  * <p>Time is divided into ticks of {@value #TICK_NANOS} nanoseconds, about 8 milliseconds. A
- * deadline lies in the slot of the tick in which it has passed for certain, with those of other
- * revolutions (Varghese and Lauck, "Hashed and Hierarchical Timing Wheels", SOSP 1987, scheme 6).
+ * deadline is rounded up to a tick and stored in that tick's slot, together with deadlines from
+ * other revolutions of the wheel (Varghese and Lauck, "Hashed and Hierarchical Timing Wheels", SOSP
+ * 1987, scheme 6).
  *
  * <p>Nearly all calls end before their deadline, so most ticks have nothing to do. The wheel does
  * not turn for them: it asks the executor for one wake-up, at the next slot that is not empty.

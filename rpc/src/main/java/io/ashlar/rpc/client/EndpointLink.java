@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to one endpoint: opens connections, and opens them again.
+ * Maintains the connection to one endpoint, and reconnects when it is lost.
  *
- * <p>While an endpoint is listed, the link has a connection or tries to get one, with a back-off
+ * <p>While an endpoint is listed, the link has a connection or tries to get one, with a backoff
  * that grows with each failure. Only a response to a call resets the failure count. A server that
  * accepts connections and fails immediately would otherwise see a new one every few milliseconds.
  *
@@ -161,7 +161,7 @@ final class EndpointLink {
   /**
    * Gives no more calls to a connection that is about to end.
    *
-   * @param reopens whether to open another one immediately, without a back-off
+   * @param reopens whether to open another one immediately, without a backoff
    */
   void retire(ClientConnection connection, boolean reopens) {
     if (ready.compareAndSet(connection, null) && reopens) {

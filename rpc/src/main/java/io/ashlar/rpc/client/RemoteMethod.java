@@ -61,7 +61,7 @@ final class RemoteMethod {
     return signature;
   }
 
-  /** Returns the idle time-out of a method with streams, and otherwise 0. */
+  /** Returns the idle timeout of a method with streams, and otherwise 0. */
   long idleNanos() {
     return idleNanos;
   }

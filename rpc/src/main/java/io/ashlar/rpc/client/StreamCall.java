@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A call with a stream in one or both directions.
  *
- * <p>Its deadline bounds only the wait for a connection; then the idle time-out applies. It is
- * never retried or hedged once it was sent, because only the application knows where to resume.
+ * <p>Its deadline bounds only the wait for a connection; then the idle timeout applies. It is never
+ * retried or hedged once it was sent, because only the application knows where to resume.
  */
 final class StreamCall extends ClientCall implements Inbound.Receiver {
   private final Duplex duplex = new Duplex(BufferQuota.UNLIMITED);

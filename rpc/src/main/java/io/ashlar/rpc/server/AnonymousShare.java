@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The part of a resource that running calls without a principal may hold. Nothing can be taken back
+ * Limits the share of a resource that unauthenticated calls may hold. Nothing can be taken back
  * from a running handler, so a connection gets more only while it leaves as much free as it already
  * holds. One connection can thus take about half of the share, the next one half of the rest, and
  * so on. Thread-safe.

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response to orchestrators that ask in HTTP: {@code GET /health}.
+ * Serves {@code GET /health} over HTTP, for orchestrators.
  *
  * <p>The connection is closed after one response.
  */

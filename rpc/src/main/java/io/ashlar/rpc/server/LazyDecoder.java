@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the types of another version. Any client can send a description, and the decoder for it is
  * many times larger. So the decoder is built only for a call that has been admitted, and the
- * garbage collector may take it back. Thread-safe.
+ * garbage collector may reclaim it. Thread-safe.
  *
  * @param <T> the type of the values
  */

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  *
  * <p>A plain limit would protect the heap but not the callers, because a client that fills the
  * budget first and then stalls would shut out all others. So memory that <em>waits for a peer</em>
- * can be taken back. When a reservation does not fit, these waiting ones may be evicted:
+ * can be taken back. When a reservation does not fit, the following waiting reservations may be
+ * evicted:
  *
  * <ul>
  *   <li>those of other connections on which no call has been authenticated;
@@ -25,11 +26,12 @@ import java.util.stream.Stream;
  *   <li>those of connections that hold more than the requesting one (max-min fairness).
  * </ul>
  *
- * <p>The largest product of size and stall time goes first. A busy server makes every connection
- * look stalled for a moment, so <em>modest</em> connections, which hold at most 1/64 of the budget,
- * go last during the first ten seconds of a stall. Anonymous connections can displace authenticated
- * ones only while they hold less than a quarter of the budget together. If evictions would not
- * suffice, nothing is evicted and the reservation fails.
+ * <p>The reservation with the largest product of size and stall time is evicted first. A busy
+ * server makes every connection look stalled for a moment, so <em>modest</em> connections, which
+ * hold at most 1/64 of the budget, are evicted last during the first ten seconds of a stall.
+ * Anonymous connections can displace authenticated ones only while they hold less than a quarter of
+ * the budget together. If evictions would not suffice, nothing is evicted and the reservation
+ * fails.
  */
 public final class MemoryBudget {
   /**

@@ -12,7 +12,7 @@ import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.call.MethodSignature;
 import io.ashlar.rpc.stream.Duplex;
-import io.ashlar.rpc.stream.Windows;
+import io.ashlar.rpc.stream.ReceiveWindows;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.FramedConnection;
 import io.ashlar.rpc.wire.LongMessage;
@@ -37,10 +37,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It turns frames into calls, passes them to its {@link Admission}, and writes their responses.
  *
- * <p>No further frames are read while the responses are not taken, or while the sender of a long
- * request is being authenticated. After a minute of untaken responses, the connection is reset: up
- * to a thousand long responses would otherwise wait in memory for a client that is suspended, or
- * that wants exactly this.
+ * <p>The server stops reading frames while the client is not reading its responses, or while the
+ * sender of a large request is being authenticated. If responses stay unread for a minute, the
+ * server resets the connection. Otherwise a suspended or malicious client could keep up to a
+ * thousand large responses in memory.
  */
 final class ServerConnection extends FramedConnection<ServedCall> implements Origin, Drainable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
@@ -70,7 +70,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   private final Handlers handlers;
   private final Admission admission;
   private final ConnectionBuffers buffers;
-  private final Windows windows = new Windows();
+  private final ReceiveWindows windows = new ReceiveWindows();
   private final StreamTable<ServedCall> calls = new StreamTable<>();
   private @Nullable Announced[] methods = new @Nullable Announced[16];
 

@@ -26,19 +26,19 @@ import org.jspecify.annotations.Nullable;
  * in bytes, and the sender never exceeds it. Credit returns when the application has consumed a
  * message, not when the message has arrived. So the connection never stops reading because of a
  * slow consumer: the bytes fit its window, and then its sender stops asking the source for more.
- * {@link Windows} divides the memory of a connection among its streams.
+ * {@link ReceiveWindows} divides the memory of a connection among its streams.
  *
  * <h2>Idleness</h2>
  *
  * <p>A stream is idle while no byte is sent, received or consumed. A slow consumer may need hours
- * for one window, so each check of the time-out also sends the credit that has accrued. That tells
+ * for one window, so each check of the timeout also sends the credit that has accrued. That tells
  * the sender that the stream is alive.
  *
  * <p>The two ends are created before the call is shared. Everything else is confined to the
  * connection's thread.
  */
 public final class Duplex implements FrameSource {
-  /** How often a time-out is checked within its length. */
+  /** How often a timeout is checked within its length. */
   private static final int CHECKS = 4;
 
   /** Whether the connection will call {@link #transmit}. Set by any thread. */
@@ -62,7 +62,7 @@ public final class Duplex implements FrameSource {
    *
    * @param stream the number of the call
    */
-  public record Route(StreamCarrier connection, int stream, Windows windows) {}
+  public record Route(StreamCarrier connection, int stream, ReceiveWindows windows) {}
 
   public Duplex(BufferQuota quota) {
     this.quota = quota;

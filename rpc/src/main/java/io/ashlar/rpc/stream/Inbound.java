@@ -63,11 +63,11 @@ public final class Inbound {
   private final AtomicLong consumed = new AtomicLong();
 
   /** Written by the connection's thread. */
-  private volatile int window = Windows.MIN;
+  private volatile int window = ReceiveWindows.MIN;
 
   // Confined to the connection's thread.
   private long received;
-  private long granted = Windows.MIN;
+  private long granted = ReceiveWindows.MIN;
   private long credited;
 
   // Confined to the consumer.
@@ -150,7 +150,7 @@ public final class Inbound {
    *
    * @param isHeartbeat whether any progress counts, as opposed to a quarter of the window
    */
-  long takeCredit(Windows windows, boolean isHeartbeat) {
+  long takeCredit(ReceiveWindows windows, boolean isHeartbeat) {
     long done = consumed.get();
     if (aborted || done - credited < (isHeartbeat ? 1 : window / 4)) {
       return 0;

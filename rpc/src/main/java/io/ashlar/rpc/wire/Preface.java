@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first bytes of a connection, in each direction: who speaks, in which versions, with which
- * limits.
+ * The first bytes of a connection, in each direction: the protocol's magic number, and the sender's
+ * supported versions and limits.
  *
  * <pre>
  * offset  size  field

@@ -3,11 +3,12 @@ package io.ashlar.rpc.wire;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of a connection by their stream: a hash table without boxes and without tombstones.
+ * Maps a connection's stream ids to its calls, in a hash table without boxing or tombstones.
  *
  * <p>Streams are consecutive numbers, so they are their own hash, and nearly all of them lie in
  * their home slot. Removal moves displaced entries back (Knuth, The Art of Computer Programming,
- * volume 3, section 6.4, algorithm R), unless there are none, as usual. Not thread-safe.
+ * volume 3, section 6.4, algorithm R), a step that is skipped in the common case that no entry is
+ * displaced. Not thread-safe.
  *
  * @param <T> the type of the calls
  */

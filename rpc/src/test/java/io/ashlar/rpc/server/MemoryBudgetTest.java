@@ -35,7 +35,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void evictsStalledMemoryBeforeMemoryThatMoves() {
+  void evictsStalledReservationsBeforeActiveOnes() {
     MemoryBudget.Reservation moving = waitWith("moving", 16);
     waitWith("stalled", 10);
     nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));

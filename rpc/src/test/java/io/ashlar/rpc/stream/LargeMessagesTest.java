@@ -34,12 +34,12 @@ class LargeMessagesTest {
         new Inbound(receiver, BufferQuota.UNLIMITED, () -> {}, 2 * SIZE, StatusCode.INTERNAL);
     Outbound out =
         new Outbound(format, BufferQuota.UNLIMITED, Runnable::run, () -> {}, failure -> {});
-    Windows windows = new Windows();
+    ReceiveWindows windows = new ReceiveWindows();
     windows.open();
     Block block = new Block(new byte[SIZE], 7);
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     out.start(CloseableIterator.of(Stream.generate(() -> block)));
-    out.grant(Windows.MIN);
+    out.grant(ReceiveWindows.MIN);
 
     long before = threads.getCurrentThreadAllocatedBytes();
     for (int received = 0; received < COUNT; ) {

@@ -197,7 +197,7 @@ class FrameReaderTest {
   }
 
   @Test
-  void peerCannotReserveMemoryThatItHasNotEarned() throws ProtocolException {
+  void announcedMessageSizeAloneDoesNotReserveMemory() throws ProtocolException {
     FrameReader large = new FrameReader();
 
     large.read(ByteBuffer.wrap(hex("004000 01 09 01 00000001 7FFFFFFF")), sink);

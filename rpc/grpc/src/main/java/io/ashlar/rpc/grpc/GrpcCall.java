@@ -8,7 +8,7 @@ import io.ashlar.rpc.call.MethodSignature;
 import io.ashlar.rpc.server.Admission;
 import io.ashlar.rpc.server.ServedCall;
 import io.ashlar.rpc.server.ServedStream;
-import io.ashlar.rpc.stream.Windows;
+import io.ashlar.rpc.stream.ReceiveWindows;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.FrameSource;
 import io.ashlar.rpc.wire.ProtocolException;
@@ -48,7 +48,7 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
 
   private boolean hasArguments;
   private boolean isMessageRequested;
-  private long requestCredit = Windows.MIN;
+  private long requestCredit = ReceiveWindows.MIN;
 
   // The parts of the call's reservation that stand for gRPC's buffers.
   private int windowBytes;

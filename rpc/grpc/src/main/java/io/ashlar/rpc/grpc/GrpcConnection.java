@@ -12,7 +12,7 @@ import io.ashlar.rpc.server.ServedCall;
 import io.ashlar.rpc.server.ServedStream;
 import io.ashlar.rpc.server.ServerEngine;
 import io.ashlar.rpc.stream.Duplex;
-import io.ashlar.rpc.stream.Windows;
+import io.ashlar.rpc.stream.ReceiveWindows;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -43,7 +43,7 @@ final class GrpcConnection implements Origin {
   private final EventExecutor loop;
   private final Attributes transport;
   private final Admission admission;
-  private final Windows windows = new Windows();
+  private final ReceiveWindows windows = new ReceiveWindows();
   private final Map<ServedCall, GrpcCall> calls = new HashMap<>();
 
   GrpcConnection(ServerEngine engine, EventExecutor loop, Attributes transport) {
@@ -92,7 +92,7 @@ final class GrpcConnection implements Origin {
         new GrpcCall(grpc, served, signature, admission, loop, () -> calls.remove(served));
     calls.put(served, call);
     if (served instanceof ServedStream stream) {
-      stream.open(new Duplex.Route(call, 0, windows), Windows.MIN, UNLIMITED_NANOS);
+      stream.open(new Duplex.Route(call, 0, windows), ReceiveWindows.MIN, UNLIMITED_NANOS);
     }
     call.open(metadataBytes);
     return call;

@@ -40,8 +40,8 @@ import java.util.stream.StreamSupport;
  * GrpcServer grpc = GrpcServer.builder(server).port(9090).build();
  * }</pre>
  *
- * <p>Calls pass the RPC server's authenticator, limits and interceptors, and appear in its meters.
- * Closing the RPC server drains and closes this port too. Thread-safe.
+ * <p>Calls pass through the RPC server's authenticator, limits and interceptors, and appear in its
+ * meters. Closing the RPC server drains and closes this port too. Thread-safe.
  */
 public final class GrpcServer implements AutoCloseable {
   /** HTTP/2 counts 32 bytes for each header, and the headers of gRPC itself. */

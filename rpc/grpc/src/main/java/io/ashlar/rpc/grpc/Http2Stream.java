@@ -9,8 +9,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@code ServerCall} does not offer: the size of a message that is still arriving, and a way
- * to drop unsent bytes. Confined to the connection's thread.
+ * Provides two things that {@code ServerCall} lacks: the size of a message that is still arriving,
+ * and a way to drop unsent bytes. Confined to the connection's thread.
  */
 final class Http2Stream extends ServerStreamTracer {
   /** How much a client may send on a stream before the server asks for it. */

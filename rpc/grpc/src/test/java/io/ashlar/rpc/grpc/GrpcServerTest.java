@@ -92,7 +92,7 @@ class GrpcServerTest {
   }
 
   @Test
-  void everyTypeTravelsInBothDirections() throws Exception {
+  void everyTypeRoundTrips() throws Exception {
     start();
 
     String sample = client.call("Types/sample", "");
@@ -295,7 +295,7 @@ class GrpcServerTest {
 
   @Test
   @Tag("ci")
-  void mutualTlsIdentifiesThePeerAndCannotBeForgotten() throws Exception {
+  void mutualTlsIdentifiesThePeerAndCredentialsAreRequired() throws Exception {
     X509Bundle bundle =
         new CertificateBuilder()
             .ecp256()

@@ -8,12 +8,12 @@ import java.util.function.Predicate;
 /**
  * Work that must be ended together, such as the calls of a handler that was cancelled.
  *
- * <p>A handler may run for hours and make millions of calls. So what has ended is removed whenever
- * the list has doubled. Thread-safe.
+ * <p>A handler may run for hours and make millions of calls. Finished work is therefore removed
+ * whenever the list has doubled. Thread-safe.
  *
  * @param <T> the type of the work
  */
-public final class Unfinished<T> {
+public final class PendingWork<T> {
   private static final int FEW = 16;
 
   private final Predicate<? super T> hasEnded;
@@ -23,7 +23,7 @@ public final class Unfinished<T> {
 
   private int limit = FEW;
 
-  public Unfinished(Predicate<? super T> hasEnded) {
+  public PendingWork(Predicate<? super T> hasEnded) {
     this.hasEnded = hasEnded;
   }
 

@@ -7,26 +7,27 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class WindowsTest {
+class ReceiveWindowsTest {
   @Test
   void streamsNeverBorrowMoreThanTheBudgetAndReturnIt() {
-    Windows windows = new Windows();
+    ReceiveWindows windows = new ReceiveWindows();
     List<Integer> sizes = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       windows.open();
       sizes.add(grown(windows));
     }
 
-    assertThat(sizes).startsWith(Windows.MAX).endsWith(Windows.MIN);
-    assertThat(sizes.stream().mapToInt(size -> size - Windows.MIN).sum()).isEqualTo(Windows.BUDGET);
+    assertThat(sizes).startsWith(ReceiveWindows.MAX).endsWith(ReceiveWindows.MIN);
+    assertThat(sizes.stream().mapToInt(size -> size - ReceiveWindows.MIN).sum())
+        .isEqualTo(ReceiveWindows.BUDGET);
     sizes.forEach(windows::close);
     windows.open();
-    assertThat(grown(windows)).isEqualTo(Windows.MAX);
+    assertThat(grown(windows)).isEqualTo(ReceiveWindows.MAX);
   }
 
   @Test
   void windowShrinksToItsShareButNotBelowTheCreditThatWasGranted() {
-    Windows windows = new Windows();
+    ReceiveWindows windows = new ReceiveWindows();
     windows.open();
     int large = grown(windows);
     IntStream.range(0, 63).forEach(i -> windows.open());
@@ -34,11 +35,12 @@ class WindowsTest {
     int smaller = windows.resize(large, 500_000);
 
     assertThat(smaller).isEqualTo(500_001);
-    assertThat(windows.resize(smaller, 0)).isEqualTo(Windows.MIN + Windows.BUDGET / 64);
+    assertThat(windows.resize(smaller, 0))
+        .isEqualTo(ReceiveWindows.MIN + ReceiveWindows.BUDGET / 64);
   }
 
-  private static int grown(Windows windows) {
-    int size = Windows.MIN;
+  private static int grown(ReceiveWindows windows) {
+    int size = ReceiveWindows.MIN;
     for (int i = 0; i < 5; i++) {
       size = windows.resize(size, 0);
     }

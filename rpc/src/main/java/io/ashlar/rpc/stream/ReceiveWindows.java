@@ -11,7 +11,7 @@ import io.ashlar.rpc.wire.Preface;
  * keep the others at the small window, and a connection never buffers more than the budget plus the
  * small windows. Confined to the connection's thread.
  */
-public final class Windows {
+public final class ReceiveWindows {
   /** The window of a new stream. */
   public static final int MIN = Preface.STREAM_WINDOW;
 
@@ -26,7 +26,7 @@ public final class Windows {
   private int free = BUDGET;
   private int streams;
 
-  public Windows() {}
+  public ReceiveWindows() {}
 
   void open() {
     streams++;
