@@ -147,7 +147,7 @@ public final class Cluster {
   /**
    * Checks the name of a node or a cluster.
    *
-   * @param option what the name is for, for the message
+   * @param option the option's name, for the error message
    * @param name from 1 to 200 characters, none of which is a space, {@code =}, {@code ,} or {@code
    *     #}
    * @return the name
@@ -162,7 +162,7 @@ public final class Cluster {
   }
 
   /**
-   * {@return this cluster with another name} Nodes reject peers from other clusters.
+   * {@return a copy with the given cluster name} Nodes reject peers from other clusters.
    *
    * @param name the same on all nodes
    */
@@ -172,7 +172,7 @@ public final class Cluster {
   }
 
   /**
-   * {@return this cluster with other members}
+   * {@return a copy with the given members}
    *
    * @param members as for {@link #of}
    */
@@ -216,7 +216,7 @@ public final class Cluster {
   }
 
   /**
-   * Allows a node that lists only itself to found a new cluster in an empty directory. Without
+   * Allows a node that lists only itself to bootstrap a new cluster in an empty directory. Without
    * this, such a node fails to start, because it may be a member of a larger cluster that has lost
    * its disk. Remove the option before you add members.
    *
@@ -244,7 +244,7 @@ public final class Cluster {
 
   /**
    * Lets a client switch to a new cluster when no node of its own cluster is reachable and most
-   * seeds report the same new id. That happens when all nodes of a cluster in memory restart, or
+   * seeds report the same new id. That happens when all nodes of an in-memory cluster restart, or
    * after a restore. The client logs a warning, and <b>the data that it has written may be
    * gone</b>. By default, its calls fail instead.
    *

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Batches.</b> {@code write} and {@code send} collect bytes, and {@link #flush} hands them to
  * the network. A system call costs more than the work on a hundred small messages, so the layer
- * above flushes once for everything that one turn has produced: at the end of a read batch ({@link
- * ConnectionHandler#onReadComplete}) or at the end of a task.
+ * above flushes once for everything that one event loop iteration has produced: at the end of a
+ * read batch ({@link ConnectionHandler#onReadComplete}) or at the end of a task.
  *
  * <p><b>Back-pressure.</b> Sending never blocks. A sender that ignores {@link #isWritable} fills
  * the memory when the other side is slow.
@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Connection {
   /**
-   * Returns the connection's thread.
+   * Returns the executor of the connection's thread.
    *
-   * @return an executor that runs tasks one at a time, also between the connection's callbacks
+   * @return an executor that runs tasks one at a time, never concurrently with the connection's
+   *     callbacks
    */
   ScheduledExecutorService executor();
 
@@ -89,11 +90,11 @@ public interface Connection {
   void flush();
 
   /**
-   * Returns whether there is room for further bytes. False while more bytes are unsent than the
-   * high-water mark allows. {@link ConnectionHandler#onWritable} follows when half of them are
-   * gone.
+   * Returns whether the connection can take more bytes. It is false once the unsent bytes exceed
+   * the high-water mark. {@link ConnectionHandler#onWritable} is called when they fall to half of
+   * that mark.
    *
-   * @return whether a considerate sender continues
+   * @return false if the sender should pause
    */
   boolean isWritable();
 
@@ -115,15 +116,15 @@ public interface Connection {
   void resumeReading();
 
   /**
-   * Closes the connection in order: everything sent so far still arrives, even if the other side is
-   * sending, and nothing further is read. An attempt to connect is abandoned. {@link
+   * Closes the connection gracefully: everything sent so far still arrives, even if the other side
+   * is sending, and nothing further is read. An attempt to connect is abandoned. {@link
    * ConnectionHandler#onClosed} follows. Does nothing if the connection was closed or has ended.
    */
   void close();
 
   /**
-   * Ends the connection immediately. Bytes that are on their way are lost, and the other side
-   * learns that the connection was reset.
+   * Ends the connection immediately. Bytes in flight are lost, and the other side learns that the
+   * connection was reset.
    */
   void reset();
 }

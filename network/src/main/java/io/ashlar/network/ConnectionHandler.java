@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * <p>All run in the connection's thread and must not block. An exception resets the connection.
  */
 public interface ConnectionHandler {
-  /** The connection is open. Called at most once, before any byte is read. */
+  /** Called when the connection has opened. Called at most once, before any byte is read. */
   default void onOpen() {}
 
   /**
-   * Bytes have arrived.
+   * Called when bytes have arrived.
    *
    * <p>The handler consumes bytes by moving the buffer's position. The rest, typically the
    * beginning of an incomplete message, is presented again together with the next bytes. So
@@ -38,18 +38,19 @@ public interface ConnectionHandler {
   }
 
   /**
-   * All bytes that had arrived were read. The place to {@linkplain Connection#flush flush} answers.
+   * Called after all available bytes have been read. This is the place to {@linkplain
+   * Connection#flush flush} responses.
    */
   default void onReadComplete() {}
 
-  /** {@link Connection#isWritable} is true again. */
+  /** Called when {@link Connection#isWritable} becomes true again. */
   default void onWritable() {}
 
   /**
-   * The connection has ended, or could not be opened. Called exactly once, also after {@link
-   * Connection#close}, and nothing follows.
+   * Called when the connection has ended or could not be opened. This is the last callback, and it
+   * is called exactly once, even after {@link Connection#close}.
    *
-   * @param cause the reason, or null if one side closed the connection in order
+   * @param cause the reason, or null if one side closed the connection gracefully
    */
   void onClosed(@Nullable IOException cause);
 }

@@ -15,8 +15,8 @@ public interface HandlerFactory {
   ConnectionHandler create(Connection connection);
 
   /**
-   * Returns what answers a GET or HEAD request in plain HTTP on a port with TLS. Such a connection
-   * never opens, so its handler gets no unencrypted bytes.
+   * Returns the responder for plaintext HTTP GET and HEAD requests that arrive on a TLS port. Such
+   * a connection never opens, so its handler gets no unencrypted bytes.
    *
    * @return null, unless overridden, so that these connections fail their handshake
    */

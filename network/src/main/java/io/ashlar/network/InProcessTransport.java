@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class InProcessTransport implements Transport {
   private static final int FIRST_FREE_PORT = 1 << 15;
-  private static final long PATIENCE_SECONDS = 3;
+  private static final long CLOSE_TIMEOUT_SECONDS = 3;
 
   private final ScheduledThreadPoolExecutor executor;
   private final Map<String, HandlerFactory> listeners = new ConcurrentHashMap<>();
@@ -106,7 +106,7 @@ public final class InProcessTransport implements Transport {
       executor.execute(executor::shutdown); // after the tasks that these have added
       if (!isTransportThread()) {
         try {
-          boolean unused = executor.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS);
+          boolean unused = executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers a request in plain HTTP on a port with TLS, for probes that have no certificate. It sits
  * in front of the TLS handler, and never passes such bytes on: the connection does not open. The
- * time-out of the TLS handshake bounds its duration.
+ * timeout of the TLS handshake bounds its duration.
  */
 final class PlainHttp extends ChannelInboundHandlerAdapter {
   private static final int MAX_REQUEST = 16_384;

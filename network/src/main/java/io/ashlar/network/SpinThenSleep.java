@@ -5,9 +5,9 @@ import io.netty.util.IntSupplier;
 import java.util.function.BooleanSupplier;
 
 /**
- * Makes a thread look for events for some microseconds before it sleeps, while responses are
- * expected. To wake a thread up often takes longer than the other side needs for its response. The
- * thread yields its core between two looks. Belongs to one thread.
+ * Busy-polls for a few microseconds before sleeping while responses are expected, because waking a
+ * thread often takes longer than the response itself. The thread yields between polls. Confined to
+ * one thread.
  */
 final class SpinThenSleep implements SelectStrategy {
   private static final long SPIN_NANOS = 30_000;

@@ -37,17 +37,17 @@ import org.slf4j.LoggerFactory;
 /**
  * A connection over TCP: the last handler of a Netty channel.
  *
- * <p><b>Writing.</b> Small pieces are copied into one direct buffer, so that a turn of the event
- * loop costs one system call and one object of Netty's, however many messages it has produced.
+ * <p><b>Writing.</b> Small pieces are copied into one direct buffer, so that an iteration of the
+ * event loop costs one system call and one Netty object, however many messages it has produced.
  *
- * <p><b>Reading.</b> Netty's buffer is copied once into the thread's own, which is an array, and
- * parsed there. The JDK would make the same copy to read into an array. A large message is copied
- * into the handler's {@linkplain ConnectionHandler#readTarget own array} instead.
+ * <p><b>Reading.</b> Netty's buffer is copied once into a per-thread array and parsed there. The
+ * JDK would make the same copy to read into an array. A large message is copied into the handler's
+ * {@linkplain ConnectionHandler#readTarget own array} instead.
  *
  * <p><b>Closing.</b> A socket that is closed while unread bytes wait in it sends a reset, and a
  * reset destroys what the other side has not read yet: the last responses of a server that shuts
- * down. So {@link #close} ends only the output, reads on to the end of the input, and closes then,
- * or after some seconds.
+ * down. So {@link #close} first shuts down only the output. It closes the socket when it reaches
+ * the end of the input, or after a few seconds.
  */
 final class TcpConnection extends ChannelInboundHandlerAdapter implements Connection {
   private static final Logger LOG = LoggerFactory.getLogger(TcpConnection.class);

@@ -44,7 +44,7 @@ public final class TcpTransport implements Transport {
   private static final int RESOLVER_THREADS = 4;
 
   /** How long {@link #close} waits for a listener, for the last bytes, and for the threads. */
-  private static final long PATIENCE_SECONDS = 3;
+  private static final long CLOSE_TIMEOUT_SECONDS = 3;
 
   private final EventLoopGroup loops;
   private final int threads;
@@ -59,7 +59,7 @@ public final class TcpTransport implements Transport {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   TcpTransport(TcpTransportBuilder options) {
-    NettyStart.ensure();
+    NettyInitializer.ensure();
     tls = options.tls == null ? null : new TlsHandlers(options.tls);
     hosts = options.hosts;
     loops = eventLoops(options);
@@ -261,14 +261,14 @@ public final class TcpTransport implements Transport {
       endThreads();
       return;
     }
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS);
     connections.forEach(connection -> connection.awaitEnd(end - System.nanoTime()));
     endThreads();
-    boolean unused = loops.terminationFuture().awaitUninterruptibly(PATIENCE_SECONDS * 1_000);
+    boolean unused = loops.terminationFuture().awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS * 1_000);
   }
 
   private void endThreads() {
-    Object unused = loops.shutdownGracefully(0, PATIENCE_SECONDS, TimeUnit.SECONDS);
+    Object unused = loops.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private void requireOpen() {
@@ -301,7 +301,7 @@ public final class TcpTransport implements Transport {
       listeners.remove(this);
       ChannelFuture closing = channel.close();
       if (!isTransportThread()) {
-        boolean unused = closing.awaitUninterruptibly(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        boolean unused = closing.awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
     }
 

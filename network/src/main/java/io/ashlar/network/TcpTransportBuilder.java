@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a {@link TcpTransport}. All have defaults. Not thread-safe. */
+/** Builds a {@link TcpTransport}. All options have defaults. Not thread-safe. */
 public final class TcpTransportBuilder {
   private static final int MAX_THREADS = 1_024;
   private static final Duration MAX_DURATION = Duration.ofHours(1);
@@ -86,8 +86,9 @@ public final class TcpTransportBuilder {
   }
 
   /**
-   * Sets when the threads look for events for some microseconds before they sleep. That shortens
-   * single calls to near servers, and costs processor time. Default: never.
+   * Makes the threads busy-poll for a few microseconds before they sleep, while a condition holds.
+   * This reduces the latency of individual calls to nearby servers at the cost of CPU time. By
+   * default, the threads never spin.
    *
    * @param expecting returns whether responses are awaited; called by all threads, often
    * @return this builder

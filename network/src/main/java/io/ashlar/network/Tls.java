@@ -134,7 +134,7 @@ public final class Tls {
   }
 
   /**
-   * {@return these options with another demand on clients} Default: {@link ClientAuth#NONE}.
+   * {@return a copy with the given client authentication mode} Default: {@link ClientAuth#NONE}.
    *
    * @param clientAuth {@link ClientAuth#REQUIRED} for mutual TLS
    */

@@ -90,7 +90,7 @@ public final class TlsContext {
     return withProfile(engine);
   }
 
-  /** {@return a new engine of a server, which requests client certificates as the options say} */
+  /** {@return a new server engine, which requests client certificates if the options require it} */
   public SSLEngine newServerEngine() {
     SSLEngine engine = context().createSSLEngine();
     engine.setUseClientMode(false);
@@ -103,7 +103,7 @@ public final class TlsContext {
   }
 
   /**
-   * Returns the DNS names of this side's current certificate, for a choice by SNI.
+   * Returns the DNS names of this side's current certificate, for selecting a certificate by SNI.
    *
    * @return the subject alternative names in lower case, including wildcards; empty without a
    *     certificate, or if the options come from an {@link SSLContext}

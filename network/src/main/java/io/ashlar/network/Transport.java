@@ -21,8 +21,8 @@ import java.util.concurrent.ScheduledExecutorService;
  *
  * Each connection belongs to one thread of the transport. Its callbacks run there, one at a time,
  * and its methods are called there. Nothing may block these threads. A transport with a single
- * thread, which is the default, can serve as the event loop of a whole node: all connections, and
- * the tasks and timers given to {@link #executor}, take turns.
+ * thread, which is the default, can serve as the event loop of a whole node: connection callbacks
+ * and the tasks and timers submitted to {@link #executor} all run one at a time.
  */
 public interface Transport extends AutoCloseable {
   /**
@@ -49,7 +49,8 @@ public interface Transport extends AutoCloseable {
   Listener listen(InetSocketAddress address, HandlerFactory handlers);
 
   /**
-   * Returns one of the transport's threads as an executor. The transport ends it.
+   * Returns one of the transport's threads as an executor. The transport shuts it down when it is
+   * closed.
    *
    * @return the same executor each time
    */

@@ -16,14 +16,14 @@ class SpinThenSleepTest {
   }
 
   @Test
-  void sleepsAtOnceIfNoResponseIsExpected() throws Exception {
+  void sleepsImmediatelyIfNoResponseIsExpected() throws Exception {
     assertThat(next(false)).isEqualTo(SelectStrategy.SELECT);
     ready = 3;
     assertThat(next(true)).isEqualTo(3);
   }
 
   @Test
-  void looksForResponsesBeforeItSleeps() throws Exception {
+  void pollsForResponsesBeforeSleeping() throws Exception {
     expecting = true;
     assertThat(next(false)).isEqualTo(SelectStrategy.CONTINUE);
     ready = 1;

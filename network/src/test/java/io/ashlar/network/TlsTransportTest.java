@@ -129,7 +129,7 @@ class TlsTransportTest extends TransportContractTest {
   }
 
   @Test
-  void bothSidesKnowEachOther() {
+  void mutualTlsIdentifiesBothSides() {
     Recorder handler = connect();
     AtomicReference<Principal> seenByClient = new AtomicReference<>();
     AtomicReference<Principal> seenByServer = new AtomicReference<>();
@@ -189,7 +189,7 @@ class TlsTransportTest extends TransportContractTest {
   }
 
   @Test
-  void serverWithoutTlsIsReportedSo() throws Exception {
+  void reportsAServerWithoutTls() throws Exception {
     try (ServerSocket plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Recorder handler = new Recorder();
       client.connect(

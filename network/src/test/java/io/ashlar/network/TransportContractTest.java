@@ -66,7 +66,7 @@ public abstract class TransportContractTest {
   }
 
   @Test
-  void presentsTheBytesAgainThatTheHandlerHasLeft() {
+  void redeliversUnconsumedBytes() {
     List<String> messages = new ArrayList<>();
     Recorder client =
         connect(recorder ->
@@ -164,7 +164,7 @@ public abstract class TransportContractTest {
   }
 
   @Test
-  void handlerThatPausesSeesItsRestAfterResuming() {
+  void redeliversUnconsumedBytesAfterReadingResumes() {
     Recorder client =
         connect(recorder ->
             recorder.reader =

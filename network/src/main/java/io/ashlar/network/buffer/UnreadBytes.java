@@ -7,8 +7,8 @@ import java.util.function.Consumer;
  * The bytes of a connection that its reader has not consumed yet.
  *
  * <p>Bytes are read in place where they arrive. Only what the reader leaves, the beginning of an
- * incomplete message, is copied, and the next bytes are appended to it. A connection without such a
- * rest holds no memory. Not thread-safe.
+ * incomplete message, is copied, and the next bytes are appended to it. A connection without
+ * leftover bytes holds no memory. Not thread-safe.
  */
 public final class UnreadBytes {
   private static final ByteBuffer NONE = ByteBuffer.allocate(0);

@@ -1,4 +1,4 @@
-/** The one rate limit for warnings about connections, which any peer can cause. */
+/** Rate-limited logging for connection warnings, which any peer can trigger. */
 @NullMarked
 package io.ashlar.network.log;
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *       views.
  * </ol>
  *
- * <p>Seeds are dialled for the client's whole life, so it finds a cluster whose members have all
+ * <p>Seeds are dialed for the client's whole life, so it finds a cluster whose members have all
  * moved. Confined to the event loop, except where a field says otherwise.
  */
 final class ClusterClient implements Connector {

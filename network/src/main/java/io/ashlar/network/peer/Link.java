@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * One connection: its frames, its heartbeats and its sessions. Confined to the event loop.
  *
  * <p>Until its hello is accepted, the other side can send one small frame, and nothing reaches a
- * channel. Silence is counted in checks instead of measured. So a node that was suspended reads
- * what has arrived meanwhile before it suspects others.
+ * channel. The timeout counts periodic checks instead of elapsed time, so a node that was suspended
+ * reads its pending input before it suspects its peers.
  */
 final class Link implements ConnectionHandler, Session.Carrier {
   /** A connection ends after so many checks without a frame. */
@@ -63,8 +63,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
   final Connection connection;
 
   /**
-   * The member or the address that this node has dialled, or null if it has accepted the
-   * connection.
+   * The member or the address that this node has dialed, or null if it has accepted the connection.
    */
   final @Nullable String dialled;
 
@@ -184,7 +183,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
     return silentChecks > RETRY_CHECKS;
   }
 
-  /** Returns whether the connection has lasted long enough to reset the back-off. */
+  /** Returns whether the connection has lasted long enough to reset the backoff. */
   boolean wasStable() {
     return peer != null && checks >= RETRY_CHECKS;
   }

@@ -48,7 +48,7 @@ final class Member {
     status = known.withState(state);
   }
 
-  /** Returns the time until the next attempt: exponential back-off with jitter. */
+  /** Returns the time until the next attempt: exponential backoff with jitter. */
   private long nextPauseMillis(RandomGenerator random) {
     long pause = pauseMillis / 2 + random.nextLong(pauseMillis / 2 + 1);
     pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);

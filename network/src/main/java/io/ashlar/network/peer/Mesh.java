@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one connection with each member, and decides handshakes. Confined to the event loop, except
- * where a member says otherwise.
+ * where a field or method says otherwise.
  *
  * <p><b>Both sides dial.</b> So a member that has moved to another address is connected without a
  * change of the other members, and each side learns why the other one is unreachable. If two hellos
  * cross, the one from the lower name wins. The loser's next hello wins in any case, because the
- * winner may have dialled an outdated address.
+ * winner may have dialed an outdated address.
  *
  * <p><b>Two incarnations of one name</b> are a restart or a second process. The new one replaces
- * the old one only after that has fallen silent, so a stray process cannot evict a living member.
+ * the old one only after that has fallen silent, so a stray process cannot evict a live member.
  */
 final class Mesh implements Connector {
   /** Of accepted connections without a handshake. The oldest one makes way for a new one. */

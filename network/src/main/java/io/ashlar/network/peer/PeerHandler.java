@@ -16,7 +16,10 @@ import java.nio.ByteBuffer;
  */
 @FunctionalInterface
 public interface PeerHandler {
-  /** The decision about a peer. One method is called once, in the event loop. */
+  /**
+   * The decision to accept or reject a peer. Call exactly one of its methods, once, on the event
+   * loop.
+   */
   interface Admission {
     /** Accepts the peer. Does nothing if the connection has ended meanwhile. */
     void accept();
@@ -44,7 +47,7 @@ public interface PeerHandler {
    *
    * @param peer the other side, whose cluster, name and certificate have been checked
    * @param handshake what its handler has returned from {@link #handshake}
-   * @param admission takes the decision, now or later, for example after a write to disk
+   * @param admission receives the decision, now or later, for example after a write to disk
    */
   default void admit(PeerId peer, byte[] handshake, Admission admission) {
     admission.accept();

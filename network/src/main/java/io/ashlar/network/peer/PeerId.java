@@ -1,7 +1,7 @@
 package io.ashlar.network.peer;
 
 /**
- * One run of a peer's process.
+ * Identifies one incarnation of a peer, that is, one run of its process.
  *
  * @param name the name of a member. A client has a name that begins with {@code #} and is valid for
  *     one connection

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>There is one connection with each member, shared by all {@linkplain Channel channels}. Its
  * handshake checks the cluster, both names, the protocol version and, with TLS, that the
  * certificate belongs to the name. Frames have checksums. Heartbeats expose a dead connection,
- * which is opened again after a jittered back-off of at most a second, with a fresh DNS look-up.
- * The cause of each failure appears in the {@link #status} and, at a limited rate, in the log.
+ * which is opened again after a jittered backoff of at most a second, with a fresh DNS lookup. The
+ * cause of each failure appears in the {@link #status} and, at a limited rate, in the log.
  *
  * <p><b>Delivery.</b> Messages arrive in order and without gaps for as long as the connection
  * lasts. Nothing is kept for a peer that is not connected: the protocol on the channel retransmits
@@ -127,7 +127,7 @@ public final class Peers implements AutoCloseable {
    * Adds a member, or changes the address for the next connection with it. The member must add this
    * node, too.
    *
-   * @param name another name than that of this node
+   * @param name the member's name, which must differ from this node's name
    * @param address for example from {@link Addresses#parse}
    */
   public void add(String name, InetSocketAddress address) {
@@ -150,8 +150,8 @@ public final class Peers implements AutoCloseable {
 
   /**
    * Sets the id that distinguishes this cluster from an earlier one of the same name. A new cluster
-   * has none until its members agree on one. Peers with another id are rejected, also connected
-   * ones; peers without an id are admitted.
+   * has none until its members agree on one. Peers with another id are rejected, even if they are
+   * already connected; peers without an id are admitted.
    *
    * @param id not 0
    */
@@ -304,7 +304,10 @@ public final class Peers implements AutoCloseable {
         .toList();
   }
 
-  /** {@return a line for this node and one for each other member, for people} */
+  /**
+   * {@return a human-readable description, with one line for this node and one for each other
+   * member}
+   */
   public String describe() {
     StringBuilder text = new StringBuilder(cluster.self() + " of the cluster " + cluster.name());
     if (closed.get()) {

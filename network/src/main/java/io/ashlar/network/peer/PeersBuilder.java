@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The options of {@link Peers}. All have defaults. Not thread-safe. */
+/** Builds {@link Peers}. All options have defaults. Not thread-safe. */
 public final class PeersBuilder {
   private static final Duration MIN_TIMEOUT = Hello.MIN_TIMEOUT;
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
@@ -37,7 +37,8 @@ public final class PeersBuilder {
   /**
    * Sets the transport, for example a simulated one. Default: TCP with the cluster's TLS.
    *
-   * @param transport has one thread, which becomes the event loop; stays open
+   * @param transport a single-threaded transport, whose thread becomes the event loop. Closing the
+   *     peers does not close it
    * @return this builder
    * @throws IllegalArgumentException if the transport has several threads, or the cluster has TLS
    *     settings, which a given transport would ignore
@@ -71,10 +72,10 @@ public final class PeersBuilder {
   }
 
   /**
-   * Sets the silence after which a connection is replaced, and the time for a handshake. An idle
-   * connection carries twelve heartbeats in this time. Default: 3 seconds.
+   * Sets how long a connection may be silent before it is replaced, and how long a handshake may
+   * take. An idle connection carries twelve heartbeats in this time. Default: 3 seconds.
    *
-   * @param timeout from 120 milliseconds to an hour; nodes may differ
+   * @param timeout from 120 milliseconds to an hour; nodes may use different values
    * @return this builder
    */
   public PeersBuilder timeout(Duration timeout) {
@@ -114,7 +115,7 @@ public final class PeersBuilder {
   }
 
   /**
-   * Sets the source of randomness for the incarnation and the back-off. Default: one with a random
+   * Sets the source of randomness for the incarnation and the backoff. Default: one with a random
    * seed.
    *
    * @param random differs for each start; used by the event loop

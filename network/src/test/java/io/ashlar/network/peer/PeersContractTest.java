@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 abstract class PeersContractTest {
   private final Map<String, String> addresses = new HashMap<>();
   private final List<Peers> started = new ArrayList<>();
-  private final List<Numbering> protocols = new ArrayList<>();
+  private final List<SequenceCheckingHandler> protocols = new ArrayList<>();
 
   /** Returns a new {@code host:port} for a machine. */
   abstract String newAddress(String machine);
@@ -88,12 +88,12 @@ abstract class PeersContractTest {
     return peers;
   }
 
-  Numbering record(Peers peers) {
+  SequenceCheckingHandler record(Peers peers) {
     return record(peers, "test", Audience.MEMBERS);
   }
 
-  Numbering record(Peers peers, String channel, Audience audience) {
-    Numbering protocol = new Numbering(peers, channel, audience);
+  SequenceCheckingHandler record(Peers peers, String channel, Audience audience) {
+    SequenceCheckingHandler protocol = new SequenceCheckingHandler(peers, channel, audience);
     protocols.add(protocol);
     return protocol;
   }
@@ -119,10 +119,10 @@ abstract class PeersContractTest {
   void messagesOfEverySizeArriveInOrderOnTheirChannel() {
     Peers ada = start("ada", "ada", "bob");
     Peers bob = start("bob", "ada", "bob");
-    Numbering first = record(ada);
-    Numbering second = record(ada, "other", Audience.MEMBERS);
-    Numbering firstOfBob = record(bob);
-    Numbering secondOfBob = record(bob, "other", Audience.MEMBERS);
+    SequenceCheckingHandler first = record(ada);
+    SequenceCheckingHandler second = record(ada, "other", Audience.MEMBERS);
+    SequenceCheckingHandler firstOfBob = record(bob);
+    SequenceCheckingHandler secondOfBob = record(bob, "other", Audience.MEMBERS);
     waitUntil(() -> first.isConnectedWith("bob") && secondOfBob.isConnectedWith("ada"));
     int frame = FrameFormat.MAX_BODY;
 
@@ -140,7 +140,7 @@ abstract class PeersContractTest {
   void peersAreAddedAndRemovedUnderFaults(SeededRandom random) {
     List<String> names = List.of("ada", "bob", "cyd", "dan");
     Map<String, Peers> nodes = new TreeMap<>();
-    Map<String, Numbering> channels = new TreeMap<>();
+    Map<String, SequenceCheckingHandler> channels = new TreeMap<>();
     UnaryOperator<PeersBuilder> impatient = builder -> builder.timeout(Duration.ofSeconds(1));
     for (String name : names) {
       Cluster cluster = Cluster.of(name, members(names.toArray(String[]::new)));
@@ -189,7 +189,7 @@ abstract class PeersContractTest {
   void unknownPeerIsRejectedUntilItIsAddedAndAfterItIsRemoved() {
     Peers ada = start("ada", "ada");
     Peers bob = start("bob", "ada", "bob");
-    Numbering channel = record(ada);
+    SequenceCheckingHandler channel = record(ada);
     record(bob);
     awaitState(bob, "rejects this node: bob is not among the members that ada knows");
 
@@ -215,7 +215,7 @@ abstract class PeersContractTest {
     Peers ada = start("ada", "ada", "bob");
     ada.setClusterId(1);
     Peers bob = start("bob", "ada", "bob");
-    Numbering channel = record(ada);
+    SequenceCheckingHandler channel = record(ada);
     record(bob);
     waitUntil(() -> channel.isConnectedWith("bob"));
 
@@ -235,7 +235,7 @@ abstract class PeersContractTest {
 
   @Test
   void secondProcessDoesNotEvictALivingMemberAndTakesOverAfterIt() {
-    Numbering ada = record(start("ada", "ada", "bob"));
+    SequenceCheckingHandler ada = record(start("ada", "ada", "bob"));
     Peers first = start("bob", "ada", "bob");
     record(first);
     waitUntil(() -> ada.isConnectedWith("bob"));
@@ -259,7 +259,7 @@ abstract class PeersContractTest {
             cluster,
             builder -> builder.maxUnsentBytes(1 << 16).timeout(Duration.ofHours(1)));
     Peers bob = start("bob", "ada", "bob");
-    Numbering channel = record(ada);
+    SequenceCheckingHandler channel = record(ada);
     record(bob);
     waitUntil(() -> channel.isConnectedWith("bob"));
     disturb(bob, Connection::pauseReading);
@@ -276,7 +276,7 @@ abstract class PeersContractTest {
   @Test
   void bulkMessagesDoNotDelayOthers() {
     Peers ada = start("ada", "ada", "bob");
-    Numbering channel = record(ada);
+    SequenceCheckingHandler channel = record(ada);
     List<Integer> sizes = new CopyOnWriteArrayList<>();
     start("bob", "ada", "bob")
         .register("test", Audience.MEMBERS, (peer, message) -> sizes.add(message.remaining()));
@@ -340,9 +340,9 @@ abstract class PeersContractTest {
   void closedChannelDoesNotDisturbAnother() {
     Peers ada = start("ada", "ada", "bob");
     Peers bob = start("bob", "ada", "bob");
-    Numbering closing = record(ada);
-    Numbering staying = record(ada, "other", Audience.MEMBERS);
-    Numbering remote = record(bob);
+    SequenceCheckingHandler closing = record(ada);
+    SequenceCheckingHandler staying = record(ada, "other", Audience.MEMBERS);
+    SequenceCheckingHandler remote = record(bob);
     record(bob, "other", Audience.MEMBERS);
     waitUntil(() -> closing.isConnectedWith("bob") && staying.isConnectedWith("bob"));
 
@@ -356,7 +356,7 @@ abstract class PeersContractTest {
 
   @Test
   void handlerThatThrowsEndsItsChannelWhichIsOpenedAgain() {
-    Numbering ada = record(start("ada", "ada", "bob"));
+    SequenceCheckingHandler ada = record(start("ada", "ada", "bob"));
     start("bob", "ada", "bob")
         .register(
             "test",
@@ -377,15 +377,15 @@ abstract class PeersContractTest {
   @Test
   void clientIsConfinedToTheChannelsForClients() {
     Peers ada = start("ada", "ada");
-    Numbering internal = record(ada);
+    SequenceCheckingHandler internal = record(ada);
     Peers client = start("app", Cluster.ofClient(members("ada")), builder -> builder);
     awaitState(client, "ada has no channel for clients");
 
-    Numbering served = record(ada, "public", Audience.CLIENTS);
+    SequenceCheckingHandler served = record(ada, "public", Audience.CLIENTS);
     record(ada, "admin", Audience.ADMINISTRATORS);
-    Numbering forbidden = record(client);
-    Numbering allowed = record(client, "public", Audience.CLIENTS);
-    Numbering admin = record(client, "admin", Audience.ADMINISTRATORS);
+    SequenceCheckingHandler forbidden = record(client);
+    SequenceCheckingHandler allowed = record(client, "public", Audience.CLIENTS);
+    SequenceCheckingHandler admin = record(client, "admin", Audience.ADMINISTRATORS);
     waitUntil(() -> served.connected.size() == 1 && allowed.isConnectedWith("ada"));
     PeerId caller = served.connected.values().iterator().next();
     served.send(caller.name(), 8);

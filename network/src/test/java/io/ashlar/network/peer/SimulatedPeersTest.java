@@ -67,7 +67,7 @@ class SimulatedPeersTest extends PeersContractTest {
 
   @Test
   void idleConnectionLastsAndASilentOneIsReplaced() {
-    Numbering ada = record(start("ada", "ada", "bob"));
+    SequenceCheckingHandler ada = record(start("ada", "ada", "bob"));
     record(start("bob", "ada", "bob"));
     waitUntil(() -> ada.isConnectedWith("bob"));
     simulation.runFor(Duration.ofMinutes(1));
@@ -81,7 +81,8 @@ class SimulatedPeersTest extends PeersContractTest {
   @Test
   void idleConnectionLastsBetweenNodesWithDifferentTimeouts() {
     Cluster patient = Cluster.of("ada", members("ada", "bob"));
-    Numbering ada = record(start("ada", patient, peers -> peers.timeout(Duration.ofMinutes(1))));
+    SequenceCheckingHandler ada =
+        record(start("ada", patient, peers -> peers.timeout(Duration.ofMinutes(1))));
     record(start("bob", "ada", "bob"));
     waitUntil(() -> ada.isConnectedWith("bob"));
 
@@ -95,7 +96,7 @@ class SimulatedPeersTest extends PeersContractTest {
   void failingHandlerDisturbsNoOtherChannel(String method) {
     Peers ada = start("ada", "ada", "bob");
     Peers bob = start("bob", "ada", "bob");
-    Numbering healthy = record(ada);
+    SequenceCheckingHandler healthy = record(ada);
     record(bob);
     waitUntil(() -> healthy.isConnectedWith("bob"));
     Set<String> broken = new HashSet<>(Set.of(method));
@@ -161,8 +162,8 @@ class SimulatedPeersTest extends PeersContractTest {
   void simultaneousDialsLeaveOneConnectionOnASlowNetwork() {
     Latency slow = Latency.uniform(Duration.ofMillis(100), Duration.ofMillis(400));
     simulation.network().conditions(LinkConditions.ofDefaults().withLatency(slow));
-    Numbering ada = record(start("ada", "ada", "bob"));
-    Numbering bob = record(start("bob", "ada", "bob"));
+    SequenceCheckingHandler ada = record(start("ada", "ada", "bob"));
+    SequenceCheckingHandler bob = record(start("bob", "ada", "bob"));
 
     for (int round = 0; round < 50; round++) {
       simulation.runFor(Duration.ofSeconds(10));
@@ -187,7 +188,7 @@ class SimulatedPeersTest extends PeersContractTest {
 
   /** A stopped process accepts connections and never responds. They used up all descriptors. */
   @Test
-  void attemptsThatGetNoResponseEnd() {
+  void unansweredConnectionAttemptsTimeOut() {
     TappedTransport bob = new TappedTransport(newTransport("bob", "bob"));
     bob.listen(new InetSocketAddress(7000), connection -> new Silent());
     Peers ada = start("ada", "ada", "bob");
@@ -203,7 +204,7 @@ class SimulatedPeersTest extends PeersContractTest {
 
   @Test
   void floodOfSilentConnectionsDoesNotLockOutAMember() {
-    Numbering ada =
+    SequenceCheckingHandler ada =
         record(start("ada", Cluster.of("ada", "ada=ada:7000", "bob=old:1"), builder -> builder));
     TappedTransport flood = new TappedTransport(newTransport("flood", "flood"));
     for (int i = 0; i < 1_000; i++) {
@@ -251,8 +252,8 @@ class SimulatedPeersTest extends PeersContractTest {
   @Seeds(value = 20, quick = 2)
   void fuzzedHandshakesDisturbNoHealthyPeer(SeededRandom random) {
     Peers ada = start("ada", "ada", "bob", "cyd");
-    Numbering healthy = record(ada);
-    Numbering bob = record(start("bob", "ada", "bob", "cyd"));
+    SequenceCheckingHandler healthy = record(ada);
+    SequenceCheckingHandler bob = record(start("bob", "ada", "bob", "cyd"));
     ada.register("target", Audience.CLIENTS, (peer, message) -> {});
     Transport attacker = newTransport("eve", "eve");
     waitUntil(() -> healthy.isConnectedWith("bob"));

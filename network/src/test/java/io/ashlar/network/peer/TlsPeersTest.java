@@ -44,7 +44,7 @@ class TlsPeersTest extends TcpPeersTest {
 
     try (Peers ada = Peers.open(ofAda);
         Peers forger = Peers.open(forged)) {
-      Numbering channel = record(ada);
+      SequenceCheckingHandler channel = record(ada);
       record(forger);
 
       String reason = "the certificate of bob is for [cyd, localhost]";
@@ -97,8 +97,8 @@ class TlsPeersTest extends TcpPeersTest {
 
     Peers listed = start("ops", Cluster.ofClient(members("ada")), builder -> builder);
     Peers other = start("app", Cluster.ofClient(members("ada")), builder -> builder);
-    Numbering admitted = record(listed, "admin", Audience.ADMINISTRATORS);
-    Numbering rejected = record(other, "admin", Audience.ADMINISTRATORS);
+    SequenceCheckingHandler admitted = record(listed, "admin", Audience.ADMINISTRATORS);
+    SequenceCheckingHandler rejected = record(other, "admin", Audience.ADMINISTRATORS);
 
     waitUntil(() -> admitted.isConnectedWith("ada"));
     waitUntil(() -> other.status(rejected.channel).toString().contains("a listed certificate"));

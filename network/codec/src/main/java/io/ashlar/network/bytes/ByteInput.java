@@ -5,10 +5,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that are being read: the counterpart of {@link ByteOutput}.
+ * Reads binary values from a byte array. It is the counterpart of {@link ByteOutput}.
  *
  * <p>The bytes may come from an attacker. Each length is compared with the bytes that are left
- * before anything is allocated. Not thread-safe.
+ * before anything is allocated, and truncated input causes a {@link CodecException}. Not
+ * thread-safe.
  */
 public final class ByteInput {
   private static final int MAX_VARINT_BYTES = 10;
@@ -31,7 +32,7 @@ public final class ByteInput {
   }
 
   /**
-   * Begins to read other bytes.
+   * Resets this input to read from the given array.
    *
    * @param newBytes the array; is not copied
    * @param offset the first byte
@@ -151,8 +152,8 @@ public final class ByteInput {
   }
 
   /**
-   * Reads a length plus one, as it precedes text, arrays and collections, whose elements have at
-   * least one byte each.
+   * Reads the length prefix of a string, array or collection. The prefix is stored as the length
+   * plus one, so that zero can mean null. Every element occupies at least one byte.
    *
    * @return the length, at most the number of bytes that are left; -1 for null
    */
@@ -165,9 +166,9 @@ public final class ByteInput {
   }
 
   /**
-   * Reads text.
+   * Reads a UTF-8 string.
    *
-   * @return the text, or null; malformed bytes become U+FFFD
+   * @return the string, or null; malformed bytes become U+FFFD
    */
   public @Nullable String readText() {
     int length = readLength();
@@ -194,10 +195,11 @@ public final class ByteInput {
   }
 
   /**
-   * Begins a block that {@link ByteOutput#beginBlock} has begun, unless it is null. Within it, the
-   * end of the block is the end of the input.
+   * Enters a length-prefixed block that was written with {@link ByteOutput#beginBlock}. Until the
+   * block is ended, reads cannot go past its end.
    *
-   * @return the end of the enclosing input, for {@link #endBlock}, or -1 for null
+   * @return the end of the enclosing input, for {@link #endBlock}, or -1 if the value is null, in
+   *     which case no block is entered
    */
   public int beginBlock() {
     int length = readLength();

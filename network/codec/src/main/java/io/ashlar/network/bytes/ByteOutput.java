@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that are being written. The array grows as needed. Numbers of fixed size are big-endian.
+ * Writes binary values to a byte array that grows as needed. Numbers of fixed size are big-endian.
  * Not thread-safe.
  */
 public final class ByteOutput {
@@ -54,7 +54,7 @@ public final class ByteOutput {
     return Arrays.copyOf(bytes, position);
   }
 
-  /** Forgets the content and keeps the array. */
+  /** Discards the content, and keeps the array for reuse. */
   public void clear() {
     position = 0;
     depth = 0;
@@ -108,7 +108,8 @@ public final class ByteOutput {
   }
 
   /**
-   * Writes a signed number so that those near zero need few bytes: 0, -1, 1, -2 become 0, 1, 2, 3.
+   * Writes a signed number in ZigZag encoding, so that values near zero need few bytes: 0, -1, 1,
+   * -2 become 0, 1, 2, 3.
    *
    * @param value any number
    */
@@ -130,9 +131,9 @@ public final class ByteOutput {
   }
 
   /**
-   * Writes text: the number of its bytes in UTF-8 plus one, then the bytes. Null is a zero.
+   * Writes a string as its UTF-8 length plus one, followed by its bytes. Null is written as a zero.
    *
-   * @param text any text; a surrogate without its partner becomes a question mark
+   * @param text a string or null; an unpaired surrogate becomes a question mark
    */
   public void writeText(@Nullable String text) {
     if (text == null) {
@@ -174,7 +175,8 @@ public final class ByteOutput {
   /**
    * Begins a block that is preceded by its length plus one.
    *
-   * @param expectedLength a guess, for whose encoding bytes are reserved
+   * @param expectedLength the estimated block length, which determines how many bytes are reserved
+   *     for the length prefix
    * @return the block, for {@link #endBlock}
    * @throws CodecException if blocks are nested too deeply, as in a list that contains itself
    */
@@ -189,12 +191,12 @@ public final class ByteOutput {
   }
 
   /**
-   * Ends a block and writes its length. The block is moved only if the length needs another number
-   * of bytes than the guess.
+   * Ends a block and writes its length. The block is moved only if the length needs a different
+   * number of bytes than were reserved.
    *
    * @param start returned by {@link #beginBlock}
    * @param expectedLength passed to {@link #beginBlock}
-   * @return the guess for a similar block: the same one if it was good
+   * @return the estimate to use for the next similar block
    */
   public int endBlock(int start, int expectedLength) {
     depth--;

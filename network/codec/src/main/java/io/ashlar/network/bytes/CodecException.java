@@ -2,7 +2,7 @@ package io.ashlar.network.bytes;
 
 import org.jspecify.annotations.Nullable;
 
-/** A value that cannot be encoded, or bytes that are not a value of the expected type. */
+/** Thrown when a value cannot be encoded, or when bytes cannot be decoded as the expected type. */
 public class CodecException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

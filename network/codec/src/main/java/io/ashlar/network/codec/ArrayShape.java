@@ -68,7 +68,7 @@ final class ArrayShape extends Shape implements TypeModel.Sequence {
   }
 
   @Override
-  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+  Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
     Decoder<Object> components = resolution.of(component, writer.parts.get(0), place);
     return in -> read(in, components);
   }

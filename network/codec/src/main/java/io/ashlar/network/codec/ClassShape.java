@@ -34,8 +34,8 @@ final class ClassShape extends StructShape {
     for (Class<?> owner = type;
         owner != Object.class;
         owner = Objects.requireNonNull(owner.getSuperclass())) {
-      if (Compilation.isOfTheJdk(owner) || Modifier.isAbstract(type.getModifiers())) {
-        throw Compilation.unsupported(type);
+      if (ShapeCompiler.isOfTheJdk(owner) || Modifier.isAbstract(type.getModifiers())) {
+        throw ShapeCompiler.unsupported(type);
       }
       declared.addAll(0, Stream.of(owner.getDeclaredFields()).filter(ClassShape::isState).toList());
     }

@@ -5,10 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A family of formats: one for each Java type that can be sent.
+ * A serialization scheme, which provides a format for each Java type that it supports.
  *
- * <p>Which classes are created while reading follows from the types alone, never from the bytes. So
- * a sender cannot choose a class. Implementations are thread-safe.
+ * <p>The declared types alone determine which classes can be instantiated during decoding, so a
+ * sender cannot make the reader create an arbitrary class. Implementations are thread-safe.
  */
 public interface Codec {
   /**
@@ -22,8 +22,8 @@ public interface Codec {
    *
    * @param type a class or a generic type such as {@code List<String>}
    * @return its format, which the caller should keep
-   * @throws IllegalArgumentException if values of this type cannot be encoded; names the part that
-   *     is the reason
+   * @throws IllegalArgumentException if values of this type cannot be encoded; the message names
+   *     the unsupported part
    */
   Format<Object> format(Type type);
 

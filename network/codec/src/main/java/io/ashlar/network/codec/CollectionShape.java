@@ -94,7 +94,7 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
   }
 
   @Override
-  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+  Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
     Decoder<Object> elements = resolution.of(element, writer.parts.get(0), place);
     return in -> read(in, elements);
   }

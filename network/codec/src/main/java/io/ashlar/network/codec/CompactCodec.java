@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * BigDecimal}, the classes of {@code java.time}, {@code Date}, {@code URI}, {@code Locale}, {@code
  * Currency}, {@code Optional} and its primitive variants, and the JDK's usual collections and maps;
  * any other class {@linkplain #withConverter with a converter}. Null is a value of every type that
- * is not primitive. Collections arrive mutable. One that is declared as sorted must have the
- * natural order.
+ * is not primitive. Decoded collections are mutable. A collection that is declared as sorted must
+ * use natural ordering.
  *
  * <p><b>Versions.</b> Values carry no names. Instead, the writer passes on the {@linkplain
  * Format#description description} of its type once, and the reader {@linkplain Format#decoderOf
@@ -81,7 +81,7 @@ public final class CompactCodec implements Codec {
       new ClassValue<>() {
         @Override
         protected Shape computeValue(Class<?> type) {
-          return new Compilation(converters).shape(type);
+          return new ShapeCompiler(converters).shape(type);
         }
       };
 
@@ -97,7 +97,8 @@ public final class CompactCodec implements Codec {
   }
 
   /**
-   * Returns a codec that also sends a class as another one. Both sides need the converter.
+   * Returns a codec that supports an additional class by converting it to a substitute class. Both
+   * sides need the converter.
    *
    * <pre>{@code
    * CompactCodec.ofDefaults().withConverter(Money.class, String.class, Money::toString, Money::parse)
@@ -158,9 +159,9 @@ public final class CompactCodec implements Codec {
   }
 
   Shape shape(Type type) {
-    return type instanceof Class<?> own && !Compilation.isOfTheJdk(own)
+    return type instanceof Class<?> own && !ShapeCompiler.isOfTheJdk(own)
         ? shapes.get(own)
-        : new Compilation(converters).shape(type);
+        : new ShapeCompiler(converters).shape(type);
   }
 
   @Override
@@ -170,7 +171,7 @@ public final class CompactCodec implements Codec {
   }
 
   ParametersShape parametersShape(List<NamedType> parameters) {
-    Compilation compilation = new Compilation(converters);
+    ShapeCompiler compilation = new ShapeCompiler(converters);
     List<Part> parts = new ArrayList<>();
     for (NamedType parameter : parameters) {
       String name = parameter.name();

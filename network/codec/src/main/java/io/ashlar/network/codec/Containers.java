@@ -20,7 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the class that a declared collection or map arrives as. All are mutable. */
+/** Chooses the implementation class for a decoded collection or map. All are mutable. */
 final class Containers {
   /** The first class that has the declared type is chosen. */
   @SuppressWarnings("JdkObsolete") // only if the application declares it
@@ -54,7 +54,7 @@ final class Containers {
     return factories.stream()
         .filter(factory -> declared.isInstance(factory.get()))
         .findFirst()
-        .orElseThrow(() -> Compilation.unsupported(declared));
+        .orElseThrow(() -> ShapeCompiler.unsupported(declared));
   }
 
   /** A comparator cannot be sent, and the receiver would silently use another order. */

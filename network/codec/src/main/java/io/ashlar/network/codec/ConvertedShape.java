@@ -70,7 +70,7 @@ final class ConvertedShape extends Shape implements TypeModel.Adapter {
   }
 
   @Override
-  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+  Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
     Decoder<Object> values = resolution.of(substitute, writer, place);
     return in -> convert("create", converter.from, values.read(in));
   }

@@ -7,8 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Declares what a codec uses if the writer, another version of the application, does not have a
- * field or parameter. On an enum constant, it marks the fallback for unknown constants.
+ * Declares the value to use when a field or parameter is missing because the data was written by
+ * another version of the application. On an enum constant, it marks the fallback for unknown
+ * constants.
  *
  * <pre>{@code
  * record Order(String item, @Default("1") int count, @Default List<String> notes) {}

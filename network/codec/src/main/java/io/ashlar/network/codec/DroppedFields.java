@@ -64,7 +64,7 @@ final class DroppedFields {
   private static List<String> fieldsOf(Class<?> type) {
     List<Class<?>> hierarchy =
         Stream.<Class<?>>iterate(
-                type, each -> each != null && !Compilation.isOfTheJdk(each), Class::getSuperclass)
+                type, each -> each != null && !ShapeCompiler.isOfTheJdk(each), Class::getSuperclass)
             .toList();
     if (type.isRecord() || hierarchy.stream().anyMatch(DroppedFields::selectsItsProperties)) {
       return List.of();

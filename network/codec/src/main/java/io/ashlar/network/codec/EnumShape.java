@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An enum: the constant's place in the declaration plus one, or zero for null. */
+/** An enum: the constant's ordinal plus one, or zero for null. */
 final class EnumShape extends Shape implements TypeModel.Enumeration {
   private final Class<?> type;
   private final Object[] constants;
@@ -58,7 +58,7 @@ final class EnumShape extends Shape implements TypeModel.Enumeration {
   }
 
   @Override
-  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+  Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
     return in -> {
       int tag = writer.readTag(in);
       return tag < 0 ? null : constant(writer.names.get(tag));

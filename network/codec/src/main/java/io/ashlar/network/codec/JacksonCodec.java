@@ -7,8 +7,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON documents by Jackson's data binding, which honors Jackson's annotations and modules. Use it
- * for documents whose form is agreed with other systems, and {@link JsonCodec} for remote calls.
+ * Encodes values as JSON with Jackson's data binding, which honors Jackson's annotations and
+ * modules. Use it for documents whose form is agreed with other systems, and {@link JsonCodec} for
+ * remote calls.
  *
  * <p>It needs Jackson 2 or 3. Unknown fields are ignored, so that new ones can be added.
  * Thread-safe.
@@ -30,7 +31,7 @@ public final class JacksonCodec implements Codec {
    * java.time}, and writes times as text. If both versions of Jackson are present, it uses 3.
    *
    * <p>An absent record component takes its {@link Default}. Without one it is null, or an error if
-   * it is primitive. Numbers are never truncated, nor taken for enum constants, booleans or times.
+   * it is primitive. Numbers are never truncated, or coerced to enum constants, booleans or times.
    * A sealed type names its variant in the member {@code "@type"}. A fraction whose declared type
    * is {@code Object} is read as a {@code BigDecimal}. A class with a field that Jackson would omit
    * is rejected, and so is a value that is nested more than 64 levels deep.
@@ -61,7 +62,7 @@ public final class JacksonCodec implements Codec {
    * @param mapper an {@code ObjectMapper} of Jackson 2 or 3. It must not use default typing, which
    *     would let a sender choose classes
    * @return a new codec
-   * @throws IllegalArgumentException if the object is no such mapper
+   * @throws IllegalArgumentException if the object is not a Jackson mapper
    */
   public static JacksonCodec of(Object mapper) {
     Objects.requireNonNull(mapper, "mapper");

@@ -54,7 +54,7 @@ final class JsonDefaults {
             && type.isSealed()
             && Modifier.isAbstract(type.getModifiers())
             && !type.isEnum()
-            && !Compilation.isOfTheJdk(type)
+            && !ShapeCompiler.isOfTheJdk(type)
         ? List.of(type.getPermittedSubclasses())
         : List.of();
   }

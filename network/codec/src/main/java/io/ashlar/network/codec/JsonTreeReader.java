@@ -22,7 +22,7 @@ record JsonTreeReader(String place, @Nullable Description writer, int depth) {
       return adapter.fromSubstitute(read(adapter.substitute(), node));
     }
     if (writer != null && !((Shape) model).accepts(writer)) {
-      throw new CodecException(Resolution.mismatch(place, writer));
+      throw new CodecException(SchemaResolver.mismatch(place, writer));
     }
     if (node == null) {
       if (model instanceof ParametersShape

@@ -72,7 +72,7 @@ final class MapShape extends Shape implements TypeModel.Mapping {
   }
 
   @Override
-  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+  Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
     Decoder<Object> keys = resolution.of(key, writer.parts.get(0), place);
     Decoder<Object> values = resolution.of(value, writer.parts.get(1), place);
     return in -> read(in, keys, values);

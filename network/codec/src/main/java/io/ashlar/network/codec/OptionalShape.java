@@ -94,7 +94,7 @@ final class OptionalShape extends Shape implements TypeModel.Adapter {
   }
 
   @Override
-  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+  Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
     Decoder<Object> values = resolution.of(value, writer, place);
     return in -> wrap.apply(values.read(in));
   }

@@ -49,7 +49,7 @@ final class ParametersShape extends Shape implements TypeModel.Struct {
   }
 
   @Override
-  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+  Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
     return Part.decoder(parameters, writer, resolution, "parameter ")::apply;
   }
 

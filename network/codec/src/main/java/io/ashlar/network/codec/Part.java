@@ -93,7 +93,7 @@ record Part(String name, Shape shape, @Nullable Supplier<@Nullable Object> missi
    * @param prefix precedes a part's name in messages
    */
   static Function<ByteInput, @Nullable Object[]> decoder(
-      List<Part> parts, Description writer, Resolution resolution, String prefix) {
+      List<Part> parts, Description writer, SchemaResolver resolution, String prefix) {
     int[] sources = parts.stream().mapToInt(part -> writer.names.indexOf(part.name)).toArray();
     int[] targets = new int[writer.parts.size()];
     Arrays.fill(targets, -1);

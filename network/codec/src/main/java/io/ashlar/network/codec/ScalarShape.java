@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format of a type without parts that have types of their own.
+ * The format of a scalar type, which has no nested types.
  *
  * <p>Primitive values stand alone. All others are preceded by a byte that is 1, or 0 for null,
  * except for text and byte arrays, which begin with their length plus one.
@@ -230,7 +230,7 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
   }
 
   @Override
-  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+  Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
     ScalarShape other = named(writer.names.get(0));
     return in -> {
       Object value = other.read(in);

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The compact format of one type. Every value has at least one byte, also null. */
+/** The compact format of one type. Every value occupies at least one byte, even null. */
 abstract class Shape implements Format<Object>, TypeModel {
   /** Returns null, zero or an empty collection, as the type suggests. */
   @Nullable Object absent() {
@@ -42,7 +42,7 @@ abstract class Shape implements Format<Object>, TypeModel {
   }
 
   /** Returns the decoder for a writer of the same {@link Description.Kind}. */
-  abstract Decoder<Object> resolve(Description writer, Resolution resolution, String place);
+  abstract Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place);
 
   @Override
   public final byte[] description() {
@@ -53,7 +53,7 @@ abstract class Shape implements Format<Object>, TypeModel {
   public final Decoder<Object> decoderOf(byte[] description) {
     return description.length == 0 || Arrays.equals(description, description())
         ? this
-        : new Resolution().of(this, Description.decode(description), "the value");
+        : new SchemaResolver().of(this, Description.decode(description), "the value");
   }
 
   /** Reads the number of a constant or a variant. Returns -1 for null. */

@@ -100,7 +100,7 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
   }
 
   @Override
-  final Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+  final Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
 
     Function<ByteInput, @Nullable Object[]> values =
         Part.decoder(fields, writer, resolution, type.getSimpleName() + ".");

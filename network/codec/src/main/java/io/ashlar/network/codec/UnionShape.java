@@ -64,7 +64,7 @@ final class UnionShape extends Shape implements TypeModel.Union {
   }
 
   @Override
-  Decoder<Object> resolve(Description writer, Resolution resolution, String place) {
+  Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
     Map<String, Decoder<Object>> known = new HashMap<>();
     for (Part variant : variants) {
       int tag = writer.names.indexOf(variant.name());

@@ -86,7 +86,7 @@ class CompactCodecTest {
   }
 
   @Test
-  void recordsComeBackEqual() {
+  void recordsRoundTrip() {
     Order order =
         new Order(
             new UUID(1, 2),
@@ -99,7 +99,7 @@ class CompactCodecTest {
   }
 
   @Test
-  void nullIsAValueOfEveryReference() {
+  void nullRoundTripsForEveryReferenceType() {
     assertThat(copy(Order.class, new Order(null, null, Optional.empty(), null)))
         .isEqualTo(new Order(null, null, Optional.empty(), null));
     assertThat(copy(Boxes.class, new Boxes(null, null, null, null, null, null, null)))
@@ -108,7 +108,7 @@ class CompactCodecTest {
   }
 
   @Test
-  void numbersKeepTheirExtremes() {
+  void extremeNumbersRoundTrip() {
     for (Numbers numbers :
         List.of(
             new Numbers(
@@ -238,7 +238,7 @@ class CompactCodecTest {
   }
 
   @Test
-  void typesThatCannotBeEncodedAreNamedWithTheirPlace() throws NoSuchMethodException {
+  void unsupportedTypeErrorNamesItsLocation() throws NoSuchMethodException {
     record Holder(String name, List<Thread> threads) {}
 
     assertThatThrownBy(() -> codec.format(Holder.class))
@@ -262,7 +262,7 @@ class CompactCodecTest {
   }
 
   @Test
-  void rejectionOfAConstructorIsAMalformedMessage() {
+  void constructorExceptionIsReportedAsAMalformedMessage() {
     Format<Positive> format = codec.format(Positive.class);
 
     assertThatThrownBy(() -> format.decode(new byte[] {2, 1}))
@@ -335,7 +335,7 @@ class CompactCodecTest {
   }
 
   @Test
-  void numbersOfSevenBitsMatchThePublishedVector() {
+  void varintsMatchThePublishedTestVector() {
     ByteOutput out = new ByteOutput(1);
     out.writeVarint(300);
     assertThat(out.toByteArray()).isEqualTo(new byte[] {(byte) 0xAC, 2});

@@ -84,7 +84,7 @@ class HostileValuesTest {
   record Chain(Link<Link<Link<Link<Link<Link<Link<Link<Link<Node>>>>>>>>> next) {}
 
   @Test
-  void oneTypeIsResolvedAgainstOnlyAFewOfTheSenders() {
+  void limitsHowManyWriterTypesOneReaderTypeIsResolvedAgainst() {
     Format<Node> nodes = CODEC.format(Node.class);
     Decoder<Node> decoder = nodes.decoderOf(CODEC.format(Chain.class).description());
     List<Node> byLength = Stream.iterate(new Node(null), Node::new).limit(10).toList();

@@ -76,7 +76,7 @@ class JacksonCodecTest {
   }
 
   @Test
-  void rejectsAnObjectThatIsNoMapper() {
+  void rejectsAnObjectThatIsNotAMapper() {
     assertThatThrownBy(() -> JacksonCodec.of("mapper"))
         .hasMessage("mapper=java.lang.String, must be an ObjectMapper of Jackson 2 or 3");
   }

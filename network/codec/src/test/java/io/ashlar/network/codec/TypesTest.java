@@ -104,7 +104,7 @@ class TypesTest {
   }
 
   @Test
-  void valueTypesCollectionsAndSealedTypesComeBackEqual() {
+  void valueTypesCollectionsAndSealedTypesRoundTrip() {
     Samples copy = copy(CODEC, Samples.class, new Samples());
 
     assertThat(copy)
@@ -201,14 +201,14 @@ class TypesTest {
         WrongConstant.class,
         WrongPlace.class
       })
-  void typeThatWouldNotArriveAsItWasSentIsRejectedByName(Class<?> type) {
+  void typeThatCannotRoundTripIsRejectedByName(Class<?> type) {
     assertThatThrownBy(() -> CODEC.format(type))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(type.getSimpleName());
   }
 
   @Test
-  void valueThatWouldNotArriveAsItWasSentIsRejected() {
+  void valueThatCannotRoundTripIsRejected() {
     assertThatThrownBy(() -> CODEC.format(Animal.class).encode(new Dog()))
         .hasMessageContaining("declare a sealed type");
     Bean cycle = new Bean();

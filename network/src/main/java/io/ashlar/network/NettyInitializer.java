@@ -8,14 +8,14 @@ import java.util.Objects;
 /**
  * Initializes Netty on a stack without classes of the application. Netty keeps the exceptions with
  * which its probes of the JDK fail, and their stack traces would keep the class loader of the first
- * caller for good.
+ * caller alive indefinitely.
  */
-final class NettyStart {
-  private static final long PATIENCE_MILLIS = 5_000;
+final class NettyInitializer {
+  private static final long TIMEOUT_MILLIS = 5_000;
 
   private static volatile boolean done;
 
-  private NettyStart() {}
+  private NettyInitializer() {}
 
   static void ensure() {
     if (done) {
@@ -25,7 +25,7 @@ final class NettyStart {
     thread.setDaemon(true);
     thread.start();
     try {
-      thread.join(PATIENCE_MILLIS); // The caller may hold a lock that the initializers need.
+      thread.join(TIMEOUT_MILLIS); // The caller may hold a lock that the initializers need.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -33,7 +33,7 @@ final class NettyStart {
   }
 
   private static Thread newThread() {
-    return new Thread(NettyStart::initialize, "ashlar-netty-start");
+    return new Thread(NettyInitializer::initialize, "ashlar-netty-start");
   }
 
   private static void initialize() {
@@ -47,6 +47,6 @@ final class NettyStart {
   @SuppressWarnings("removal")
   private static Thread newThreadWithoutCallers() {
     return java.security.AccessController.doPrivileged(
-        (PrivilegedAction<Thread>) NettyStart::newThread);
+        (PrivilegedAction<Thread>) NettyInitializer::newThread);
   }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A protocol that numbers the messages of each connection, and checks what a handler is promised:
  * connections and disconnections alternate, and messages arrive intact, in order and without gaps.
  */
-class Numbering implements PeerHandler {
+class SequenceCheckingHandler implements PeerHandler {
   final List<String> violations = new CopyOnWriteArrayList<>();
   final Map<String, PeerId> connected = new ConcurrentHashMap<>();
   final List<Integer> sizes = new CopyOnWriteArrayList<>();
@@ -25,7 +25,7 @@ class Numbering implements PeerHandler {
   private final Map<String, Integer> sent = new HashMap<>();
   private final Map<String, Integer> received = new HashMap<>();
 
-  Numbering(Peers peers, String name, Audience audience) {
+  SequenceCheckingHandler(Peers peers, String name, Audience audience) {
     this.peers = peers;
     this.channel = peers.register(name, audience, this);
   }

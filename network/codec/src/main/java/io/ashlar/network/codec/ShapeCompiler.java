@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Builds the shapes of some Java types and of all types in them. Used once, by one thread. */
-final class Compilation {
+final class ShapeCompiler {
   /** A class with its arguments, all type variables replaced. */
   private record Generic(Class<?> raw, List<Generic> arguments) {}
 
@@ -27,7 +27,7 @@ final class Compilation {
   private final Map<Generic, Shape> shapes = new HashMap<>();
   private int depth;
 
-  Compilation(Map<Class<?>, Converter> converters) {
+  ShapeCompiler(Map<Class<?>, Converter> converters) {
     this.converters = converters;
   }
 

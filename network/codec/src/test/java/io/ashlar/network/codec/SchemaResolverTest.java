@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Values that one version of a type writes and another one reads. */
-class ResolutionTest {
+class SchemaResolverTest {
   private static final CompactCodec CODEC = CompactCodec.ofDefaults();
 
   @SuppressWarnings("unchecked")

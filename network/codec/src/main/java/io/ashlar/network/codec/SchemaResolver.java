@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>A difference that cannot be bridged fails only the values that have it. So an unknown variant
  * or a changed record in an empty list does not stop a rolling upgrade.
  */
-final class Resolution {
+final class SchemaResolver {
   private static final int MAX_DEPTH = 4 * ByteOutput.MAX_DEPTH;
 
   /**
