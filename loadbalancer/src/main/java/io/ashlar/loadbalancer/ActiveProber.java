@@ -17,8 +17,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes each member in a series of its own. The next probe is scheduled when the last one has
- * completed, so probes of a member never overlap.
+ * Runs active health checks, on an independent schedule for each member. The next probe is
+ * scheduled when the last one has completed, so probes of a member never overlap.
  *
  * <p>Thread-safe. {@link #follow} is called under the balancer's lock.
  */

@@ -1,10 +1,10 @@
 package io.ashlar.loadbalancer;
 
 /**
- * The completed calls of an endpoint, since it is known or within a period.
+ * Counts of an endpoint's completed calls, either since it was added or within a period.
  *
  * @param succeeded successful calls
- * @param failed failed calls, including time-outs
+ * @param failed failed calls, including timeouts
  * @param latencyNanos the sum of the latencies of successful calls
  */
 public record CallTotals(long succeeded, long failed, long latencyNanos) {

@@ -21,12 +21,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a balancer, and everything that changes them: the source of endpoints, the judges
- * of their health, drains, and changes of the policy.
+ * The members of a balancer, and everything that changes them: the source of endpoints, health
+ * evaluation, drains, and changes of the policy.
  *
  * <p>Each change takes the lock and publishes a new {@link RoutingSnapshot} with one volatile
  * write. Logging and listeners come after that, so their faults cannot prevent a change. Calls do
- * not need the lock. If one finds something to judge and the lock is taken, a later call does it.
+ * not need the lock. If a call triggers a health evaluation while the lock is taken, it leaves the
+ * evaluation to a later call.
  */
 final class Cluster implements HealthEvaluator {
   /** How often all members are judged while there are calls. */

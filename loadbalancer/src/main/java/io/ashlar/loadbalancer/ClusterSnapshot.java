@@ -9,13 +9,15 @@ import java.util.function.IntToDoubleFunction;
  *
  * <p>A member's index is its position in the list of the source, and is only valid in this
  * snapshot. The available members are also numbered from 0 to {@link #availableCount()}, so that a
- * policy can go through them without unavailable ones. A policy with tables of all members, such as
- * a hash ring, checks {@link #isAvailable}.
+ * policy can iterate over only those members. A policy with tables of all members, such as a hash
+ * ring, checks {@link #isAvailable}.
  *
  * <p>Immutable. The counts and latencies of the members continue to change.
  */
 public final class ClusterSnapshot {
-  /** The weight of an endpoint of weight 1 with its full share. */
+  /**
+   * The effective weight of an endpoint whose configured weight is 1 and is not currently reduced.
+   */
   public static final int WEIGHT_UNIT = 16;
 
   private final long topology;
@@ -95,8 +97,8 @@ public final class ClusterSnapshot {
   }
 
   /**
-   * Returns a member's weight: that of its endpoint, reduced during a slow start or under
-   * suspicion.
+   * Returns a member's effective weight. This is its endpoint's weight, reduced during a slow
+   * start, during a trial, or while its probe responses are overdue.
    *
    * @param index from 0 to {@code size() - 1}
    * @return the weight in units of 1/{@value #WEIGHT_UNIT}; above 0 if the member is available
@@ -114,8 +116,9 @@ public final class ClusterSnapshot {
   }
 
   /**
-   * Returns whether health is ignored, because too many members are unhealthy. The remaining ones
-   * would be overloaded, and the health checks themselves may be at fault.
+   * Returns whether the balancer is in panic mode, in which it ignores health because too many
+   * members are unhealthy. The remaining ones would be overloaded, and the health checks themselves
+   * may be at fault.
    *
    * @return true if unhealthy members are also available
    */
@@ -127,8 +130,8 @@ public final class ClusterSnapshot {
    * Returns the same members with lower weights, for policies that restrict the choice of another
    * policy.
    *
-   * @param share returns by index the share of its weight that a member keeps, from 0 to 1; with 0
-   *     it is unavailable
+   * @param share maps a member's index to the fraction of its weight that it keeps, from 0 to 1;
+   *     with 0 it is unavailable
    * @return a snapshot with the same indices
    */
   public ClusterSnapshot scaled(IntToDoubleFunction share) {

@@ -8,16 +8,16 @@ import java.util.Objects;
  * An instance of a service that serves calls.
  *
  * <p>The id identifies an endpoint. Its counts, its health and its place on a hash ring depend on
- * the id only, not on the order of the endpoints. Another address with the same id is another
- * server, which starts with new counts.
+ * the id only, not on the order of the endpoints. If the address changes under the same id, the
+ * balancer treats it as a new server and resets the counts.
  *
  * @param id unique among the endpoints of a balancer; not empty
  * @param address the address of the server; if it is unresolved, the caller resolves it
  * @param weight the share of calls in relation to the others, from 0 to {@value #MAX_WEIGHT}; with
  *     0 the endpoint gets no new calls
  * @param zone the location, for zone-aware policies; empty if it does not matter
- * @param priority 0 for endpoints that are used first; those with higher numbers help when these
- *     fail
+ * @param priority 0 for endpoints that are used first; those with higher numbers take over when
+ *     these fail
  * @param metadata further information from the source; copied
  */
 public record Endpoint(

@@ -28,8 +28,8 @@ public final class EndpointFeed implements EndpointSource {
   }
 
   /**
-   * Replaces the list. Returns after all listeners have received it. If listeners throw, the others
-   * receive it all the same, and this method then throws the first exception.
+   * Replaces the list. Returns after all listeners have received it. If a listener throws, the
+   * others still receive the list, and this method then throws the first exception.
    *
    * @param endpoints the complete new list, copied; may be empty
    */

@@ -19,7 +19,7 @@ public interface EndpointSource {
    * Subscribes a listener. It receives the complete list immediately if it is known, and again
    * after each change. The ids in a list are distinct.
    *
-   * @param listener called by any thread, but never concurrently; it does not block
+   * @param listener called by any thread, but never concurrently; it must not block
    * @return ends the subscription when it is closed
    */
   Subscription subscribe(Consumer<? super List<Endpoint>> listener);
@@ -27,7 +27,7 @@ public interface EndpointSource {
   /** A listener's subscription. */
   @FunctionalInterface
   interface Subscription extends AutoCloseable {
-    /** Ends the subscription. Does nothing the second time. */
+    /** Ends the subscription. Idempotent. */
     @Override
     void close();
   }
@@ -58,7 +58,7 @@ public interface EndpointSource {
    * {@return a source that reads a text file repeatedly} Each line contains an id, an address and
    * options: {@code a 10.0.0.1:8080 weight=5 zone=eu-1 priority=0 disk=ssd}. Lines that begin with
    * {@code #} are comments. If the file is empty, invalid or unreadable, the latest list stays and
-   * a warning is logged. Replace the file as a whole, because a partially written one may be valid.
+   * a warning is logged. Replace the file atomically, because a partially written one may be valid.
    *
    * @param file read immediately by {@link #subscribe}, which throws a {@link
    *     LoadBalancerException} if the file is invalid

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises and clears reasons against members, and logs the changes. Thread-safe.
+ * Sets and clears the reasons why members are unhealthy, and logs the changes. Thread-safe.
  *
  * <p>A change is logged by {@link #write}, after the balancer has published it. So a slow or broken
  * log delays no change.

@@ -8,7 +8,7 @@ import java.lang.invoke.VarHandle;
  * Permission for one call to an endpoint. The caller closes it with the outcome of the call.
  *
  * <p>While a lease is open, its call counts as running. Only the first outcome counts, whichever
- * thread reports it. So one thread may report a time-out while another one reports the response.
+ * thread reports it. So one thread may report a timeout while another one reports the response.
  *
  * <pre>{@code
  * try (Lease lease = balancer.lease()) {
@@ -53,7 +53,7 @@ public final class Lease implements AutoCloseable {
   /**
    * Returns the endpoint for the call.
    *
-   * @return the endpoint, also after the lease was closed
+   * @return the endpoint, even after the lease was closed
    */
   public Endpoint endpoint() {
     return member.endpoint();
@@ -80,8 +80,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Reports the outcome and the latency of the call. For streamed responses, use the time until
-   * their beginning, because it shows the load of the endpoint.
+   * Reports the outcome and the latency of the call. For streamed responses, use the time to the
+   * first byte, because it shows the load of the endpoint.
    *
    * @param outcome the outcome
    * @param latencyNanos the latency, not negative
@@ -117,8 +117,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Closes the lease if it is still open. A call without a reported outcome counts as failed,
-   * because it has thrown an exception.
+   * Closes the lease if it is still open. A call without a reported outcome counts as failed, on
+   * the assumption that it threw an exception.
    */
   @Override
   public void close() {

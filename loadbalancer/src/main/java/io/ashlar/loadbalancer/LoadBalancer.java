@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  *
  * A pick reads one immutable {@link RoutingSnapshot}: the members with their health, and the
  * policy's tables for these members. Every change of the endpoints, their health or the policy
- * creates a new view under a lock and publishes it with one volatile write. So a pick takes no lock
- * and never sees half of a change. The counts of a member belong to the member. They survive a new
- * list and another policy.
+ * creates a new snapshot under a lock and publishes it with one volatile write. So a pick takes no
+ * lock and never sees half of a change. Statistics are stored in the members, so they survive
+ * changes of the endpoint list and of the policy.
  *
  * <p>Thread-safe. A balancer has no thread of its own, unless it has probes and no scheduler.
  */
@@ -171,7 +171,8 @@ public final class LoadBalancer implements AutoCloseable {
    * Chooses among some of the endpoints for a call without a key, usually for a retry on another
    * endpoint. Compare the ids of endpoints: everything else can change between two attempts.
    *
-   * @param allowed returns whether an endpoint is accepted; it must not change its results
+   * @param allowed returns whether an endpoint is accepted; it must give the same result for an
+   *     endpoint throughout this call
    * @return a lease, to be closed with the outcome of the call
    * @throws NoEndpointException if no accepted endpoint can be picked
    */
@@ -184,7 +185,8 @@ public final class LoadBalancer implements AutoCloseable {
    * endpoint.
    *
    * @param hash the key's {@link #hash}
-   * @param allowed returns whether an endpoint is accepted; it must not change its results
+   * @param allowed returns whether an endpoint is accepted; it must give the same result for an
+   *     endpoint throughout this call
    * @return a lease, to be closed with the outcome of the call
    * @throws NoEndpointException if no accepted endpoint can be picked
    */
@@ -260,8 +262,8 @@ public final class LoadBalancer implements AutoCloseable {
 
   /**
    * Makes a call to an endpoint. The endpoint's health depends on the outcome, see {@link
-   * Outcome#of}. If a time limit inside leaves the call behind, its time-out counts immediately,
-   * and the call counts as running until it has ended.
+   * Outcome#of}. If a nested time limit abandons the call, the timeout counts immediately, and the
+   * call counts as running until it has ended.
    *
    * <p>Inside a retry or a hedge, later attempts avoid the endpoints that the call has tried, as
    * long as there are others.
@@ -405,7 +407,7 @@ public final class LoadBalancer implements AutoCloseable {
   /**
    * Sends no new calls to an endpoint until {@link #undrain}. Running calls continue. The endpoint
    * is drained when its member has no more calls {@linkplain Member#inFlight() in flight}. The
-   * drain belongs to the id, also if the endpoint's address changes. It is forgotten after the
+   * drain belongs to the id, even if the endpoint's address changes. It is forgotten after the
    * endpoint has left the list and its calls have ended.
    *
    * @param id the endpoint's id
@@ -426,8 +428,8 @@ public final class LoadBalancer implements AutoCloseable {
   }
 
   /**
-   * Picks an endpoint as {@link #pick(long)} does, and returns the reason. If the policy uses turns
-   * or random numbers, the next call may go to another endpoint.
+   * Picks an endpoint as {@link #pick(long)} does, and returns the reason. If the policy is
+   * round-robin or randomized, the next call may go to another endpoint.
    *
    * @param hash the key's {@link #hash}
    * @return the choice, the reason and all candidates
@@ -449,8 +451,8 @@ public final class LoadBalancer implements AutoCloseable {
   }
 
   /**
-   * Ends the subscription to the source. Open leases can still be closed, but there are no new
-   * ones.
+   * Ends the subscription to the source. Open leases can still be closed, but no new leases are
+   * granted.
    */
   @Override
   public void close() {

@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Sets the options of a {@link LoadBalancer}. Only the source is required. Not thread-safe. */
+/** Builds a {@link LoadBalancer}. Only the source is required. Not thread-safe. */
 public final class LoadBalancerBuilder {
   String name = "default";
   @Nullable EndpointSource source;
@@ -73,7 +73,7 @@ public final class LoadBalancerBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker returns monotonic nanoseconds from any origin
    * @return this
    */
   public LoadBalancerBuilder ticker(LongSupplier ticker) {
@@ -104,7 +104,7 @@ public final class LoadBalancerBuilder {
   }
 
   /**
-   * Sets the number of this balancer among all balancers of the same endpoints, for {@link
+   * Sets the index of this balancer among all balancers of the same endpoints, for {@link
    * Policies#subset}. Default: unknown.
    *
    * @param number from 0 to {@code callers - 1}
@@ -121,10 +121,10 @@ public final class LoadBalancerBuilder {
   }
 
   /**
-   * Sets how long latencies are remembered. Default: 2 seconds. With a shorter time, an endpoint
-   * that was slow is tried again earlier.
+   * Sets the decay time of the latency average. Default: 2 seconds. With a shorter time, an
+   * endpoint that was slow is tried again earlier.
    *
-   * @param life the time after which a third of a latency's influence is left; above 0
+   * @param life the time in which a sample's influence decays to about a third; must be positive
    * @return this
    */
   public LoadBalancerBuilder latencyMemory(Duration life) {
@@ -156,9 +156,9 @@ public final class LoadBalancerBuilder {
   }
 
   /**
-   * Sets the share of healthy endpoints below which health is ignored. Default: 0.5. With fewer,
-   * calls also go to unhealthy endpoints, because the healthy ones would be overloaded. In each
-   * priority, up to 28 % may always be unhealthy.
+   * Sets the share of healthy endpoints below which the balancer enters panic mode and ignores
+   * health. Default: 0.5. In panic mode, calls also go to unhealthy endpoints, because the healthy
+   * ones would be overloaded. In each priority, up to 28 % may always be unhealthy.
    *
    * @param healthy from 0 to 1; with 0, health is only ignored if no endpoint is healthy
    * @return this
@@ -206,10 +206,11 @@ public final class LoadBalancerBuilder {
   }
 
   /**
-   * Adds a circuit breaker to each endpoint. Default: none. If a breaker rejects a call, it goes to
-   * another endpoint. In {@link LoadBalancer#call} and {@link LoadBalancer#callAsync}, its {@code
-   * failureIf} and {@code failureIfResult} decide what counts as a failure, for ejections too. With
-   * a lease, the caller reports the outcome. An open circuit rejects calls even in panic mode.
+   * Adds a circuit breaker to each endpoint. Default: none. If a breaker rejects a call, the call
+   * goes to another endpoint. In {@link LoadBalancer#call} and {@link LoadBalancer#callAsync}, the
+   * breaker's {@code failureIf} and {@code failureIfResult} decide what counts as a failure, for
+   * ejections too. With a lease, the caller reports the outcome. An open circuit rejects calls even
+   * in panic mode.
    *
    * @param options sets options of a builder that has a name and the balancer's ticker
    * @return this

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * An endpoint with the state that its balancer keeps: running calls, latency, failures, health.
  *
- * <p>A member exists as long as its endpoint is listed. It survives snapshots and changes of the
- * policy, so these lose no counts. Policies read it. Only the balancer changes it, except that
- * {@link #report} adds what the endpoint reports about itself.
+ * <p>A member exists as long as its endpoint is listed. Its statistics survive new snapshots and
+ * policy changes. Policies read it. Only the balancer changes it, except that {@link #report} adds
+ * what the endpoint reports about itself.
  *
  * <p>Thread-safe. Each value is consistent in itself; two values that are read one after the other
  * may belong to different moments.
@@ -153,8 +153,8 @@ public final class Member {
   }
 
   /**
-   * Returns the expected duration of a call: a mean that rises to a longer latency immediately and
-   * falls slowly (Peak-EWMA).
+   * Returns the expected latency as a peak EWMA: a moving average that jumps to a higher sample
+   * immediately and decays slowly.
    *
    * <p>Without new calls, the value approaches the mean of all members. So a member that was slow
    * is tried again, and a new member does not look faster than all others.
@@ -194,10 +194,10 @@ public final class Member {
   }
 
   /**
-   * Returns the running calls of all callers of the endpoint: the number in its last report,
+   * Estimates the endpoint's in-flight calls from all clients: the number in its last report,
    * adjusted by the calls that this balancer has started and ended since.
    *
-   * @return the number; -1 without a report of the last second
+   * @return the number; -1 if there was no report in the last second
    */
   public int reportedInFlight() {
     TimestampedReport latest = reported;
@@ -211,7 +211,7 @@ public final class Member {
    * by the calls that this balancer has started and ended since. If the report contains no latency,
    * the {@linkplain #latencyNanos() measured one} is used.
    *
-   * @return nanoseconds; -1 without a report of the last second
+   * @return nanoseconds; -1 if there was no report in the last second
    */
   public double reportedLatencyNanos() {
     TimestampedReport latest = reported;
@@ -247,7 +247,7 @@ public final class Member {
   }
 
   /**
-   * Returns the outcomes of all calls since the member exists.
+   * Returns the outcomes of all calls since the member was added.
    *
    * @return the totals, without cancelled calls
    */
@@ -264,7 +264,7 @@ public final class Member {
   /**
    * Returns the number of calls that were abandoned by their callers.
    *
-   * @return the number since the member exists
+   * @return the number since the member was added
    */
   public long cancelled() {
     return cancelled;

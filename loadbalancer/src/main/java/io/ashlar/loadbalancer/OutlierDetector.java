@@ -8,10 +8,10 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds endpoints whose calls fail more often or take longer than allowed, or than those of the
- * others.
+ * Finds endpoints whose failure rate or latency exceeds a threshold or stands out from the other
+ * endpoints.
  *
- * <p>The rules that compare use the values of most endpoints. So if a service as a whole has a
+ * <p>The relative rules compare each endpoint with the typical one. If a service as a whole has a
  * problem, none of its endpoints is an outlier.
  */
 final class OutlierDetector {

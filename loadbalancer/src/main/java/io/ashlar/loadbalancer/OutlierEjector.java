@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A member goes through the phases in service, ejected, on trial, and in service again; {@link
  * OutlierRules} has the conditions.
  *
- * <p>A failed call judges only its own member. So its cost must not depend on the number of
- * members: the ejected ones are counted as they come and go.
+ * <p>A failed call triggers an evaluation of only its own member. To keep that cost independent of
+ * the number of members, the count of ejected members is maintained incrementally.
  */
 final class OutlierEjector {
   private enum Phase {

@@ -1,8 +1,8 @@
 package io.ashlar.loadbalancer;
 
 /**
- * Estimates that fade with time. A value and its time are packed into one {@code long}, so that a
- * single compare-and-set changes both.
+ * Exponentially weighted moving averages (EWMA) that decay over time. A value and its time are
+ * packed into one {@code long}, so that a single compare-and-set changes both.
  *
  * <p>The upper half is the value as a {@code float}. The lower half is the time in ticks of
  * 2<sup>20 </sup> nanoseconds, 1.05 ms, which wrap around after 52 days. 0 means "never measured".

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /**
  * The reason why a call goes to an endpoint, and the state of all endpoints at that moment. {@link
- * #toString} returns a table for people.
+ * #toString} returns a human-readable table.
  *
  * @param endpoint the chosen endpoint
  * @param policy the name of the policy
@@ -25,7 +25,8 @@ public record PickExplanation(
    * @param health the state that results from all reasons
    * @param reasons why the endpoint is not healthy; empty if it is
    * @param available whether it could be picked
-   * @param weight its current weight, reduced during a slow start or under suspicion
+   * @param weight its current weight, reduced during a slow start or while probe responses are
+   *     overdue
    * @param inFlight running calls
    * @param latencyNanos the expected duration of a call
    * @param failureShare the share of recent calls that failed

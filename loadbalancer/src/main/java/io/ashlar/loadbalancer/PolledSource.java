@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An empty result is nearly always a fault, for example a name server that has lost a zone or a
  * file that is being written. Accepting it would turn that fault into an outage. So the last good
- * list stays, also if reading fails. Only the first result must be good, unless the source {@link
+ * list stays, even if reading fails. Only the first result must be good, unless the source {@link
  * #mayStartEmpty}.
  */
 final class PolledSource implements EndpointSource {

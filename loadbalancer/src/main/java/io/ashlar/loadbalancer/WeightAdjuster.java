@@ -12,20 +12,21 @@ import java.util.function.ToDoubleFunction;
  * trial. It is never 0, because a member without calls could not recover. Used under the balancer's
  * lock.
  *
- * <p><b>Slow start.</b> The share of a new member grows evenly from a sixteenth to the full share.
- * Members that join while no other member serves get their full share, because there is no other
- * member for the remaining calls. If all serving members are new, all have the same share, which
- * changes nothing. The shares of members that start at different times grow at the same moments,
- * because each change makes one caller compute a new picker. So a large rollout causes sixteen of
- * these computations in the time of a slow start, instead of sixteen for each new member.
+ * <p><b>Slow start.</b> The share of a new member grows linearly from a sixteenth to the full
+ * share. Members that join while no other member serves get their full share, because there is no
+ * other member for the remaining calls. If all serving members are new, all have the same share,
+ * which changes nothing. The shares of members that start at different times grow at the same
+ * moments, because each change makes one caller compute a new picker. So a large rollout causes
+ * sixteen of these computations in the time of a slow start, instead of sixteen for each new
+ * member.
  *
- * <p><b>Suspicion.</b> Up to a {@linkplain PhiAccrualDetector phi} of {@value #NO_DOUBT}, the share
- * is full. From there to {@value #NO_TRUST} it falls evenly. So a silent member loses calls before
- * enough probes have failed.
+ * <p><b>Suspicion.</b> Up to a {@linkplain PhiAccrualDetector phi} of {@value #FULL_WEIGHT_PHI},
+ * the share is full. From there to {@value #MIN_WEIGHT_PHI} it falls linearly. So a silent member
+ * loses calls before enough probes have failed.
  */
 final class WeightAdjuster {
-  private static final double NO_DOUBT = 1;
-  private static final double NO_TRUST = 8;
+  private static final double FULL_WEIGHT_PHI = 1;
+  private static final double MIN_WEIGHT_PHI = 8;
 
   private long slowStartNanos;
 
@@ -71,7 +72,8 @@ final class WeightAdjuster {
     if (member.isOnTrial()) {
       return 1;
     }
-    double doubt = (phi.applyAsDouble(member) - NO_DOUBT) / (NO_TRUST - NO_DOUBT);
+    double doubt =
+        (phi.applyAsDouble(member) - FULL_WEIGHT_PHI) / (MIN_WEIGHT_PHI - FULL_WEIGHT_PHI);
     double share = Math.min(started(member, now), 1 - doubt);
     return (int) Math.max(1, Math.min(16, Math.round(ClusterSnapshot.WEIGHT_UNIT * share)));
   }

@@ -52,7 +52,7 @@ class ActiveProberTest {
 
   /** Red without the jitter: balancers that began together would go on together. */
   @Test
-  void leavesATenthOfEachIntervalToChance() {
+  void jittersEachIntervalByTenPercent() {
     simulation.runFor(Duration.ofMinutes(1));
 
     List<Duration> intervals = new ArrayList<>();
@@ -67,7 +67,7 @@ class ActiveProberTest {
   }
 
   @Test
-  void fallsAfterThreeFailuresAndRisesAfterTwoSuccesses() {
+  void becomesUnhealthyAfterThreeFailuresAndHealthyAfterTwoSuccesses() {
     simulation.runFor(Duration.ofSeconds(20));
     assertThat(a.health()).isEqualTo(HealthState.HEALTHY);
     assertThat(probesOfA).hasSizeBetween(4, 6);
@@ -86,7 +86,7 @@ class ActiveProberTest {
   }
 
   @Test
-  void believesTheFirstProbe() {
+  void firstProbeResultAppliesImmediately() {
     result = CompletableFuture.failedFuture(new IllegalStateException("refused"));
 
     simulation.runFor(Duration.ofSeconds(1));
@@ -110,7 +110,7 @@ class ActiveProberTest {
 
   /** Red when a success clears all reasons. */
   @Test
-  void neverUndrains() {
+  void successfulProbeDoesNotEndADrain() {
     balancer.drain("a");
     result = CompletableFuture.completedFuture(false);
     simulation.runFor(Duration.ofMinutes(1));
@@ -125,7 +125,7 @@ class ActiveProberTest {
 
   /** By and by less weight, before three probes have timed out. */
   @Test
-  void trustsASilentEndpointLess() {
+  void reducesTheWeightOfASilentEndpoint() {
     simulation.runFor(Duration.ofMinutes(2));
 
     List<Integer> weights = weightsInSilence();
@@ -137,7 +137,7 @@ class ActiveProberTest {
 
   /** Red when the outage counts as a part of its rhythm: then no silence is suspicious for long. */
   @Test
-  void trustsItNoMoreAfterAnOutage() {
+  void outageDoesNotDelayLaterSuspicion() {
     simulation.runFor(Duration.ofMinutes(2));
     result = CompletableFuture.completedFuture(false);
     simulation.runFor(Duration.ofHours(1));
@@ -159,7 +159,7 @@ class ActiveProberTest {
   }
 
   @Test
-  void endsWithTheEndpointAndWithTheBalancer() {
+  void probingStopsWhenTheEndpointLeavesOrTheBalancerCloses() {
     simulation.runFor(Duration.ofSeconds(1));
     feed.publish(List.of(Endpoint.of("b", "b", 1)));
     probesOfA.clear();

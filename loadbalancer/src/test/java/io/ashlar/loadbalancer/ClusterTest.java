@@ -31,7 +31,7 @@ class ClusterTest {
    */
   @ParameterizedTest
   @CsvSource({"1, 1, 1", "2, 1, 1", "2, 2, 2", "3, 2, 1", "3, 3, 3", "10, 5, 5", "10, 6, 10"})
-  void looksAtHealthOnlyWhileEnoughAreHealthy(int endpoints, int ill, int available) {
+  void ignoresHealthBelowThePanicThreshold(int endpoints, int ill, int available) {
     LoadBalancer balancer = balancer(new EndpointFeed(endpoints(endpoints)), Duration.ZERO);
 
     for (int i = 0; i < ill; i++) {
@@ -63,7 +63,7 @@ class ClusterTest {
 
   /** Red when an exception comes through: then a call fails for it, or is counted indefinitely. */
   @Test
-  void goesOnWhenAPolicyFails() {
+  void keepsServingWhenAPolicyFails() {
     AtomicBoolean fails = new AtomicBoolean();
     LoadBalancer balancer =
         LoadBalancer.builder()
@@ -132,7 +132,7 @@ class ClusterTest {
 
   /** All instances are replaced at the same time. Red when a share may become 0. */
   @Test
-  void startsImmediatelyWhenAllAreNew() {
+  void skipsSlowStartWhenAllEndpointsAreNew() {
     EndpointFeed feed = new EndpointFeed(endpoints(1));
     LoadBalancer balancer = balancer(feed, Duration.ofSeconds(10));
 
@@ -189,7 +189,7 @@ class ClusterTest {
    * it is counted. Red if each ejection publishes its own view: then there are 900.
    */
   @Test
-  void publishesFewViewsWhenALargeFleetFails() {
+  void publishesFewSnapshotsWhenALargeFleetFails() {
     AtomicInteger views = new AtomicInteger();
     List<Endpoint> endpoints = new ArrayList<>();
     for (int i = 0; i < 3_000; i++) {
@@ -224,7 +224,7 @@ class ClusterTest {
 
   /** Red if a failure looks at all members. */
   @Test
-  void judgesOnlyTheMemberThatFails() {
+  void evaluatesOnlyTheFailingMember() {
     List<String> judged = new ArrayList<>();
     HealthEvaluator healthEvaluator =
         new HealthEvaluator() {
@@ -291,7 +291,7 @@ class ClusterTest {
   }
 
   @Test
-  void rejectsOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> LoadBalancer.builder().panicThreshold(1.1))
         .withMessageContaining("panicThreshold=1.1");

@@ -29,7 +29,7 @@ class EndpointSourceTest {
   private final List<List<Endpoint>> told = new ArrayList<>();
 
   @Test
-  void readsAFileAgainAndAgain(@TempDir Path folder) throws IOException {
+  void pollsAFileForChanges(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("stock");
     Files.writeString(
         file,
@@ -77,7 +77,7 @@ class EndpointSourceTest {
   }
 
   @Test
-  void wantsAGoodListToBeginWith(@TempDir Path folder) throws IOException {
+  void requiresAValidInitialList(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("stock");
     EndpointSource source = EndpointSource.file(file, MINUTE, scheduler);
     assertThatExceptionOfType(LoadBalancerException.class)
@@ -120,7 +120,7 @@ class EndpointSourceTest {
         "b stock:8080 weight=65536        | weight=65536",
         "b                                | needs an id and an address",
       })
-  void acceptsOrRejectsALineForAReason(String line, String reason, @TempDir Path folder)
+  void parsesALineOrExplainsWhyItIsInvalid(String line, String reason, @TempDir Path folder)
       throws IOException {
     Path file = folder.resolve("stock");
     Files.writeString(file, "\ufeffa 10.0.0.1:8080\n" + line + "\n");
@@ -203,7 +203,7 @@ class EndpointSourceTest {
   }
 
   @Test
-  void tellsAFeedsListUntilClosed() {
+  void feedNotifiesUntilTheSubscriptionIsClosed() {
     EndpointFeed feed = new EndpointFeed(List.of());
     EndpointSource.Subscription subscription = feed.subscribe(told::add);
 

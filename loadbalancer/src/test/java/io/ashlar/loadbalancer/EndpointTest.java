@@ -11,7 +11,7 @@ class EndpointTest {
   private final Endpoint endpoint = Endpoint.of("a", "stock-1.example", 8080);
 
   @Test
-  void changesByCopies() {
+  void withMethodsReturnModifiedCopies() {
     Endpoint other =
         endpoint.withWeight(5).withZone("eu-1").withPriority(1).withMetadata(Map.of("disk", "ssd"));
 
@@ -21,7 +21,7 @@ class EndpointTest {
   }
 
   @Test
-  void keepsItsMetadataWhateverBecomesOfTheMap() {
+  void copiesItsMetadataDefensively() {
     Map<String, String> metadata = new HashMap<>(Map.of("disk", "ssd"));
 
     Endpoint other = endpoint.withMetadata(metadata);
@@ -31,7 +31,7 @@ class EndpointTest {
   }
 
   @Test
-  void saysWhatIsWrong() {
+  void rejectsInvalidArguments() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Endpoint.of("", "stock-1.example", 8080))
         .withMessageContaining("stock-1.example");

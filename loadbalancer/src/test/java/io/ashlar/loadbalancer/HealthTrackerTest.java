@@ -34,7 +34,7 @@ class HealthTrackerTest {
   }
 
   @Test
-  void writesWhoseHealthChangesAndWhy() {
+  void logsHealthChangesWithEndpointAndReason() {
     Logger logger = (Logger) LoggerFactory.getLogger(LoadBalancer.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();

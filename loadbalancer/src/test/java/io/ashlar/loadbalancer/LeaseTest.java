@@ -27,7 +27,7 @@ class LeaseTest {
   /** Red when a cancelled call is not counted down. */
   @ParameterizedTest
   @EnumSource(Outcome.class)
-  void endsTheCallWhateverBecameOfIt(Outcome outcome) {
+  void everyOutcomeEndsTheCall(Outcome outcome) {
     Lease lease = balancer.lease();
 
     lease.close(outcome);
@@ -39,7 +39,7 @@ class LeaseTest {
   }
 
   @Test
-  void countsACallOfWhichNothingWasSaidAsFailed() {
+  void closingWithoutAnOutcomeCountsAsAFailure() {
     assertThatThrownBy(() ->
             balancer.call(any -> {
               throw new IllegalStateException("connection reset");
@@ -52,7 +52,7 @@ class LeaseTest {
 
   /** Red when an outcome is reported with the end of the work: a dead endpoint never ends any. */
   @Test
-  void reportsATimeOutWhileTheWorkGoesOn() {
+  void reportsATimeoutWhileTheWorkContinues() {
     TimeLimiter limiter = TimeLimiter.of(Duration.ofMillis(5));
     CompletableFuture<Integer> work = new CompletableFuture<>();
 
@@ -68,7 +68,7 @@ class LeaseTest {
 
   /** The same for a blocking call that ignores interrupts. */
   @Test
-  void reportsATimeOutWhileABlockingCallGoesOn() {
+  void reportsATimeoutWhileABlockingCallContinues() {
     CompletableFuture<Integer> end = new CompletableFuture<>();
     CountDownLatch begun = new CountDownLatch(1);
     TimeLimiter limiter =
@@ -97,7 +97,7 @@ class LeaseTest {
   }
 
   @Test
-  void measuresFromItsBeginningToItsEnd() {
+  void measuresLatencyFromLeaseToClose() {
     Lease lease = balancer.lease();
     time.advance(Duration.ofMillis(20));
 
@@ -107,7 +107,7 @@ class LeaseTest {
   }
 
   @Test
-  void takesTheLatencyThatItIsTold() {
+  void usesTheReportedLatency() {
     Lease lease = balancer.lease();
     time.advance(Duration.ofSeconds(30)); // a long body after quick headers
 
@@ -117,7 +117,7 @@ class LeaseTest {
   }
 
   @Test
-  void staysOpenWhenItIsToldNonsense() {
+  void staysOpenAfterAnInvalidReport() {
     Lease lease = balancer.lease();
 
     assertThatIllegalArgumentException()

@@ -14,7 +14,7 @@ class LoadBalancerMetricsTest {
   private final LoadBalancer balancer = LoadBalancer.builder().name("stock").source(feed).build();
 
   @Test
-  void showsWhatIsCounted() {
+  void metersReflectTheBalancersCounts() {
     new LoadBalancerMetrics(balancer).bindTo(registry);
 
     balancer.lease().close(Outcome.SUCCESS, 5_000_000);

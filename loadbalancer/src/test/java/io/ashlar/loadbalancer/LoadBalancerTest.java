@@ -47,7 +47,7 @@ class LoadBalancerTest {
 
   /** Red when the source's list is kept instead of copied: it then always equals itself. */
   @Test
-  void seesWhatASourceChangesInItsOwnList() {
+  void detectsChangesWhenASourceReusesItsList() {
     List<Endpoint> own = new ArrayList<>(List.of(a));
     List<Consumer<? super List<Endpoint>>> listeners = new ArrayList<>();
     EndpointSource source =
@@ -65,7 +65,7 @@ class LoadBalancerTest {
   }
 
   @Test
-  void takesAnotherAddressForAnotherServer() {
+  void treatsAChangedAddressAsANewServer() {
     EndpointFeed feed = new EndpointFeed(List.of(a));
     LoadBalancer balancer = LoadBalancer.builder().source(feed).build();
     Lease lease = balancer.lease();
@@ -142,7 +142,7 @@ class LoadBalancerTest {
   }
 
   @Test
-  void changesTheNumberOfTheTopologyWithPlacesAndWeightsOnly() {
+  void topologyVersionChangesOnlyWithPlacementOrWeights() {
     EndpointFeed feed = new EndpointFeed(List.of(a, b));
     LoadBalancer balancer = LoadBalancer.builder().source(feed).build();
     long before = balancer.snapshot().topology();
@@ -168,7 +168,7 @@ class LoadBalancerTest {
   }
 
   @Test
-  void drainsUntilToldOtherwise() {
+  void drainLastsUntilUndrain() {
     LoadBalancer balancer = LoadBalancer.builder().source(EndpointSource.fixed(a, b)).build();
     Lease lease = balancer.lease(0, endpoint -> endpoint.equals(a));
 
@@ -240,7 +240,7 @@ class LoadBalancerTest {
 
   /** Red when the exception is no rejection: then breakers count it, and retries repeat it. */
   @Test
-  void rejectsCallsWithoutEndpointsAndBlamesNoService() {
+  void rejectionWithoutEndpointsDoesNotCountAsAServiceFailure() {
     LoadBalancer empty =
         LoadBalancer.builder().name("stock").source(new EndpointFeed(List.of())).build();
     CircuitBreaker breaker = CircuitBreaker.builder().countWindow(1).build();
@@ -256,7 +256,7 @@ class LoadBalancerTest {
   }
 
   @Test
-  void givesNothingOnceClosed() {
+  void closedBalancerRejectsCalls() {
     LoadBalancer balancer =
         LoadBalancer.builder().name("stock").source(EndpointSource.fixed(a)).build();
     Lease lease = balancer.lease();
@@ -272,7 +272,7 @@ class LoadBalancerTest {
   }
 
   @Test
-  void saysWhatIsWrongWithItsOptions() {
+  void rejectsInvalidOptions() {
     assertThatIllegalStateException()
         .isThrownBy(() -> LoadBalancer.builder().build())
         .withMessageContaining("source");

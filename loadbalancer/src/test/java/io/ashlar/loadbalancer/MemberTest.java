@@ -27,7 +27,7 @@ class MemberTest {
   private final Member b = balancer.snapshot().member(1);
 
   @Test
-  void jumpsUpToALongerLatencyImmediatelyAndComesDownSlowly() {
+  void latencyEstimateRisesImmediatelyAndDecaysSlowly() {
     call("a", Outcome.SUCCESS, 10);
     call("a", Outcome.SUCCESS, 100);
     assertThat(millis(a)).isEqualTo(100);
@@ -43,7 +43,7 @@ class MemberTest {
    * indefinitely, and no caller sends it a call that could tell otherwise.
    */
   @Test
-  void forgetsASlowResponseInTime() {
+  void slowResponseDecaysOverTime() {
     call("b", Outcome.SUCCESS, 10);
     for (int i = 0; i < 10; i++) {
       call("a", Outcome.SUCCESS, 1_000);
@@ -86,7 +86,7 @@ class MemberTest {
   }
 
   @Test
-  void expectsTheUsualLatencyOfAnUnknownMember() {
+  void newMemberStartsWithTheMeanLatency() {
     call("b", Outcome.SUCCESS, 10);
 
     assertThat(millis(a)).isEqualTo(10);
@@ -94,7 +94,7 @@ class MemberTest {
 
   /** Red when a failure of an unknown endpoint is taken for its latency. */
   @Test
-  void learnsNoSpeedFromAnEndpointThatHasOnlyFailed() {
+  void failuresAloneProduceNoLatencyEstimate() {
     call("b", Outcome.SUCCESS, 10);
 
     call("a", Outcome.FAILURE, 1);
@@ -104,7 +104,7 @@ class MemberTest {
 
   /** Red when failures are averaged into the latency. */
   @Test
-  void doesNotTakeAFastFailureForASpeed() {
+  void fastFailureDoesNotLowerTheLatencyEstimate() {
     call("a", Outcome.SUCCESS, 100);
     time.advance(Duration.ofMillis(500));
     long before = millis(a);
@@ -116,7 +116,7 @@ class MemberTest {
   }
 
   @Test
-  void forgivesFailuresBySuccessesAndByTime() {
+  void failureRateDecaysWithSuccessesAndTime() {
     for (int i = 0; i < 20; i++) {
       call("a", Outcome.TIMEOUT, 1);
       call("b", Outcome.FAILURE, 1);

@@ -20,7 +20,7 @@ class OutlierDetectorTest {
   }
 
   @Test
-  void judgesNoEndpointByAFewCalls() {
+  void ignoresEndpointsWithTooFewCalls() {
     assertThat(detector.reasons(List.of(window(0, 19, 5)))).containsOnlyNulls();
   }
 
@@ -36,7 +36,7 @@ class OutlierDetectorTest {
 
   /** Red without the least gap: among those that hardly ever fail, one failure stands out. */
   @Test
-  void blamesNoEndpointForASingleFailure() {
+  void singleFailureDoesNotMakeAnOutlier() {
     List<CallTotals> windows = same(9, window(100, 0, 5));
     windows.add(window(99, 1, 5));
 
@@ -55,7 +55,7 @@ class OutlierDetectorTest {
   }
 
   @Test
-  void rejectsRulesThatMakeNoSense() {
+  void rejectsInvalidRules() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> OutlierRules.ofDefaults().latency(0.5))
         .withMessage("latencyFactor=0.5 is out of range");

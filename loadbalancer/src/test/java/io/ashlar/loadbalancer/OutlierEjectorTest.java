@@ -80,7 +80,7 @@ class OutlierEjectorTest {
 
   /** Red when dates are compared by their difference, which is negative after 26 idle days. */
   @Test
-  void takesBackAnEndpointThatWasEjectedAMonthAgo() {
+  void readmitsAnEndpointThatWasEjectedAMonthAgo() {
     LoadBalancer balancer = balancer(4, OutlierRules.ofDefaults());
     call(balancer, "a", 5, Outcome.FAILURE);
 
@@ -91,7 +91,7 @@ class OutlierEjectorTest {
   }
 
   @Test
-  void letsOneCallAtATimeInOnTrial() {
+  void admitsOneCallAtATimeDuringATrial() {
     LoadBalancer balancer = balancer(2, OutlierRules.ofDefaults());
     Member a = balancer.snapshot().member(0);
     call(balancer, "a", 5, Outcome.FAILURE);
@@ -111,7 +111,7 @@ class OutlierEjectorTest {
    * Red when a trial wants nothing else in flight: then a long stream keeps it out indefinitely.
    */
   @Test
-  void triesAnEndpointThatStillHasACallFromBefore() {
+  void startsATrialWhileAnOlderCallIsInFlight() {
     LoadBalancer balancer = balancer(4, OutlierRules.ofDefaults());
     Member a = balancer.snapshot().member(0);
     Lease stream = balancer.lease(0, endpoint -> endpoint.id().equals("a"));
@@ -169,7 +169,7 @@ class OutlierEjectorTest {
    * endpoint that is back: then it is ejected again, and for longer.
    */
   @Test
-  void judgesATrialByItsOwnCalls() {
+  void trialIgnoresTheOutcomesOfEarlierCalls() {
     LoadBalancer balancer = balancer(4, OutlierRules.ofDefaults());
     Member a = balancer.snapshot().member(0);
     List<Lease> hanging = new ArrayList<>();
@@ -206,7 +206,7 @@ class OutlierEjectorTest {
   }
 
   @Test
-  void forgivesAnEjectionByTime() {
+  void ejectionMultiplierDecaysOverTime() {
     LoadBalancer balancer = balancer(4, OutlierRules.ofDefaults());
     call(balancer, "a", 5, Outcome.FAILURE);
     secondsUntilOnTrial(balancer);
@@ -221,7 +221,7 @@ class OutlierEjectorTest {
   /** However small the part is, one may be out; but never the last. */
   @ParameterizedTest
   @CsvSource({"1, 0", "2, 1", "3, 1", "6, 1", "7, 2", "10, 3"})
-  void leavesEnoughInService(int endpoints, int out) {
+  void respectsTheMaximumEjectedShare(int endpoints, int out) {
     LoadBalancer balancer = balancer(endpoints, OutlierRules.ofDefaults());
     balancer.snapshot().members().forEach(member -> failing.add(member.endpoint().id()));
 
@@ -270,7 +270,7 @@ class OutlierEjectorTest {
    * failures are not forgotten: then the next look at it ejects it again.
    */
   @Test
-  void holdsNothingAgainstAnEndpointThatLeavesAndComesBack() {
+  void readdedEndpointHasNoEjectionHistory() {
     List<Endpoint> both = List.of(Endpoint.of("a", "a", 80), Endpoint.of("b", "b", 80));
     EndpointFeed feed = new EndpointFeed(both);
     LoadBalancer balancer = LoadBalancer.builder().source(feed).ticker(time).build();

@@ -10,10 +10,10 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consistent-hash ring of 2^64 positions on which each member has the same number of points. A
- * key belongs to the member with the nearest point at or after the key's hash; after the highest
- * position the ring continues with the lowest. If a member leaves, its keys go to its neighbours
- * and no other key moves. Immutable.
+ * A consistent-hash ring of 2^64 positions on which each member has the same number of points
+ * (virtual nodes). A key belongs to the member with the nearest point at or after the key's hash;
+ * after the highest position the ring continues with the lowest. If a member leaves, its keys go to
+ * its neighbors and no other key moves. Immutable.
  *
  * <h2>Shares</h2>
  *
@@ -31,27 +31,30 @@ import org.jspecify.annotations.Nullable;
  * member of weight 65,535 needs as little memory as one of weight 1. The idea is the weighted
  * distributed hash table of Schindelhauer and Schomaker (SPAA 2005).
  *
- * <p>The price is a longer look-up: it examines about as many points as the largest weight is
- * larger than the mean weight. With equal weights that is one.
+ * <p>The price is a longer lookup: the number of points examined is roughly the largest weight
+ * divided by the mean weight. With equal weights that is one.
  *
  * <h2>Positions</h2>
  *
  * Point number {@code i} is the {@link Murmur3#hash64(byte[]) hash} of the id's UTF-8 bytes, a zero
- * byte, and {@code i} in four bytes, lowest first. It depends on nothing else, in particular not on
- * the order of the members. The zero byte and the fixed length separate point 23 of {@code name1}
- * from point 3 of {@code name12}.
+ * byte, and {@code i} in four bytes, little-endian. It depends on nothing else, in particular not
+ * on the order of the members. The zero byte and the fixed length separate point 23 of {@code
+ * name1} from point 3 of {@code name12}.
  *
- * <h2>Look-up</h2>
+ * <h2>Lookup</h2>
  *
  * Points are spread evenly, so their highest bits nearly determine their rank. For each value of
- * these bits the ring stores where its points begin. On average one point lies there, and a look-up
+ * these bits the ring stores where its points begin. On average one point lies there, and a lookup
  * compares one or two numbers instead of searching a tree. The same table sorts the points while
  * the ring is built.
  *
  * @param <T> type of the members' values
  */
 public final class HashRing<T> implements Placement<T> {
-  /** Points of each member by default, for shares within about 8 % of the mean. */
+  /**
+   * The default number of points per member, which gives shares a standard deviation of about 8% of
+   * the mean.
+   */
   public static final int DEFAULT_POINTS = 150;
 
   private static final int MAX_POINTS = 1 << 24;
@@ -227,8 +230,8 @@ public final class HashRing<T> implements Placement<T> {
 
   /**
    * Returns all members in the order in which they would own a key: first its {@link #owner}, then
-   * the owner if the first one were not there, and so on. The first three of them are the places
-   * for three replicas.
+   * the owner if the first one were not there, and so on. To place three replicas, use the first
+   * three members.
    *
    * @param keyHash hash of the key
    * @return every member with a weight above 0 once; computed while it is iterated

@@ -10,7 +10,7 @@ import java.util.List;
  * The ring that clients of memcached use, for callers that must find the same servers. Each server
  * has 160 points of 32 bits, taken from MD5 digests, and keys are hashed with MD5, too. Results are
  * equal to those of spymemcached's {@code KetamaNodeLocator}. For any other purpose use {@link
- * HashRing#of}: its look-up needs no MD5, and weights move no other keys.
+ * HashRing#of}: its lookup needs no MD5, and weights move no other keys.
  *
  * <pre>{@code
  * HashRing<Server> ring = Ketama.ring(servers); // ids as "10.0.0.1:11211"

@@ -50,10 +50,7 @@ public final class KeyDistribution {
     return Math.sqrt(squares / relative.length);
   }
 
-  /**
-   * {@return the largest relative share, at least 1} All servers need as much spare capacity as
-   * this one.
-   */
+  /** {@return the largest relative share, at least 1} Provision every server for this load. */
   public double peak() {
     return Arrays.stream(relative).max().orElseThrow();
   }

@@ -7,7 +7,7 @@ import java.util.function.IntPredicate;
 
 /**
  * A table of slots, each of which belongs to a member. The hash of a key determines its slot. A
- * look-up takes one multiplication and one read.
+ * lookup takes one multiplication and one read.
  *
  * <p>Each member has its own order of preference for the slots: it begins at an offset and
  * continues in steps of a fixed length, which reach every slot because their number is prime. The
@@ -21,7 +21,7 @@ import java.util.function.IntPredicate;
  * @param <T> type of the members' values
  */
 public final class MaglevTable<T> implements Placement<T> {
-  /** The default number of slots, for up to some hundred members. */
+  /** The default number of slots, for up to a few hundred members. */
   public static final int DEFAULT_SLOTS = 65_537;
 
   private static final int MAX_SLOTS = 100_000_000;

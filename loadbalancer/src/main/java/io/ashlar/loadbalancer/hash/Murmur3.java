@@ -10,9 +10,9 @@ import java.util.Objects;
  * of the reference in C++ for every key and seed. It distributes keys well, but it does not protect
  * against keys that were chosen to collide.
  *
- * <p>A string is hashed as its UTF-8 bytes, with {@code ?} for half of a surrogate pair, like the
+ * <p>A string is hashed as its UTF-8 bytes, with {@code ?} for an unpaired surrogate, like the
  * result of {@link String#getBytes(java.nio.charset.Charset)}. A {@code long} is hashed as its
- * eight bytes, the lowest first. Only {@link #hash128} allocates memory.
+ * eight bytes in little-endian order. Only {@link #hash128} allocates memory.
  */
 public final class Murmur3 {
   private static final VarHandle INTS =
@@ -27,7 +27,7 @@ public final class Murmur3 {
 
   /**
    * Returns the hash by which this library places keys: the first eight bytes of x64_128 with seed
-   * 0, the lowest first.
+   * 0, in little-endian order.
    *
    * @param key the bytes of the key
    * @return 64 well-mixed bits

@@ -5,7 +5,7 @@ import java.util.function.IntPredicate;
 
 /**
  * Determines the owner of a key from its hash. Immutable: for other members, create another
- * placement. If members are only temporarily unavailable, exclude them in look-ups instead. This
+ * placement. If members are only temporarily unavailable, exclude them in lookups instead. This
  * moves only their keys and needs no new placement.
  *
  * <p>All bits of a hash must be well mixed, as those of {@link Murmur3#hash64} are.
@@ -26,11 +26,11 @@ public interface Placement<T> {
   int ownerIndex(long keyHash);
 
   /**
-   * Returns the index of a key's owner, or of its substitute if the owner is unavailable. A key
-   * always has the same substitute.
+   * Returns the index of a key's owner, or of a fallback member if the owner is unavailable. The
+   * fallback is deterministic for a given key and set of available members.
    *
    * @param keyHash hash of the key
-   * @param available returns by index whether a member is available; may be called several times
+   * @param available tests whether the member at an index is available; may be called several times
    * @return from 0 to the number of members minus one; -1 if all are unavailable
    */
   int ownerIndex(long keyHash, IntPredicate available);

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
- * Rendezvous hashing, also called highest random weight: each member draws a number for the key,
- * and the best number wins. Shares correspond exactly to the weights, except for random
+ * Rendezvous hashing, also called highest random weight: each member gets a pseudorandom score for
+ * the key, and the best score wins. Shares correspond exactly to the weights, except for random
  * differences. If a member joins, leaves or changes its weight, only the keys that it gains or
- * loses move. There is no table, but each look-up examines all members, so it suits a few dozen of
+ * loses move. There is no table, but each lookup examines all members, so it suits a few dozen of
  * them.
  *
- * <p>A member of weight {@code w} draws {@code -ln(u) / w} with {@code u} evenly distributed
+ * <p>A member of weight {@code w} scores {@code -ln(u) / w} with {@code u} uniformly distributed
  * between 0 and 1, and the lowest number wins. Exponentially distributed numbers win in proportion
- * to their rates. A logarithm is expensive, but {@code -ln(u) >= 1 - u}: a member whose right side
- * is already too high needs none.
+ * to their rates. A logarithm is expensive, but {@code -ln(u) >= 1 - u}, so it is skipped for any
+ * member whose lower bound is already too high to win.
  *
  * @param <T> type of the members' values
  */

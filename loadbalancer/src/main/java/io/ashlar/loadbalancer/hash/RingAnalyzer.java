@@ -6,9 +6,9 @@ import java.util.List;
  * Measures the shares of a placement, and the keys that a change of its members moves. It works for
  * rings and all other placements.
  *
- * <p>It looks up the owners of a million hashes at equal distances. For rings and tables, this is
- * as precise as measuring their arcs. Placements that mix hashes again have a random error of
- * {@code sqrt(members / 2^20)}, which is 1 % for a hundred members.
+ * <p>It looks up the owners of a million evenly spaced hashes. For rings and tables, this is as
+ * precise as measuring their arcs. Placements that mix hashes again have a random error of {@code
+ * sqrt(members / 2^20)}, which is 1 % for a hundred members.
  */
 public final class RingAnalyzer {
   private static final int HASHES = 1 << 20;

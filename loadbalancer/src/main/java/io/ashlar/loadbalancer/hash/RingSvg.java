@@ -6,11 +6,11 @@ import java.util.Locale;
 
 /**
  * Draws a placement as an SVG document, for light and dark pages. On the left is the ring of all
- * hashes in the colours of their owners, and on the right are the members' shares in relation to
+ * hashes in the colors of their owners, and on the right are the members' shares in relation to
  * their weights.
  *
- * <p>The ring consists of slices of a quarter of a degree. Each has the colour of the owner of its
- * centre.
+ * <p>The ring consists of slices of a quarter of a degree. Each has the color of the owner of its
+ * center.
  */
 public final class RingSvg {
   private static final int WIDTH = 960;
@@ -30,7 +30,7 @@ public final class RingSvg {
 
   private static final int MAX_STEPS = 6;
 
-  /** Degrees between two colours: the golden angle, so neighbours differ. */
+  /** Degrees between two colors: the golden angle, so neighbors differ. */
   private static final double HUE = 137.508;
 
   private static final String STYLE =

@@ -10,13 +10,13 @@
  *   <li>{@link io.ashlar.loadbalancer.hash.HashRing}: only the keys of a leaving member move. Each
  *       key has an order of owners, which gives replicas and substitutes. Shares differ by up to a
  *       fifth. D. Karger and others, <i>Consistent hashing and random trees</i>, STOC 1997.
- *   <li>{@link io.ashlar.loadbalancer.hash.MaglevTable}: shares differ by one slot, and look-ups
- *       are the fastest. Half a percent of the other keys move. D. Eisenbud and others, <i>Maglev:
- *       a fast and reliable software network load balancer</i>, NSDI 2016, section 3.4.
+ *   <li>{@link io.ashlar.loadbalancer.hash.MaglevTable}: shares differ by one slot, and lookups are
+ *       the fastest. Half a percent of the other keys move. D. Eisenbud and others, <i>Maglev: a
+ *       fast and reliable software network load balancer</i>, NSDI 2016, section 3.4.
  *   <li>{@link io.ashlar.loadbalancer.hash.Rendezvous}: shares correspond exactly to the weights,
- *       no other keys move, and there is no table. Each look-up examines all members. D. Thaler and
+ *       no other keys move, and there is no table. Each lookup examines all members. D. Thaler and
  *       C. Ravishankar, <i>Using name-based mappings to increase hit rates</i>, IEEE/ACM
- *       Transactions on Networking 6 (1998); weights after J. Schindelhauer and G. Schomaker,
+ *       Transactions on Networking 6 (1998); weights after C. Schindelhauer and G. Schomaker,
  *       <i>Weighted distributed hash tables</i>, SPAA 2005.
  * </ul>
  *

@@ -10,14 +10,14 @@ import java.util.Objects;
  * ActiveChecks.by(new HttpProbe("/health")).within(Duration.ofMillis(500)).thresholds(2, 2)
  * }</pre>
  *
- * <p>A healthy endpoint becomes unhealthy after some consecutive failures, and healthy again after
- * some consecutive successes. In between, it is probed more often. The result of the first probe
- * applies immediately. Immutable: each method returns a copy.
+ * <p>A healthy endpoint becomes unhealthy after {@code fall} consecutive failures, and healthy
+ * again after {@code rise} consecutive successes. In between, it is probed more often. The result
+ * of the first probe applies immediately. Immutable: each method returns a copy.
  *
  * @param probe checks an endpoint
- * @param interval from the end of a probe to the next one; above 0
+ * @param interval the delay between the end of one probe and the next; above 0
  * @param fastInterval the interval while the latest probe contradicts the state; above 0
- * @param timeout of a probe; above 0
+ * @param timeout the timeout of each probe; above 0
  * @param rise consecutive successes that make an endpoint healthy; at least 1
  * @param fall consecutive failures that make an endpoint unhealthy; at least 1
  * @param jitter the random part of each interval, from 0 to 1, so that many balancers do not probe
@@ -64,7 +64,7 @@ public record ActiveChecks(
 
   /**
    * {@return checks with default options: an interval of 5 seconds, or 1 second after a
-   * contradicting probe, a time-out of 1 second, 2 successes or 3 failures for a change, and a
+   * contradicting probe, a timeout of 1 second, 2 successes or 3 failures for a change, and a
    * jitter of 0.1}
    *
    * @param probe checks an endpoint
@@ -77,7 +77,7 @@ public record ActiveChecks(
   /**
    * Sets the intervals.
    *
-   * @param usual from the end of a probe to the next one
+   * @param usual the delay between the end of one probe and the next
    * @param fast the interval while the latest probe contradicts the state
    * @return a copy
    */
@@ -86,9 +86,9 @@ public record ActiveChecks(
   }
 
   /**
-   * Sets the time-out.
+   * Sets the timeout.
    *
-   * @param newTimeout of a probe
+   * @param newTimeout the timeout of each probe; above 0
    * @return a copy
    */
   public ActiveChecks within(Duration newTimeout) {

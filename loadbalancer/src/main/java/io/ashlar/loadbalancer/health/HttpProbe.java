@@ -17,7 +17,7 @@ import java.util.function.IntPredicate;
  * Probes an endpoint with an HTTP GET request. By default, any status from 200 to 399 means that
  * the endpoint is healthy.
  *
- * <p>Each probe uses a new connection to the endpoint's own address, also if its host name has
+ * <p>Each probe uses a new connection to the endpoint's own address, even if its host name has
  * other addresses. The {@code Host} header contains the name. Redirects are not followed, and the
  * body is not read. Thread-safe.
  */
@@ -45,7 +45,7 @@ public final class HttpProbe implements HealthProbe {
    * Creates a probe with its own condition.
    *
    * @param path with a leading slash; may have a query
-   * @param healthy returns for a status whether the endpoint is healthy
+   * @param healthy tests whether a status code counts as healthy
    * @throws IllegalArgumentException if the path does not begin with a slash, or contains
    *     characters other than visible ASCII
    */

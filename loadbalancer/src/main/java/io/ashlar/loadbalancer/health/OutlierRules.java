@@ -3,23 +3,26 @@ package io.ashlar.loadbalancer.health;
 import java.time.Duration;
 
 /**
- * The conditions under which an endpoint is ejected because of its calls, and the way back.
+ * The rules for outlier detection: when an endpoint is ejected because of its call results, and how
+ * it returns to service.
  *
  * <p>The first ejection lasts the base time, the next one twice as long, the third one three times
- * as long, up to the maximum. Each base time without an ejection reduces this number by one. After
- * an ejection, the endpoint is on trial: it gets one call at a time until some have succeeded, and
- * a single failure ejects it again. Calls from before the ejection do not count.
+ * as long, up to the maximum. Each base time without an ejection reduces this multiplier by one.
+ * After an ejection, the endpoint is on trial: it gets one call at a time until {@code trialCalls}
+ * calls have succeeded, and a single failure ejects it again. Calls from before the ejection do not
+ * count.
  *
  * <p>Immutable: each method returns a copy.
  *
  * @param consecutiveFailures consecutive failures that eject immediately; 0 for no such rule
  * @param failureShare the share of failures in the window that ejects; above 1 for no such rule
- * @param minimumCalls calls in the window that are needed for shares; at least 1
+ * @param minimumCalls the minimum number of calls in the window before rates are evaluated; at
+ *     least 1
  * @param window the period in which calls count; at least a millisecond
- * @param deviations ejects if the share of successes is as many standard deviations below the mean,
- *     if at least six endpoints have enough calls; 0 for no such rule
- * @param latencyFactor ejects if the mean latency is as many times the median of all endpoints, if
- *     at least three have enough calls; 0 for no such rule
+ * @param deviations ejects an endpoint whose success rate is this many standard deviations below
+ *     the mean, if at least six endpoints have enough calls; 0 for no such rule
+ * @param latencyFactor ejects an endpoint whose mean latency is this many times the median of all
+ *     endpoints, if at least three have enough calls; 0 for no such rule
  * @param baseEjection the duration of the first ejection; above 0
  * @param maxEjection the maximum duration; not below the base time
  * @param maxEjectedShare the largest share of ejected endpoints, from 0 to 1; a single endpoint may
@@ -74,10 +77,10 @@ public record OutlierRules(
 
   /**
    * {@return the default rules} An endpoint is ejected after five consecutive failures, if half of
-   * at least 20 calls in 10 seconds fail, or if its share of successes is 1.9 deviations below the
-   * mean. The first ejection lasts 30 seconds, the longest 5 minutes. At most 30 % of the endpoints
-   * are ejected, or one if there are fewer than seven. A trial has 3 calls. There is no rule for
-   * latencies, because a slow endpoint may simply be a small one.
+   * at least 20 calls in 10 seconds fail, or if its success rate is 1.9 standard deviations below
+   * the mean. The first ejection lasts 30 seconds, the longest 5 minutes. At most 30 % of the
+   * endpoints are ejected, or one if there are fewer than seven. A trial has 3 calls. There is no
+   * rule for latencies, because a slow endpoint may simply be a small one.
    */
   public static OutlierRules ofDefaults() {
     return new OutlierRules(
@@ -107,7 +110,7 @@ public record OutlierRules(
    *
    * @param inRow consecutive failures that eject immediately; 0 for no such rule
    * @param share the share of failures in the window that ejects; above 1 for no such rule
-   * @param calls calls in the window that are needed for shares
+   * @param calls the minimum number of calls in the window before rates are evaluated
    * @return a copy
    */
   public OutlierRules failures(int inRow, double share, int calls) {
@@ -125,7 +128,7 @@ public record OutlierRules(
   }
 
   /**
-   * Sets the threshold for the share of successes in relation to the other endpoints.
+   * Sets how far an endpoint's success rate may fall below the mean before it is ejected.
    *
    * @param below standard deviations below the mean; 0 for no such rule
    * @return a copy
@@ -165,7 +168,7 @@ public record OutlierRules(
   }
 
   /**
-   * Sets the duration and the share of ejections.
+   * Sets how long ejections last, and what fraction of the endpoints may be ejected at once.
    *
    * @param base the duration of the first ejection
    * @param longest the maximum duration

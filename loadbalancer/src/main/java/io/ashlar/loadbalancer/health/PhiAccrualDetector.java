@@ -57,7 +57,7 @@ public final class PhiAccrualDetector {
   /**
    * Records a heartbeat.
    *
-   * @param nowNanos the time
+   * @param nowNanos the current monotonic time in nanoseconds
    */
   public void heartbeat(long nowNanos) {
     if (lastHeartbeat != Long.MIN_VALUE) {
@@ -81,7 +81,7 @@ public final class PhiAccrualDetector {
   /**
    * Returns how suspicious the silence is.
    *
-   * @param nowNanos the time
+   * @param nowNanos the current monotonic time in nanoseconds
    * @return at least 0; 0 before the first heartbeat
    */
   public double phi(long nowNanos) {

@@ -27,7 +27,7 @@ final class ProbeConnection {
     void begin(AsynchronousSocketChannel channel, CompletableFuture<Boolean> response);
   }
 
-  /** Connects and begins an exchange. The result fails after the time-out. */
+  /** Connects and begins an exchange. The result fails after the timeout. */
   static CompletableFuture<Boolean> open(Endpoint endpoint, Duration timeout, Exchange exchange) {
     CompletableFuture<Boolean> response = new CompletableFuture<>();
     response.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);

@@ -3,7 +3,7 @@ package io.ashlar.loadbalancer.policy;
 import java.util.random.RandomGenerator;
 
 /**
- * Samples places by weight in constant time.
+ * Samples candidates by weight in constant time.
  *
  * <p>Each member has an urn of the same size. Members with less than the average weight fill their
  * urns only in part, and the rest belongs to members with more than the average. So a draw chooses

@@ -15,7 +15,7 @@ import java.util.function.IntToLongFunction;
  * SODA 2018.
  */
 final class BoundedLoad {
-  private static final double MOST = 100;
+  private static final double MAX_FACTOR = 100;
 
   private final HashRing<?> ring;
 
@@ -31,8 +31,9 @@ final class BoundedLoad {
    * @throws IllegalArgumentException if the factor is out of range
    */
   public BoundedLoad(HashRing<?> ring, double factor) {
-    if (!(factor > 1 && factor <= MOST)) {
-      throw new IllegalArgumentException("factor=" + factor + ", must be above 1 and <= " + MOST);
+    if (!(factor > 1 && factor <= MAX_FACTOR)) {
+      throw new IllegalArgumentException(
+          "factor=" + factor + ", must be above 1 and <= " + MAX_FACTOR);
     }
     this.ring = ring;
     double sum = ring.members().stream().mapToDouble(KeyOwner::weight).sum();

@@ -3,7 +3,7 @@ package io.ashlar.loadbalancer.policy;
 import io.ashlar.loadbalancer.Member;
 
 /**
- * The cost of a further call to a member. Policies compare members by it.
+ * The cost of one more call to a member. Policies compare members by it.
  *
  * <p>Both rules divide by the share of successful calls. A member that fails immediately never has
  * running calls and responds fastest. Without this division, it would look idle and get all calls.

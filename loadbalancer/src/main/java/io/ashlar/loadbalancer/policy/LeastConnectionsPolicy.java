@@ -18,8 +18,8 @@ import java.util.function.IntPredicate;
  * slow for a while is not compensated later. This is the virtual time of fair queueing (Goyal, Vin
  * and Cheng, 1996) in addition to least connections. Equally busy members take turns.
  *
- * <p><b>Limit.</b> Of more than {@value #MAX_COMPARED} members, as many are compared, beginning
- * with a random one.
+ * <p><b>Limit.</b> If there are more than {@value #MAX_COMPARED} members, only that many are
+ * compared, starting at a random position.
  */
 final class LeastConnectionsPolicy implements BalancingPolicy {
   static final int MAX_COMPARED = 64;

@@ -11,8 +11,8 @@ import java.util.random.RandomGenerator;
  * <p>This suits a single balancer that sees all calls. Several balancers would all send their calls
  * to the same best member; two random choices with the same cost serve them better.
  *
- * <p><b>Limit.</b> Of more than {@value #MAX_COMPARED} members, as many are compared, beginning
- * with a random one.
+ * <p><b>Limit.</b> If there are more than {@value #MAX_COMPARED} members, only that many are
+ * compared, starting at a random position.
  */
 final class LeastTimePolicy implements BalancingPolicy {
   private static final int MAX_COMPARED = 64;

@@ -14,9 +14,9 @@ import java.util.function.LongSupplier;
  * meter.end(before, System.nanoTime() - start);
  * }</pre>
  *
- * <p>It stores the mean latency for each running call, so that a report applies to the current
- * number of calls. The value fades without new calls. Otherwise a server that was slow, and
- * therefore gets no calls, would report a high latency indefinitely.
+ * <p>It stores the mean latency per in-flight call, so that a report applies to the current number
+ * of calls. The value decays without new calls. Otherwise a server that was slow, and therefore
+ * gets no calls, would report a high latency indefinitely.
  *
  * <p>Thread-safe, without locks. Two calls that end at the same time may count as one.
  */
@@ -39,8 +39,7 @@ public final class LoadMeter {
   /**
    * Creates a meter.
    *
-   * @param clock returns nanoseconds from any origin that do not go back, such as {@code
-   *     System::nanoTime}
+   * @param clock returns monotonic nanoseconds from any origin, such as {@code System::nanoTime}
    */
   public LoadMeter(LongSupplier clock) {
     this.clock = clock;
@@ -50,7 +49,7 @@ public final class LoadMeter {
   /**
    * Records the beginning of a call.
    *
-   * @return the number of calls before it, for {@link #end}
+   * @return the number of calls already in flight, for {@link #end}
    */
   public int begin() {
     return inFlight.getAndIncrement();

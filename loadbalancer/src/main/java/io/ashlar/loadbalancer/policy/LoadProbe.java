@@ -4,8 +4,8 @@ import io.ashlar.loadbalancer.Endpoint;
 import java.util.function.Consumer;
 
 /**
- * Requests the load of a server. The server responds with the report of a {@link LoadMeter}, before
- * its other requests.
+ * Requests the load of a server. The server responds with the report of a {@link LoadMeter}, ahead
+ * of any queued requests.
  */
 @FunctionalInterface
 public interface LoadProbe {

@@ -46,7 +46,8 @@ public interface Picker {
    * longer than a first pick.
    *
    * @param hash the key's {@link #hash}
-   * @param rejected returns by index whether a member is rejected; it must not change its results
+   * @param rejected tests whether the member at an index is rejected; its results must not change
+   *     during this call
    * @return its index in the snapshot, or {@link #NONE} if all are rejected
    */
   int pick(long hash, IntPredicate rejected);
@@ -55,7 +56,7 @@ public interface Picker {
    * Describes why a member was picked, for {@link io.ashlar.loadbalancer.LoadBalancer#explain}.
    *
    * @param index the latest result of a pick
-   * @return a phrase for people
+   * @return a human-readable phrase
    */
   default String reason(int index) {
     return "chosen by the policy";

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 
 /**
- * Creates the tables of policies that look at keys.
+ * Creates the tables of policies that route by key.
  *
- * <p>No size here depends on the members. If one did, the member that crosses a limit would move
- * the keys of all others.
+ * <p>Table sizes do not depend on the number of members. Otherwise, adding one member could resize
+ * a table and move the keys of all other members.
  */
 final class PlacementFactories {
   /** Primes. Each member needs a slot, so the larger sizes are for more than 65,537 members. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Sends all calls with the same key to the same member, by a {@link Placement} of keys.
  *
  * <p>The table contains all members, healthy or not, and is only rebuilt when the endpoints change.
- * Members that cannot be picked are skipped at each look-up. So the keys of an unhealthy member go
+ * Members that cannot be picked are skipped at each lookup. So the keys of an unhealthy member go
  * to others and return with it, and no other key moves. A table of the healthy members would move
  * keys with every change of health, and would have to be rebuilt each time.
  *

@@ -14,7 +14,7 @@ import java.util.function.Function;
 /**
  * The built-in policies, by method and by name.
  *
- * <p>Each factory without parameters returns the policy whose name it has: {@link
+ * <p>A policy's name is the hyphenated name of its factory method: {@link
  * #smoothWeightedRoundRobin()} is {@code smooth-weighted-round-robin}. {@link #named} serves
  * configuration files. Names of {@link #zoneAware} and {@link #subset} have the inner policy in
  * parentheses, for example {@code zone-aware(least-connections)}.
@@ -23,7 +23,7 @@ import java.util.function.Function;
  * endpoint gets fewer calls during its slow start.
  */
 public final class Policies {
-  /** Endpoints that the policy named {@code subset} uses. */
+  /** The number of endpoints that the policy named {@code subset} uses. */
   public static final int DEFAULT_SUBSET = 20;
 
   private static final Map<String, Function<PolicyContext, BalancingPolicy>> BUILT_IN =
@@ -109,7 +109,7 @@ public final class Policies {
   }
 
   /**
-   * Endpoints take turns, whatever their weights.
+   * Returns a round-robin policy that ignores the endpoints' relative weights.
    *
    * @return the policy
    */
@@ -118,7 +118,8 @@ public final class Policies {
   }
 
   /**
-   * Endpoints take turns in proportion to their weights, evenly spread and in nginx's order.
+   * Returns nginx's weighted round-robin policy, which spreads each endpoint's calls evenly over
+   * the cycle.
    *
    * @return the policy
    */
@@ -127,7 +128,7 @@ public final class Policies {
   }
 
   /**
-   * Endpoints take turns in proportion to their weights, in the order of the Linux Virtual Server.
+   * Returns the weighted round-robin policy of the Linux Virtual Server.
    *
    * @return the policy
    */
@@ -136,7 +137,7 @@ public final class Policies {
   }
 
   /**
-   * Endpoints are chosen at random in proportion to their weights.
+   * Returns a policy that picks endpoints at random, in proportion to their weights.
    *
    * @return the policy
    */
@@ -145,7 +146,8 @@ public final class Policies {
   }
 
   /**
-   * The endpoint with the fewest running calls for its weight gets the call.
+   * Returns a policy that picks the endpoint with the fewest in-flight calls relative to its
+   * weight.
    *
    * @return the policy
    */
@@ -154,8 +156,8 @@ public final class Policies {
   }
 
   /**
-   * The endpoint that is expected to respond first gets the call. Suits a balancer that sees all
-   * calls.
+   * Returns a policy that picks the endpoint with the lowest expected response time. It suits a
+   * single balancer that sees all calls.
    *
    * @return the policy
    */
@@ -164,7 +166,8 @@ public final class Policies {
   }
 
   /**
-   * Of two endpoints sampled by weight, the one with fewer running calls gets the call.
+   * Returns the "power of two choices" policy, which samples two endpoints by weight and picks the
+   * one with fewer in-flight calls.
    *
    * @return the policy
    */
@@ -173,8 +176,8 @@ public final class Policies {
   }
 
   /**
-   * Of two endpoints sampled by weight, the one that is expected to respond first gets the call.
-   * This is the default of all balancers.
+   * Returns the default policy, which samples two endpoints by weight and picks the one with the
+   * lower expected response time.
    *
    * @return the policy
    */
@@ -183,11 +186,11 @@ public final class Policies {
   }
 
   /**
-   * Asks endpoints for their load, three for each call, and uses the responses for the next calls:
-   * the fastest endpoint without too many running calls gets the call. The policy named {@code
-   * prequal} has no probe and compares the balancer's own counts.
+   * Returns a policy that probes the load of three endpoints per call, and uses the responses to
+   * send later calls to the fastest endpoint that does not have too many calls in flight. The
+   * policy named {@code prequal} has no probe and compares the balancer's own counts.
    *
-   * @param probe asks an endpoint for its load; it neither blocks nor throws
+   * @param probe asks an endpoint for its load; it must not block, and should not throw
    * @return the policy
    */
   public static PolicyFactory prequal(LoadProbe probe) {
@@ -195,8 +198,8 @@ public final class Policies {
   }
 
   /**
-   * The owner of the call's key on a hash ring gets the call. When an endpoint joins or leaves,
-   * only its own keys move.
+   * Returns a consistent-hashing policy that sends each call to the owner of its key on a hash
+   * ring. When an endpoint joins or leaves, only its own keys move.
    *
    * @return the policy
    */
@@ -205,8 +208,8 @@ public final class Policies {
   }
 
   /**
-   * As {@link #ring}, but no endpoint has more than 1.25 times its share of the running calls. The
-   * calls of a hot key go to several endpoints.
+   * Returns a policy like {@link #ring}, except that no endpoint has more than 1.25 times its share
+   * of the running calls. The calls of a hot key spill over to other endpoints.
    *
    * @return the policy
    */
@@ -215,8 +218,8 @@ public final class Policies {
   }
 
   /**
-   * The server in which memcached's clients look for a key gets the call. Ids of endpoints must
-   * have the form {@code host:port}.
+   * Returns a policy that maps keys to the same servers as memcached's Ketama clients. Ids of
+   * endpoints must have the form {@code host:port}.
    *
    * @return the policy
    */
@@ -225,8 +228,9 @@ public final class Policies {
   }
 
   /**
-   * The owner of the call's key in a Maglev table gets the call. Shares are nearly equal for equal
-   * weights. When an endpoint joins or leaves, about half a percent of the other keys move.
+   * Returns a policy that sends each call to the owner of its key in a Maglev table. Shares are
+   * nearly equal for equal weights. When an endpoint joins or leaves, about half a percent of the
+   * other keys move.
    *
    * @return the policy
    */
@@ -235,8 +239,8 @@ public final class Policies {
   }
 
   /**
-   * The owner of the call's key by rendezvous hashing gets the call. Shares follow the weights
-   * exactly, but each look-up examines all endpoints: for a few dozen of them.
+   * Returns a policy that maps keys to endpoints by rendezvous hashing. Shares follow the weights
+   * exactly, but each lookup examines all endpoints, so it suits up to a few dozen.
    *
    * @return the policy
    */
@@ -256,7 +260,8 @@ public final class Policies {
   }
 
   /**
-   * Uses endpoints of the caller's zone unless a call there costs more than twice as much.
+   * Returns a policy that prefers the caller's zone, unless a call there costs more than twice as
+   * much in terms of latency and in-flight calls.
    *
    * @param inner the policy within the zone, and among all other endpoints
    * @return the policy
@@ -266,8 +271,9 @@ public final class Policies {
   }
 
   /**
-   * Uses some of the endpoints, so that many callers do not all keep connections to each of them.
-   * The load is even if each balancer knows which {@linkplain PolicyContext#caller() caller} it is.
+   * Returns a policy that uses only a subset of the endpoints, so that many callers do not all keep
+   * connections to each of them. The load is even if each balancer knows which {@linkplain
+   * PolicyContext#caller() caller} it is.
    *
    * @param size number of endpoints, at least 1
    * @param inner the policy among them

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 /**
  * The environment of a policy.
  *
- * @param ticker returns nanoseconds from any origin that do not go back
+ * @param ticker returns monotonic nanoseconds from any origin
  * @param random returns the generator of the calling thread; called again for each use
  * @param zone the caller's zone; empty if zones do not matter
  * @param caller the number of this balancer among those that share the endpoints, from 0
@@ -26,7 +26,7 @@ public record PolicyContext(
    * @param ticker not null
    * @param random not null
    * @param zone not null
-   * @param caller from 0 to the number of callers, or 0 if that number is unknown
+   * @param caller from 0 to {@code callers - 1}, or 0 if that number is unknown
    * @param callers not negative
    * @throws IllegalArgumentException if the caller is not one of the callers
    */

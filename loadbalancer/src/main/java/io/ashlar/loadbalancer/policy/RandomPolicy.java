@@ -3,7 +3,7 @@ package io.ashlar.loadbalancer.policy;
 import io.ashlar.loadbalancer.ClusterSnapshot;
 import java.util.function.IntPredicate;
 
-/** Each call goes to a random member, as often as its weight says. */
+/** Picks members at random, in proportion to their weights. */
 final class RandomPolicy implements BalancingPolicy {
   private final PolicyContext context;
 

@@ -45,7 +45,7 @@ final class RoundRobinPicker implements Picker {
 
   /**
    * The number of the next turn, at {@link #NEXT}. Each pick writes it. So it is two cache lines
-   * away from its neighbours, which other threads only read.
+   * away from its neighbors, which other threads only read.
    */
   private final AtomicIntegerArray next = new AtomicIntegerArray(2 * NEXT);
 

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * cycle is entered at a random turn, because many clients that start together must not all begin
  * with the same member.
  *
- * <p><b>Limit.</b> A cycle has at most {@value #LONGEST} turns. Weights that would need more share
- * some of them, see {@link ScaledWeights}.
+ * <p><b>Limit.</b> A cycle has at most {@value #MAX_CYCLE_LENGTH} turns. Weights that would need
+ * more share some of them, see {@link ScaledWeights}.
  */
 final class RoundRobinPolicy implements BalancingPolicy {
   /** Computing a cycle takes as many steps as it has turns, times the different weights. */
-  static final int LONGEST = 1 << 15;
+  static final int MAX_CYCLE_LENGTH = 1 << 15;
 
   private final RoundRobinAlgorithm rule;
   private final PolicyContext context;
@@ -55,7 +55,7 @@ final class RoundRobinPolicy implements BalancingPolicy {
       members[place] = snapshot.member(indexes[place]);
       weights[place] = weight(snapshot, indexes[place]);
     }
-    ScaledWeights scaled = new ScaledWeights(weights, LONGEST);
+    ScaledWeights scaled = new ScaledWeights(weights, MAX_CYCLE_LENGTH);
     int[] cycle = rule.cycle(scaled.turns);
     if (latest == null && scaled.turns.length > count) {
       shared.set(context.random().get().nextLong());

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Decides which of its keys a member gets while it has less than its full weight, for example
  * during a slow start. The rest goes to members with their full weight.
  *
- * <p>A key decides by its own hash. So it does not move back and forth, and while a share grows,
- * the member only gains keys.
+ * <p>The decision depends on the key's hash, so a key does not move back and forth, and while a
+ * share grows, the member only gains keys.
  */
 final class SlowStartKeyFilter {
   private final ClusterSnapshot snapshot;

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
  * endpoint at the end of an arc gets a part of its weight. This is Finagle's deterministic
  * aperture. A caller without a number begins at a random position, and the load is even on average.
  *
- * <p>Unhealthy endpoints are not replaced, because the arcs of other callers cover their
- * neighbours. If no endpoint of the subset is healthy, all endpoints are used.
+ * <p>Unhealthy endpoints are not replaced, because the arcs of other callers cover their neighbors.
+ * If no endpoint of the subset is healthy, all endpoints are used.
  */
 final class SubsetPolicy implements BalancingPolicy {
   private final int size;

@@ -5,8 +5,8 @@ import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Samples two members by weight and takes the one where a call costs less; if it costs about the
- * same, the one that was sampled first, so that no place in the list is preferred.
+ * Samples two members by weight and picks the one with the lower cost. A near tie goes to the first
+ * sample, so that no position in the list is favored.
  *
  * <p>Comparing two is nearly as good as comparing all (Mitzenmacher, The Power of Two Choices in
  * Randomized Load Balancing, 2001), costs the same however many there are, and does not make many

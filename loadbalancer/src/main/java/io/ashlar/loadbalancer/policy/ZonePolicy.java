@@ -8,9 +8,9 @@ import java.util.function.IntPredicate;
  * Keeps calls in the caller's zone unless another zone is much better.
  *
  * <p>One candidate comes from the caller's zone and one from the others. The local candidate gets
- * the call unless it costs more than {@value #PATIENCE} times as much, by latency and running
- * calls. So a zone with too few or slow members passes on as many calls as necessary, and no shares
- * have to be configured.
+ * the call unless it costs more than {@value #CROSS_ZONE_COST_RATIO} times as much, by latency and
+ * running calls. So a zone with too few or slow members passes on as many calls as necessary, and
+ * no shares have to be configured.
  */
 final class ZonePolicy implements BalancingPolicy {
   private static final double CROSS_ZONE_COST_RATIO = 2;

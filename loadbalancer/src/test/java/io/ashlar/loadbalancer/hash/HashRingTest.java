@@ -156,7 +156,7 @@ class HashRingTest {
   }
 
   @Test
-  void placesAlikeInWhateverOrderMembersAreListed() {
+  void placementDoesNotDependOnMemberOrder() {
     List<KeyOwner<String>> members = members(30);
     List<KeyOwner<String>> shuffled = new ArrayList<>(members);
     Collections.shuffle(shuffled, new Random(3));
@@ -171,7 +171,7 @@ class HashRingTest {
 
   /** Red when a point is the hash of the id and the number written one after the other. */
   @Test
-  void keepsPointsOfLookAlikesApart() {
+  void similarIdsGetDistinctPoints() {
     List<KeyOwner<String>> alike = List.of(member("name1", 1), member("name12", 1));
 
     HashRing<String> ring = HashRing.of(alike, 1_000);
@@ -204,7 +204,7 @@ class HashRingTest {
   }
 
   @Test
-  void givesNothingToAnEndpointThatHasNoWeight() {
+  void memberWithZeroWeightOwnsNoKeys() {
     List<KeyOwner<String>> members = List.of(member("a", 1), member("b", 0), member("c", 2));
 
     for (Placement<String> placement :
@@ -222,7 +222,7 @@ class HashRingTest {
   }
 
   @Test
-  void walksToEachMemberOnce() {
+  void successorsListsEachMemberOnce() {
     Iterator<String> walk = HashRing.of(members(3), 5).successors(9).iterator();
     walk.next();
     walk.next();
@@ -233,7 +233,7 @@ class HashRingTest {
   }
 
   @Test
-  void rejectsWhatIsNoRing() {
+  void rejectsInvalidArguments() {
     assertThatThrownBy(() -> HashRing.of(List.of(), 1)).hasMessageContaining("at least one");
     assertThatThrownBy(() -> HashRing.of(List.of(member("a", 0)), 1))
         .hasMessageContaining("at least one of a weight above 0");

@@ -39,7 +39,7 @@ class KetamaTest {
   /** Red when the number of points is computed in double precision. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void findsThemWithWeightsToo(long seed) {
+  void matchesSpymemcachedWithWeights(long seed) {
     assertEqual(new Random(seed).ints(30, 2, 10).toArray(), 5_000);
   }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MaglevTableTest {
 
   @Test
-  void sharesItsSlotsToOne() {
+  void slotCountsDifferByAtMostOne() {
     int[] slots = slots(MaglevTable.of(members(100), 65_537), 65_537);
 
     assertThat(Arrays.stream(slots).min()).hasValue(655);
@@ -28,7 +28,7 @@ class MaglevTableTest {
   }
 
   @Test
-  void sharesThemByWeight() {
+  void assignsSlotsByWeight() {
     List<KeyOwner<String>> members =
         List.of(member("a", 1), member("b", 2), member("c", 0.5), member("d", 3));
 
@@ -65,7 +65,7 @@ class MaglevTableTest {
   }
 
   @Test
-  void placesAlikeInWhateverOrderMembersAreListed() {
+  void placementDoesNotDependOnMemberOrder() {
     List<KeyOwner<String>> shuffled = new ArrayList<>(members(30));
     Collections.shuffle(shuffled, new Random(3));
 
@@ -78,7 +78,7 @@ class MaglevTableTest {
   }
 
   @Test
-  void passesOverAnEndpointThatIsOutWithoutMovingOthers() {
+  void skipsAnUnavailableMemberWithoutMovingOtherKeys() {
     MaglevTable<String> table = MaglevTable.of(members(5), 521);
 
     for (long hash : hashes(10_000, 4)) {
@@ -92,7 +92,7 @@ class MaglevTableTest {
   }
 
   @Test
-  void takesTheLeastTable() {
+  void acceptsTheSmallestTableSize() {
     assertThat(slots(MaglevTable.of(members(2), 2), 2)).containsExactly(1, 1);
   }
 

@@ -18,7 +18,7 @@ import org.xml.sax.InputSource;
 class RingAnalyzerTest {
 
   @Test
-  void tellsHowEvenSharesAre() {
+  void measuresHowEvenlyKeysAreDistributed() {
     // Two members on four slots of a ring of the analyst's own making: three, and one.
     List<KeyOwner<String>> members = members(2);
     HashRing<String> ring =
@@ -65,7 +65,7 @@ class RingAnalyzerTest {
 
   /** Numbering members and taking the rest of a division is what all this is not. */
   @Test
-  void seesWhatMovesNeedlessly() {
+  void detectsUnnecessaryKeyMovement() {
     List<KeyOwner<String>> members = members(10);
 
     KeyMovement migration =
@@ -76,7 +76,7 @@ class RingAnalyzerTest {
   }
 
   @Test
-  void drawsAPictureThatStandsAlone() throws Exception {
+  void rendersASelfContainedSvg() throws Exception {
     List<KeyOwner<String>> members = new ArrayList<>(members(3));
     members.add(member("<a & b>", 2));
 

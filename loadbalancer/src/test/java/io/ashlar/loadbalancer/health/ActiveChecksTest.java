@@ -9,7 +9,7 @@ class ActiveChecksTest {
   private final ActiveChecks checks = ActiveChecks.by(new TcpProbe());
 
   @Test
-  void rejectWhatMakesNoSense() {
+  void rejectsInvalidOptions() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> checks.within(Duration.ZERO))
         .withMessage("timeout=PT0S, must be above 0");

@@ -22,7 +22,7 @@ class OutlierRulesTest {
     "maxEjectedShare, 5, 0.5, 20, 1000, 1.9, 0, 1000, 2000, -0.1, 3",
     "trialCalls, 5, 0.5, 20, 1000, 1.9, 0, 1000, 2000, 0.3, 0",
   })
-  void rejectWhatIsOutOfRange(
+  void rejectsValuesOutOfRange(
       String name,
       int inRow,
       double share,

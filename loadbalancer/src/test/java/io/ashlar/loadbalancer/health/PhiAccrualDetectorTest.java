@@ -15,13 +15,13 @@ class PhiAccrualDetectorTest {
       new PhiAccrualDetector(Duration.ofSeconds(1), Duration.ZERO);
 
   @Test
-  void suspectsNoEndpointItHasNeverHeard() {
+  void phiIsZeroBeforeTheFirstHeartbeat() {
     assertThat(detector.phi(1_000 * SECOND)).isZero();
   }
 
   /** 1.28, 2.33 and 3.09 deviations late: one in ten, in a hundred, in a thousand. */
   @Test
-  void saysHowUnlikelyTheSilenceIs() {
+  void phiReflectsTheProbabilityOfTheSilence() {
     long last = beat(new SplittableRandom(1), 100, 0.2);
 
     assertThat(detector.phi(last + SECOND)).isCloseTo(0.3, within(0.1)); // one in two
@@ -44,7 +44,7 @@ class PhiAccrualDetectorTest {
   }
 
   @Test
-  void isMorePatientWithAnEndpointThatWasAlwaysIrregular() {
+  void irregularHeartbeatsDelaySuspicion() {
     PhiAccrualDetector other = new PhiAccrualDetector(Duration.ofSeconds(1), Duration.ZERO);
     SplittableRandom random = new SplittableRandom(1);
     long last = beat(random, 200, 0.1);
@@ -58,7 +58,7 @@ class PhiAccrualDetectorTest {
   }
 
   @Test
-  void grantsAGrace() {
+  void gracePeriodDelaysSuspicion() {
     PhiAccrualDetector patient =
         new PhiAccrualDetector(Duration.ofSeconds(1), Duration.ofSeconds(3));
     patient.heartbeat(0);

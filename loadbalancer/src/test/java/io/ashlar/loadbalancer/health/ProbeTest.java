@@ -28,7 +28,7 @@ class ProbeTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   @Test
-  void asksForAPath() throws Exception {
+  void httpProbeRequestsTheConfiguredPath() throws Exception {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
@@ -61,7 +61,7 @@ class ProbeTest {
    * connects to the name: then the dead endpoint stays healthy.
    */
   @Test
-  void connectsToTheAddressThatItJudges() throws Exception {
+  void connectsToTheEndpointsOwnAddress() throws Exception {
     HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.createContext("/", exchange -> exchange.sendResponseHeaders(200, -1));
     server.start();
@@ -107,7 +107,7 @@ class ProbeTest {
 
   /** The status is the result. Red if the connection stays open for the body. */
   @Test
-  void hangsUpOnABodyThatNeverEnds() throws Exception {
+  void disconnectsWithoutReadingAnEndlessBody() throws Exception {
     assertThat(isHealthyAfter("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n")).isTrue();
   }
 
@@ -140,7 +140,7 @@ class ProbeTest {
   }
 
   @Test
-  void connects() throws Exception {
+  void tcpProbeOpensAConnection() throws Exception {
     Endpoint endpoint;
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       endpoint = Endpoint.of("a", "127.0.0.1", server.getLocalPort());

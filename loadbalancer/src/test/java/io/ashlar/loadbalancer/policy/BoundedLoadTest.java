@@ -51,7 +51,7 @@ class BoundedLoadTest {
   }
 
   @Test
-  void passesOverAnEndpointThatCannotServe() {
+  void skipsAnUnavailableEndpoint() {
     BoundedLoad bounded = new BoundedLoad(ring, 1.25);
 
     assertThat(bounded.ownerIndex(1, index -> index == 5 ? 1_000 : -1, 1_000)).isEqualTo(5);

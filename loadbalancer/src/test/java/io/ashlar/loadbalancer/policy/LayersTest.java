@@ -27,7 +27,7 @@ class LayersTest {
   /** The shares that Envoy's documentation has for a level with so many healthy hosts. */
   @ParameterizedTest
   @CsvSource({"100, 1", "72, 1", "71, 0.99", "50, 0.70", "25, 0.35", "0, 0"})
-  void goesOnToTheNextPriorityWithWhatTheFirstCannotBear(int healthy, double share) {
+  void excessLoadSpillsOverToTheNextPriority(int healthy, double share) {
     List<Endpoint> endpoints = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       endpoints.add(Endpoint.of("e" + i, "10.0.0.1", i).withPriority(i < 100 ? 0 : 1));

@@ -17,14 +17,14 @@ class LeastConnectionsPolicyTest {
   /** Red without the members' clocks: then a gets everything at 1, and two thirds at 3. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 7, 20})
-  void honoursWeightsHoweverFewCallsThereAre(int atATime) {
+  void honorsWeightsAtLowConcurrency(int atATime) {
     Calls calls = calls(5, 2).together(atATime, 7_000);
 
     assertThat(calls.share("a")).isCloseTo(5 / 7.0, within(0.005));
   }
 
   @Test
-  void sendsLessToAnEndpointThatFinishesLess() {
+  void sendsFewerCallsToASlowerEndpoint() {
     Calls calls = calls(1, 1, 1);
     List<Lease> slow = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
@@ -41,7 +41,7 @@ class LeastConnectionsPolicyTest {
   }
 
   @Test
-  void comparesPartOfManyMembers() {
+  void comparesOnlyASubsetOfALargeFleet() {
     int[] weights = IntStream.generate(() -> 1).limit(26).toArray();
     Calls calls = calls(weights);
 

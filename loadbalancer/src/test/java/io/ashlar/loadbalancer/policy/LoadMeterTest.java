@@ -21,7 +21,7 @@ class LoadMeterTest {
   }
 
   @Test
-  void tellsWhatOneMoreCallMustExpect() {
+  void reportsTheExpectedLatencyOfTheNextCall() {
     serve(100, 10);
     assertThat(meter.report().latencyNanos()).isBetween(9 * MILLI, 11 * MILLI);
 
@@ -34,7 +34,7 @@ class LoadMeterTest {
 
   /** Red when what was measured never fades: an endpoint that was slow would starve. */
   @Test
-  void forgetsThatItWasSlowAndBelievesTheNextCall() {
+  void staleLatencyDecaysAndTheNextSampleReplacesIt() {
     serve(20, 100);
     assertThat(meter.report().latencyNanos()).isBetween(90 * MILLI, 110 * MILLI);
 
@@ -46,7 +46,7 @@ class LoadMeterTest {
   }
 
   @Test
-  void knowsNothingAtFirst() {
+  void reportsNoLoadInitially() {
     assertThat(meter.report()).isEqualTo(new LoadReport(0, 0));
     assertThatThrownBy(() -> new LoadReport(-1, 0)).hasMessageContaining("inFlight=-1");
   }

@@ -171,7 +171,7 @@ class PlacementPolicyTest {
 
   /** Red when calls without a key have one in common: all second attempts go to one endpoint. */
   @Test
-  void spreadsOtherAttemptsWithoutAKey() {
+  void spreadsRetriesWithoutAKey() {
     LoadBalancer balancer = balancer("ring", new EndpointFeed(endpoints(10)));
 
     Set<Endpoint> called = new HashSet<>();

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RandomPolicyTest {
   @ParameterizedTest
   @CsvSource({"1, 1, 1", "5, 3, 2", "98, 1, 1", "1, 1, 2"})
-  void drawsEachAsOftenAsItsWeightSays(int a, int b, int c) {
+  void picksMembersInProportionToTheirWeights(int a, int b, int c) {
     SplittableRandom random = new SplittableRandom(3);
     LoadBalancer balancer =
         LoadBalancer.builder()

@@ -100,7 +100,7 @@ class RoundRobinPolicyTest {
   }
 
   @Test
-  void goesOnWithTheNextWhenAMemberLeaves() {
+  void continuesTheCycleWhenAMemberLeaves() {
     EndpointFeed feed = new EndpointFeed(Picks.endpoints(1, 1, 1, 1));
     LoadBalancer balancer = Picks.balancer("round-robin", feed);
     Picks.word(balancer, 2);
@@ -112,7 +112,7 @@ class RoundRobinPolicyTest {
 
   /** Red when the first cycle begins with its first turn. */
   @Test
-  void doesNotBeginWithTheSameMemberEverywhere() {
+  void balancersStartAtDifferentMembers() {
     StringBuilder first = new StringBuilder();
     for (int client = 0; client < 64; client++) {
       LoadBalancer balancer =
@@ -130,7 +130,7 @@ class RoundRobinPolicyTest {
   void keepsWeightsWhoseCycleWouldBeTooLong() {
     LoadBalancer balancer = Picks.balancer("smooth-weighted-round-robin", 65_521, 32_749, 1);
 
-    String word = Picks.word(balancer, 30 * RoundRobinPolicy.LONGEST);
+    String word = Picks.word(balancer, 30 * RoundRobinPolicy.MAX_CYCLE_LENGTH);
 
     assertThat(word.chars().filter(id -> id == 'a').count() / (double) word.length())
         .isBetween(0.66, 0.67);

@@ -42,7 +42,7 @@ class TwoChoicesPolicyTest {
   }
 
   @Test
-  void drawsByWeight() {
+  void samplesByWeight() {
     Calls calls = calls("two-choices", 6, 3, 1).oneByOne(20_000, Map.of());
 
     assertThat(calls.share("a")).isCloseTo(0.6, within(0.01));
@@ -78,7 +78,7 @@ class TwoChoicesPolicyTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"two-choices", "peak-ewma", "least-connections", "least-response-time", "prequal"})
-  void doesNotTakeAFastFailureForLowLoad(String policy) {
+  void doesNotMistakeFastFailuresForLowLoad(String policy) {
     Calls calls = calls(policy, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
     int failed = 0;
 

@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reloads the configuration of a proxy when its file has changed, and on SIGHUP. No error ends it.
- * Thread-safe.
+ * Reloads the configuration of a proxy when its file has changed, and on SIGHUP. It keeps watching
+ * after any error. Thread-safe.
  *
  * <p>It compares the contents, so it also works where files are replaced through symbolic links, as
- * for a ConfigMap of Kubernetes. A file with an error is parsed again and again, because the error
- * may be a certificate that is still missing.
+ * for a Kubernetes ConfigMap. A file with an error is parsed repeatedly, because the error may be a
+ * certificate that is still missing.
  */
 final class ConfigWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigWatch.class);

@@ -70,8 +70,8 @@ public final class ReverseProxy implements AutoCloseable {
   }
 
   /**
-   * Starts a proxy. It first sends requests to itself for the configured time, so that the requests
-   * of its first clients are fast.
+   * Starts a proxy. It first warms up the JVM by sending requests to itself for the configured
+   * time, so that the requests of its first clients are fast.
    *
    * @param config the configuration
    * @return an open proxy
@@ -147,8 +147,8 @@ public final class ReverseProxy implements AutoCloseable {
    * @param next the new configuration
    * @return the changes, a line for each; empty if there are none
    * @throws ProxyConfigException if the addresses of the listeners, {@code admin}, {@code metrics},
-   *     {@code threads}, {@code transport} or {@code accessLog} differ, which needs a restart; then
-   *     nothing changes
+   *     {@code threads}, {@code transport} or {@code accessLog} differ, which requires a restart.
+   *     The current configuration then stays in effect
    * @throws IllegalStateException if the proxy is closed
    */
   public List<String> reload(ProxyConfig next) {
@@ -216,7 +216,7 @@ public final class ReverseProxy implements AutoCloseable {
 
   /**
    * Stops accepting connections, waits up to {@code drainTimeout} for in-flight requests, and
-   * closes all connections. Does nothing the second time.
+   * closes all connections. Idempotent.
    */
   @Override
   public void close() {

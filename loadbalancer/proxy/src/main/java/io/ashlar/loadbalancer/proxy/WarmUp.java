@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves requests of this process itself, before it accepts clients.
+ * Warms up the JIT compiler with synthetic requests before the proxy accepts clients.
  *
- * <p>A JVM interprets code until it has run some thousand times, and compiles it while it runs. So
+ * <p>A JVM interprets code until it has run a few thousand times, and compiles it while it runs. So
  * the first requests of a new process would take many times longer than later ones. Here, a small
  * client sends them through the real code to a small server, both on the loopback interface. Real
  * clusters, statistics and logs are not involved.

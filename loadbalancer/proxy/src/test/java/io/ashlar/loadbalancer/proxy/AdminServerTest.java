@@ -62,7 +62,7 @@ class AdminServerTest {
 
   /** Red if another site can change the policy in the browser of an administrator. */
   @Test
-  void changesThePolicyForItsOwnPageOnly() throws IOException {
+  void policyChangesRequireASameOriginRequest() throws IOException {
     try (Origin origin = Origin.of(OK);
         ReverseProxy proxy = Proxies.of(origin)) {
       String own = "Host: 127.0.0.1:9900\r\nX-Ashlar-Page: 1\r\n";

@@ -217,7 +217,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void requestsWithOneMeaningArePassedOn() throws IOException {
+  void unambiguousRequestsAreForwarded() throws IOException {
     try (Origin origin = Origin.named("a");
         ReverseProxy proxy = Proxies.start(ONE, origin);
         Client client = new Client(proxy.address())) {
@@ -242,7 +242,7 @@ class EverydayTroubleTest {
         "HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n2 ;a=\"b\"\nok\n0\nX: y\n\n",
         "HTTP/1.1 200 OK\r\nContent-Length: 9\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n"
       })
-  void responsesWithOneMeaningAreNormalized(String response) throws IOException {
+  void unambiguousResponsesAreNormalized(String response) throws IOException {
     try (Origin origin = Origin.of(response);
         ReverseProxy proxy = Proxies.start(ONE, origin)) {
       assertThat(Proxies.get(proxy, "/"))

@@ -140,7 +140,7 @@ class FramingTest {
 
   /** The same bytes one by one. Red if a scan starts too late or forgets a line. */
   @Test
-  void doesNotDependOnPackets() throws IOException {
+  void resultDoesNotDependOnPacketBoundaries() throws IOException {
     String request =
         "\r\nPOST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n0\r\nX: y\r\n\r\n";
     try (Client client = new Client(proxy.address())) {

@@ -112,7 +112,7 @@ class LimitsTest {
   }
 
   @Test
-  void furtherClientsAreRejected() throws IOException {
+  void clientsBeyondTheConnectionLimitAreRejected() throws IOException {
     try (Origin origin = Origin.of(BackEnd.RESPONSE);
         ReverseProxy proxy = Proxies.with("maxClients: 1\n", "", origin);
         Client first = new Client(proxy.address())) {

@@ -42,7 +42,7 @@ class OutliersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"policy: round-robin", "policy: maglev, key: path"})
-  void pageThatIsBrokenEverywhereEjectsNobody(String policy) throws IOException {
+  void pageThatIsBrokenEverywhereEjectsNoServer(String policy) throws IOException {
     UnaryOperator<String> site =
         request -> Origin.response(request.contains("broken") ? 500 : 200, "");
     try (Origin a = Origin.responding(site);
@@ -77,7 +77,7 @@ class OutliersTest {
   }
 
   @Test
-  void oneBrokenQueryEjectsNobody() throws IOException {
+  void oneBrokenQueryEjectsNoServer() throws IOException {
     UnaryOperator<String> site =
         request -> Origin.response(request.contains("broken") ? 500 : 200, "");
     try (Origin a = Origin.responding(site);

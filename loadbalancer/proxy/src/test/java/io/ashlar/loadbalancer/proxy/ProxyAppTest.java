@@ -72,7 +72,7 @@ class ProxyAppTest {
   }
 
   @Test
-  void explainsItself() {
+  void printsUsageErrorsAndTheOptionReference() {
     assertThat(run("--check")).isEqualTo(2);
     assertThat(err.toString()).contains("--check needs --config");
     assertThat(run("--reference")).isZero();

@@ -179,7 +179,7 @@ class ProxyConfigTest {
   }
 
   @Test
-  void rejectsInputThatIsNoConfiguration() {
+  void rejectsInputThatIsNotAConfiguration() {
     assertThatExceptionOfType(ProxyConfigException.class)
         .isThrownBy(() -> ProxyConfig.parse("lb", ""))
         .withMessage("lb: the file is not a map");

@@ -77,7 +77,7 @@ class ReverseProxyTest {
 
   /** Red if the text after a status must be ASCII. */
   @Test
-  void passesOnReasonsInOtherLanguages() throws IOException {
+  void forwardsNonAsciiReasonPhrases() throws IOException {
     String response = "HTTP/1.1 404 N\u00e3o encontrado\r\nContent-Length: 0\r\n\r\n";
     try (Origin origin = Origin.of(response);
         ReverseProxy proxy = Proxies.of(origin);
@@ -88,7 +88,7 @@ class ReverseProxyTest {
 
   /** Red if a header of one connection, or a second spelling of a managed one, is passed on. */
   @Test
-  void removesHeadersOfTheConnection() throws IOException {
+  void removesHopByHopHeaders() throws IOException {
     try (Origin origin =
             Origin.of("HTTP/1.1 200 OK\r\nKeep-Alive: timeout=5\r\nContent-Length: 2\r\n\r\nok");
         ReverseProxy proxy = Proxies.of(origin);
@@ -177,7 +177,7 @@ class ReverseProxyTest {
   }
 
   @Test
-  void endsABodyWithTheConnectionForOldClients() throws IOException {
+  void delimitsTheBodyByClosingForHttp10Clients() throws IOException {
     try (Origin origin =
             Origin.of("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n");
         ReverseProxy proxy = Proxies.of(origin);

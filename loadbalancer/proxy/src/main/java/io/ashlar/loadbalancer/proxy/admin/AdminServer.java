@@ -33,11 +33,11 @@ import java.util.regex.Pattern;
  * Serves the admin page, {@code /metrics}, {@code /health} and {@code /ready} in threads of its
  * own, so that it does not disturb requests. A read-only server has only the last three.
  *
- * <p>A change needs the bearer token, or a client on the loopback interface. Pages of other sites
- * must not cause one in the browser of an administrator. So without the token, the request needs a
- * header that browsers send only to the page's own site, and an address or {@code localhost} as its
- * host. It must not have passed a proxy, because that would connect from the loopback interface for
- * any client.
+ * <p>A change needs the bearer token, or a client on the loopback interface. To prevent cross-site
+ * request forgery and DNS rebinding, a request without the token must have a header that browsers
+ * send only to the same origin, and its host must be an IP address or {@code localhost}. It must
+ * not have passed through a proxy, because a local proxy would connect from the loopback interface
+ * for any client.
  */
 public final class AdminServer implements AutoCloseable {
   private static final String TEXT = "text/plain; charset=utf-8";

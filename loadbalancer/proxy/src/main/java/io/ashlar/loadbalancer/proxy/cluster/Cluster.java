@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named group of servers for the same requests. A reload changes its options in place, so health,
- * statistics and limits stay in effect. Thread-safe.
+ * A named group of servers that can serve the same requests. A reload changes its options in place,
+ * so health, statistics and limits stay in effect. Thread-safe.
  */
 public final class Cluster {
   /** The key in the metadata of backup servers. */

@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the in-flight requests of a cluster. Further ones wait in a bounded queue, and all others
- * are rejected. Requests are also counted without a limit, so a new limit applies to them.
- * Thread-safe.
+ * Limits the in-flight requests of a cluster. Excess requests wait in a bounded queue, and are
+ * rejected when it is full. Requests are counted even when there is no limit, so that a limit added
+ * by a reload includes them. Thread-safe.
  */
 public final class RequestLimit {
   /** When a request is served. */

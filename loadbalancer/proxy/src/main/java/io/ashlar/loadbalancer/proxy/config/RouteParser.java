@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Parses routes. A route either works as it reads, or it is rejected. */
+/** Parses routes, and rejects any route that would not behave as written. */
 final class RouteParser {
   private static final List<String> ACTIONS = List.of("cluster", "clusters", "redirect", "respond");
   private static final List<String> FORWARDING =

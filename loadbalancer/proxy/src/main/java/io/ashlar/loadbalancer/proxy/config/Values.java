@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 
 /** Parsers for the values of options. Each error names the value and the accepted forms. */
 final class Values {
-  /** Stands for a time-out of {@code none}. Deadlines can add it without an overflow. */
+  /** Stands for a timeout of {@code none}. Deadlines can add it without an overflow. */
   static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
 
   static final String NONE = "none";

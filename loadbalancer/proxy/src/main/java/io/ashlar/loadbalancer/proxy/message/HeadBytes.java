@@ -3,9 +3,9 @@ package io.ashlar.loadbalancer.proxy.message;
 import java.util.Arrays;
 
 /**
- * Collects the bytes of a head. Many short strings are written to an array much faster than to a
- * direct buffer. All connections of an event loop share one object, because a head is written and
- * copied in one go.
+ * Collects the bytes of a message head (the start line and headers). Many short strings are written
+ * to an array much faster than to a direct buffer. All connections of an event loop share one
+ * object, because a head is written and copied in one go.
  */
 public final class HeadBytes {
   private byte[] bytes = new byte[1024];

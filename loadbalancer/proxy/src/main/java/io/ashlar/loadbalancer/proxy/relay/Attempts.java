@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * Sends one request to the servers of a cluster, and reports each outcome for their health.
  *
  * <p>Every send passes {@link #send} and is counted. A retry is safe if the server has certainly
- * not processed the request, or if the method is idempotent. A safe retry is made while the route's
- * {@code retries} last. One more is allowed when a pooled connection turns out to have ended,
- * because that is no failure of the server. So a request is sent at most {@code retries + 2} times,
- * whatever the servers do.
+ * not processed the request, or if the method is idempotent. A safe retry is made until the route's
+ * {@code retries} are used up. One more is allowed when a pooled connection turns out to have
+ * ended, because that is not a server failure. So a request is sent at most {@code retries + 2}
+ * times, whatever the servers do.
  */
 final class Attempts {
   private final ProxyLoop loop;

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.StringJoiner;
 import java.util.random.RandomGenerator;
 
-/** The treatment of a request that has matched a route. */
+/** The action to take for a request that matches a route. */
 public sealed interface Action {
   /**
    * Forwards the request to one of several clusters.

@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
  * A rule for requests. Immutable.
  *
  * @param match the requests to which it applies
- * @param action their treatment
+ * @param action what to do with them
  * @param stripPrefix whether the matched prefix is removed from the path
  * @param rewriteHost the {@code Host} for servers; null for the client's
  * @param requestHeaders changes of requests
  * @param responseHeaders changes of responses, including those of the proxy itself
  * @param timeoutNanos the maximum pause within a request or response
- * @param responseTimeoutNanos the maximum wait for the head of a response; 0 for that of the
- *     cluster
+ * @param responseTimeoutNanos the maximum wait for the head of a response; 0 for the cluster's
+ *     timeout
  * @param retries the maximum number of attempts after the first one
  * @param maxBodyBytes the maximum length of a request's body
  * @param addresses the clients that may use the route

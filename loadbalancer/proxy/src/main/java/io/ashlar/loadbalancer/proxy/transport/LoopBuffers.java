@@ -10,9 +10,9 @@ import io.netty.util.UncheckedBooleanSupplier;
 import java.nio.ByteBuffer;
 
 /**
- * The memory that all connections of an event loop use in turn. A usual message is read, examined
- * and written within one event, and then its buffers are free again. So only messages that wait for
- * their rest, or for a slow receiver, need buffers of their own.
+ * The memory that all connections of an event loop use in turn. A typical message is read, examined
+ * and written within one event, and then its buffers are free again. So only incomplete messages
+ * and those that wait for a slow receiver need buffers of their own.
  *
  * <p>The number of references shows whether a buffer is free: the loop holds one, and each user
  * another one. Confined to the event loop.

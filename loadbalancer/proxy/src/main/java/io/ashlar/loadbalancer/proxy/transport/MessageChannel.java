@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Writes messages to one side. Errors reach the handler of the channel, which closes it.
  *
  * <p>Heads and small parts of bodies are gathered in one buffer until the next {@link #flush}, so a
- * usual message needs one buffer and one system call. Large parts are passed on without a copy.
+ * typical message needs one buffer and one system call. Large parts are passed on without a copy.
  */
 public final class MessageChannel {
   private static final Logger LOG = LoggerFactory.getLogger(MessageChannel.class);

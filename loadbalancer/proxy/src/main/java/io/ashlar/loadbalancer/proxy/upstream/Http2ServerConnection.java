@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * An HTTP/2 connection to a server, which the requests of many clients share. No client may cause
  * its loss, so it obeys the server's settings and its {@link ServerTolerance}.
  *
- * <p>A connection can also die silently, for example when a firewall forgets it. It is in doubt if
- * a request is given up and nothing at all has arrived since that request was sent. It then gets a
- * ping, and no further requests until something arrives.
+ * <p>A connection can also die silently, for example when a firewall forgets it. It becomes suspect
+ * if a request is abandoned and nothing at all has arrived since that request was sent. It then
+ * gets a ping, and no further requests until something arrives.
  */
 final class Http2ServerConnection extends Http2Link {
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * request is on its way, and the proxy cannot know whether the server has read it. A GET request is
  * then sent again, but a POST request would fail. So a POST request gets a new connection, unless
  * the server has kept another one open for clearly longer than the latest one has been idle. This
- * rule needs no option for the time-out of the server. It also holds for servers that close each
+ * rule needs no option for the timeout of the server. It also holds for servers that close each
  * connection after its response without an announcement. It cannot foresee that a server is
  * stopped.
  *

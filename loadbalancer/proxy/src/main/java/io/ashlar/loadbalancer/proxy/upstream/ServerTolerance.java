@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much a server tolerates on one HTTP/2 connection before it takes the proxy for an attacker.
- * Servers do not announce these limits, and they close the whole connection when one is exceeded,
- * with the requests of all clients on it. So the proxy stays below the defaults of common servers.
- * Confined to the event loop.
+ * Tracks how much a server tolerates on one HTTP/2 connection before it treats the proxy as an
+ * attacker. Servers do not announce these limits, and they close the whole connection when one is
+ * exceeded, with the requests of all clients on it. So the proxy stays below the defaults of common
+ * servers. Confined to the event loop.
  */
 final class ServerTolerance {
   /** nginx announces no limit for headers, but closes the connection if one field is larger. */

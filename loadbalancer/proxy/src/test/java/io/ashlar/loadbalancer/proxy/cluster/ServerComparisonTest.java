@@ -31,7 +31,7 @@ class ServerComparisonTest {
   }
 
   @Test
-  void pageThatHasNeverWorkedIsNoOutage() throws MalformedMessageException {
+  void pageThatHasNeverWorkedIsNotAnOutage() throws MalformedMessageException {
     comparison.recordSuccess("a", post("/"), now);
 
     for (int second = 0; second < 60; second++) {
