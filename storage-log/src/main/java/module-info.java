@@ -1,8 +1,8 @@
 /**
  * A write-ahead log: records that survive a kill of the process and a power loss.
  *
- * <p>The public API is {@link io.ashlar.storage.log}. The other packages are what the storage
- * engines of Ashlar share, and are exported to them alone.
+ * <p>The public API is {@link io.ashlar.storage.log}. The other packages contain code that Ashlar's
+ * storage engines share, and are exported only to those engines.
  */
 module io.ashlar.storage.log {
   requires static org.jspecify;

@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * pointer leads to another place in memory. Here a node holds dozens of keys next to each other. A
  * tree of a million entries has only three or four levels, adjacent entries are adjacent in memory,
  * and an entry costs little more than its two references. The implementation is explained in the
- * following classes: {@code CountedTree} (how nodes are split, filled up and merged), {@code
- * KeyOrder} (how a key is found in a node), {@code Slots} (how little space is unused).
+ * following classes: {@code CountedTree} (how nodes are split, rebalanced and merged), {@code
+ * KeyOrder} (how a key is found in a node), {@code Slots} (how node arrays grow without wasting
+ * memory).
  *
  * <p><b>Beyond {@code NavigableMap}</b>: {@link #rank}, {@link #select}, {@link #countRange} and
  * the {@code size()} of any view take O(log n) time. {@link #deleteRange}, and {@code clear()} on a
@@ -49,9 +50,9 @@ import org.jspecify.annotations.Nullable;
  * rely on it.
  *
  * <p>The order of the keys must be consistent with {@code equals} for the map to comply with the
- * {@link Map} interface. Otherwise the order decides. If the comparator throws an exception, the
- * map is unchanged. A separator in an inner node may prevent a removed key from being
- * garbage-collected, at most one per leaf.
+ * {@link Map} interface. The map itself treats two keys as equal whenever they compare as equal. If
+ * the comparator throws an exception, the map is unchanged. A separator in an inner node may
+ * prevent a removed key from being garbage-collected, at most one per leaf.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -567,8 +568,9 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
   // Inspection
 
   /**
-   * Checks all invariants of the tree, in O(n). For tests. The map itself never violates them, but
-   * a key that changes while it is in the map, or an inconsistent comparator, can.
+   * Checks all invariants of the tree, in O(n). This method is intended for tests. The map itself
+   * never violates them, but a key that changes while it is in the map, or an inconsistent
+   * comparator, can.
    *
    * @throws IllegalStateException if an invariant is violated. The message names it
    */

@@ -8,8 +8,9 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link BPlusTreeMap} with custom properties. The defaults suit maps of any size. The
- * properties exist to reduce memory, to adapt to unusual loads, and to examine small trees.
+ * Builds a {@link BPlusTreeMap} with custom properties. The defaults suit maps of any size. Change
+ * them to save memory, to tune the map for an unusual workload, or to study a tree with small
+ * nodes.
  */
 public final class BPlusTreeMapBuilder {
   private static final int LARGEST = 4_096;
@@ -72,7 +73,7 @@ public final class BPlusTreeMapBuilder {
   }
 
   /**
-   * Makes a full node first pass items to a neighbour, and splits two full neighbours into three
+   * Makes a full node first pass items to a neighbor, and splits two full neighbors into three
    * nodes (a B*-tree). With keys in random order, nodes are then about 81 % full instead of 69 %,
    * but insertions are somewhat slower.
    *

@@ -40,7 +40,7 @@ public final class BTreeMetrics implements MeterBinder {
    * tags.
    *
    * @param store the store to measure
-   * @param tags further tags of all meters
+   * @param tags additional tags for every meter
    */
   public BTreeMetrics(BTreeStore store, Iterable<Tag> tags) {
     this.store = store;

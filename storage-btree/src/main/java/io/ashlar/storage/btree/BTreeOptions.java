@@ -42,12 +42,12 @@ public final class BTreeOptions {
     return new BTreeOptionsBuilder();
   }
 
-  /** {@return the name in meters} */
+  /** {@return the store's name, which is the value of the {@code name} tag in its metrics} */
   public String name() {
     return name;
   }
 
-  /** {@return the limit for all pages in memory} */
+  /** {@return the memory limit for clean and dirty pages together, in bytes} */
   public long memoryBytes() {
     return memoryBytes;
   }
@@ -62,12 +62,12 @@ public final class BTreeOptions {
     return durability;
   }
 
-  /** {@return the length of the log that causes a checkpoint} */
+  /** {@return the log size that triggers a checkpoint, in bytes} */
   public long logBytes() {
     return logBytes;
   }
 
-  /** {@return the limit for the writes of a transaction} */
+  /** {@return the maximum total size of a transaction's writes, in bytes} */
   public long maxTransactionBytes() {
     return maxTransactionBytes;
   }
@@ -87,12 +87,12 @@ public final class BTreeOptions {
     return createIfMissing;
   }
 
-  /** {@return whether the store changes no file} */
+  /** {@return whether the store is opened read-only} */
   public boolean readOnly() {
     return readOnly;
   }
 
-  /** {@return the executor of checkpoints} */
+  /** {@return the executor that runs checkpoints} */
   public Executor executor() {
     return executor;
   }

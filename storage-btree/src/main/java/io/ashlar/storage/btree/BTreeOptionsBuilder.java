@@ -26,7 +26,8 @@ public final class BTreeOptionsBuilder {
   BTreeOptionsBuilder() {}
 
   /**
-   * Sets the name in meters. The default is {@code btree}.
+   * Sets the store's name, which is the value of the {@code name} tag in its metrics. The default
+   * is {@code btree}.
    *
    * @param value not blank
    * @return this builder
@@ -38,8 +39,8 @@ public final class BTreeOptionsBuilder {
   }
 
   /**
-   * Sets the limit for all pages on the heap, clean and dirty. The default is 64 MiB. The writes of
-   * open transactions are not included.
+   * Sets the memory limit for all pages on the heap, clean and dirty. The default is 64 MiB. The
+   * writes of open transactions are not included.
    *
    * @param value at least 16 KiB
    * @return this builder
@@ -52,7 +53,8 @@ public final class BTreeOptionsBuilder {
 
   /**
    * Sets the page size of a new store; an existing store keeps its own. The default is 4 KiB. A key
-   * can take a quarter of a page, and an entry above half a page gets overflow pages.
+   * can take up to a quarter of a page. If an entry is larger than half a page, its value is stored
+   * in overflow pages.
    *
    * @param value a power of two from 256 to 32,768
    * @return this builder
@@ -81,8 +83,8 @@ public final class BTreeOptionsBuilder {
   }
 
   /**
-   * Sets the length of the log that causes a checkpoint, and so bounds the time of a recovery. The
-   * default is 32 MiB. The log usually takes twice that on the disk, and more while checkpoints
+   * Sets the log size that triggers a checkpoint. A smaller log shortens recovery after a crash.
+   * The default is 32 MiB. The log usually takes twice that on the disk, and more while checkpoints
    * fall behind.
    *
    * @param value at least 1
@@ -95,8 +97,9 @@ public final class BTreeOptionsBuilder {
   }
 
   /**
-   * Sets the limit for a transaction's writes, which are on the heap until it commits. Each counts
-   * with its key, its value and about 100 bytes. The default is 16 MiB.
+   * Sets the maximum total size of a transaction's writes, which are on the heap until it commits.
+   * Each write is counted as the size of its key and value plus about 100 bytes of overhead. The
+   * default is 16 MiB.
    *
    * @param value from 1 KiB to 1 GiB
    * @return this builder
@@ -113,8 +116,9 @@ public final class BTreeOptionsBuilder {
 
   /**
    * Sets the disk space that only deletions and compaction may use. Even a deletion appends to the
-   * log and copies pages, so this is the way out of a full disk. One such transaction can change
-   * about as many pages as fit into the reserve. The default is 4 MiB.
+   * log and copies pages, so without a reserve the store could not free space on a full disk. A
+   * deleting transaction can change about as many pages as fit into the reserve. The default is 4
+   * MiB.
    *
    * @param value from 0 to 1 GiB
    * @return this builder
@@ -127,7 +131,7 @@ public final class BTreeOptionsBuilder {
 
   /**
    * Sets how long a commit waits for the commit lock before it fails. Long waits are caused by a
-   * transaction that runs alone, or by a slow disk. The default is 30 seconds.
+   * transaction that runs exclusively, or by a slow disk. The default is 30 seconds.
    *
    * @param value positive
    * @return this builder
@@ -164,10 +168,11 @@ public final class BTreeOptionsBuilder {
   }
 
   /**
-   * Sets where checkpoints run. By default, each one runs on a daemon thread that ends with it.
+   * Sets the executor that runs checkpoints. By default, each checkpoint starts its own daemon
+   * thread.
    *
-   * @param value is never shut down by the store. With {@code Runnable::run}, committers take the
-   *     checkpoints, which makes tests deterministic
+   * @param value the executor, which the store never shuts down. With {@code Runnable::run},
+   *     checkpoints run on the committing thread, which makes tests deterministic
    * @return this builder
    */
   public BTreeOptionsBuilder executor(Executor value) {

@@ -4,23 +4,23 @@ package io.ashlar.storage.btree;
  * The statistics of a store. Counts begin when it is opened, unless noted. While other threads use
  * the store, the values are not from exactly the same moment.
  *
- * @param commits committed transactions that wrote
+ * @param commits committed transactions with at least one write
  * @param conflicts transactions that failed validation
- * @param exclusiveRuns transactions that ran alone after three conflicts, and calls of {@link
+ * @param exclusiveRuns transactions that ran exclusively after three conflicts, and calls of {@link
  *     BTreeStore#runExclusively}
  * @param checkpoints checkpoints since the store was created
- * @param recoveredCommits commits that opening has replayed from the log
+ * @param recoveredCommits commits that were replayed from the log when the store was opened
  * @param openReaders open snapshots and transactions. If this grows steadily, some are not closed
  * @param cleanBytes memory of the pages that are also in the file
  * @param dirtyBytes memory of the pages that the next checkpoint writes
  * @param fileBytes the size of the data file
- * @param freeBytes the part of it that can be reused
- * @param oldVersionBytes replaced pages that open readers or the last checkpoint still reach
- * @param logBytes the commits since the last checkpoint
+ * @param freeBytes the part of the data file that can be reused
+ * @param oldVersionBytes the size of replaced pages that open readers or the last checkpoint still
+ *     reference
+ * @param logBytes the size of the log records written since the last checkpoint
  * @param pagesRead pages read from the file, mostly cache misses
  * @param pagesWritten pages written to the file
- * @param writable false if the store is read-only, by its options or after a failure, and after
- *     closing
+ * @param writable false if the store was opened read-only, has failed, or is closed
  */
 public record BTreeStats(
     long commits,

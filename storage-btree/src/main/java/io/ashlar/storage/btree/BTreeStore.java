@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Readers take no locks. Writers run concurrently, and are validated when they commit. A commit
  * is visible only when it is as durable as requested. Interrupts do not affect the store, and the
- * flag stays set. I/O errors are thrown as a {@link StorageException}, and corruption as a {@link
- * CorruptionException}. A closed store throws an {@link IllegalStateException}.
+ * thread's interrupt status is preserved. I/O errors are thrown as a {@link StorageException}, and
+ * corruption as a {@link CorruptionException}. A closed store throws an {@link
+ * IllegalStateException}.
  */
 public final class BTreeStore implements AutoCloseable {
   private static final int OPTIMISTIC_ATTEMPTS = 3;
@@ -106,7 +107,7 @@ public final class BTreeStore implements AutoCloseable {
   /**
    * Runs a serializable transaction, as {@link #updateAndGet(Isolation, Function)} does.
    *
-   * @param transaction <b>may run up to four times</b>
+   * @param transaction the body of the transaction, which <b>may run up to four times</b>
    */
   public void update(Consumer<Transaction> transaction) {
     update(Isolation.SERIALIZABLE, transaction);
@@ -116,7 +117,7 @@ public final class BTreeStore implements AutoCloseable {
    * Runs a transaction, as {@link #updateAndGet(Isolation, Function)} does.
    *
    * @param isolation the isolation level
-   * @param transaction <b>may run up to four times</b>
+   * @param transaction the body of the transaction, which <b>may run up to four times</b>
    */
   public void update(Isolation isolation, Consumer<Transaction> transaction) {
     Boolean unused =
@@ -131,9 +132,9 @@ public final class BTreeStore implements AutoCloseable {
   /**
    * Runs a serializable transaction, as {@link #updateAndGet(Isolation, Function)} does.
    *
-   * @param transaction <b>may run up to four times</b>
+   * @param transaction the body of the transaction, which <b>may run up to four times</b>
    * @param <R> the type of the result
-   * @return the result of the run that has committed
+   * @return the result of the attempt that committed
    */
   public <R extends @Nullable Object> R updateAndGet(Function<Transaction, R> transaction) {
     return updateAndGet(Isolation.SERIALIZABLE, transaction);
@@ -143,14 +144,15 @@ public final class BTreeStore implements AutoCloseable {
    * Runs a function in a transaction, and commits it. If the function throws, the transaction is
    * rolled back, and the exception is rethrown.
    *
-   * <p><b>After a conflict the function runs again, so it must have no other effects</b>, such as
-   * sending mail. After three conflicts it runs alone: other commits wait for it, and it cannot
-   * conflict. So it must not wait for another writer.
+   * <p><b>After a conflict the function runs again, so it must have no side effects outside the
+   * transaction</b>, such as sending mail. After three conflicts it runs exclusively: other commits
+   * wait for it, so it cannot conflict again. The function must therefore never wait for another
+   * writer.
    *
    * @param isolation the isolation level
-   * @param transaction reads and writes
+   * @param transaction the body of the transaction
    * @param <R> the type of the result
-   * @return the result of the run that has committed
+   * @return the result of the attempt that committed
    * @throws IllegalStateException if this thread is already inside an update of this store
    * @throws StorageException as {@link Transaction#commit} does
    */
@@ -236,7 +238,8 @@ public final class BTreeStore implements AutoCloseable {
   /**
    * Runs a function once on a snapshot.
    *
-   * @param reads must not return a tree, a cursor or a lazy iteration
+   * @param reads the function to run. It must not return a tree, a cursor or a lazy iterable,
+   *     because the snapshot is closed when the function returns
    * @param <R> the type of the result
    * @return the function's result
    * @throws IllegalStateException if this thread is inside an update of this store
@@ -259,7 +262,7 @@ public final class BTreeStore implements AutoCloseable {
   }
 
   /**
-   * Writes all commits to the data file, and frees the log. The store also does this by itself.
+   * Writes all commits to the data file, and frees the log. The store also does this automatically.
    * Afterwards, all commits survive a power loss.
    */
   public void checkpoint() {
@@ -268,15 +271,15 @@ public final class BTreeStore implements AutoCloseable {
 
   /**
    * Shrinks the data file, while reads and commits continue. It reads all leaves, and works on a
-   * full disk. Pages that open snapshots reach cannot be freed, so close those first.
+   * full disk. Pages that open snapshots reference cannot be freed, so close snapshots first.
    */
   public void compact() {
     engine.compact();
   }
 
   /**
-   * Writes a snapshot as a store of its own, while reads and commits continue. To restore it, open
-   * that directory, or replace the whole directory of this store with it.
+   * Copies a consistent snapshot into a new, independent store, while reads and commits continue.
+   * To restore it, open that directory, or replace the whole directory of this store with it.
    *
    * @param target a directory without a store, which is created if necessary
    * @return the version that the backup contains
@@ -292,13 +295,13 @@ public final class BTreeStore implements AutoCloseable {
    * that was opened read-only verifies its last checkpoint instead.
    *
    * @return the numbers of entries and pages
-   * @throws CorruptionException at the first finding
+   * @throws CorruptionException as soon as an inconsistency is found
    */
   public CheckReport check() {
     return engine.check();
   }
 
-  /** {@return the name in meters} */
+  /** {@return the store's name, which is the value of the {@code name} tag in its metrics} */
   public String name() {
     return engine.options().name();
   }
@@ -314,8 +317,8 @@ public final class BTreeStore implements AutoCloseable {
 
   /**
    * Takes a checkpoint, and closes the files. Open transactions are rolled back. Reads in progress
-   * either complete or throw an {@link IllegalStateException}. If the checkpoint fails, that is
-   * logged, and the next opening replays the log. Idempotent.
+   * either complete or throw an {@link IllegalStateException}. If the checkpoint fails, the failure
+   * is logged, and the store recovers from its write-ahead log when it is next opened. Idempotent.
    *
    * @throws StorageException if a commit has not ended within {@link BTreeOptionsBuilder#maxWait}.
    *     The store stays open

@@ -1,13 +1,14 @@
 package io.ashlar.storage.btree;
 
 /**
- * The result of {@link BTreeStore#check}. Each page of the file is of exactly one of four kinds.
+ * The result of {@link BTreeStore#check}. Each page of the file is included in exactly one of the
+ * four page counts.
  *
  * @param entries the entries of all trees
  * @param height the levels of the B+tree, at least 1
  * @param treePages leaves, inner pages and overflow pages
  * @param metadataPages the meta pages and the space map
- * @param snapshotPages pages that only open snapshots and transactions reach
+ * @param snapshotPages pages that only open snapshots and transactions reference
  * @param freePages pages that can be reused
  */
 public record CheckReport(

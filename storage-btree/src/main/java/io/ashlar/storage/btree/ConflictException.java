@@ -13,7 +13,7 @@ public final class ConflictException extends StorageException {
   /**
    * Creates an exception.
    *
-   * @param message the tree and the key
+   * @param message a message that names the tree and the conflicting key
    */
   public ConflictException(String message) {
     super(message, null);

@@ -44,7 +44,7 @@ public final class Cursor<K, V> {
   /**
    * Moves to the first entry at or above a key.
    *
-   * @param key any key, also outside the range
+   * @param key the key to search for, which may be outside the cursor's range
    */
   public void seek(K key) {
     byte[] stored = tree.stored(key);
@@ -54,7 +54,7 @@ public final class Cursor<K, V> {
   /**
    * Moves to the last entry at or below a key.
    *
-   * @param key any key, also outside the range
+   * @param key the key to search for, which may be outside the cursor's range
    */
   public void seekForPrev(K key) {
     byte[] above = Keys.successor(tree.stored(key));

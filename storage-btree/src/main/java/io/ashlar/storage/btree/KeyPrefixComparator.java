@@ -17,8 +17,8 @@ public interface KeyPrefixComparator<K> extends Comparator<K> {
   /**
    * {@return the prefix of a key}
    *
-   * <p>Heads are compared as signed numbers and must not contradict the order: if {@code compare(a,
-   * b) <= 0} then {@code prefix(a) <= prefix(b)}. The prefix of a key must never change.
+   * <p>Prefixes are compared as signed numbers and must not contradict the order: if {@code
+   * compare(a, b) <= 0} then {@code prefix(a) <= prefix(b)}. The prefix of a key must never change.
    *
    * @param key a key that the comparator supports
    */
@@ -34,8 +34,8 @@ public interface KeyPrefixComparator<K> extends Comparator<K> {
   }
 
   /**
-   * Returns a comparator that orders byte arrays by their unsigned bytes, with a prefix before its
-   * extensions.
+   * Returns a comparator that orders byte arrays lexicographically as unsigned bytes. If one array
+   * is a prefix of another, the shorter one comes first.
    *
    * @return the comparator. Arrays must not be modified while they are keys
    */

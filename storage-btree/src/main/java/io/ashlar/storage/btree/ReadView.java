@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the named trees of a store: a {@link Snapshot} or a {@link Transaction}. A tree exists
- * while it has entries, so it needs no creation. After the view or its store is closed, its trees
- * and cursors throw an {@link IllegalStateException}.
+ * Provides read access to the named trees of a store. A view is either a {@link Snapshot} or a
+ * {@link Transaction}. A tree exists while it has entries, so you do not have to create it. After
+ * the view or its store is closed, its trees and cursors throw an {@link IllegalStateException}.
  */
 public abstract sealed class ReadView implements AutoCloseable permits Snapshot, Transaction {
   final ReadState state;
@@ -56,7 +56,8 @@ public abstract sealed class ReadView implements AutoCloseable permits Snapshot,
   }
 
   /**
-   * {@return the number of the last commit that this view has seen} Later commits have higher ones.
+   * {@return the number of the last commit that is visible to this view} Later commits have higher
+   * numbers.
    */
   public final long version() {
     return state.version();

@@ -5,9 +5,9 @@ import io.ashlar.storage.btree.mvcc.SnapshotState;
 import io.ashlar.storage.log.StorageCodec;
 
 /**
- * All trees of a store as one commit has left them. A snapshot never waits for writers, delays
- * none, and never conflicts. While it is open, the store keeps at most one old version of each page
- * for it. Thread-safe, except for its cursors.
+ * A consistent, read-only view of all trees as of one commit. A snapshot never waits for writers,
+ * never blocks them, and never conflicts. While it is open, the store keeps at most one old version
+ * of each page for it. Thread-safe, except for its cursors.
  */
 public final class Snapshot extends ReadView {
   Snapshot(Engine engine) {

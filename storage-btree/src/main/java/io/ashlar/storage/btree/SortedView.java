@@ -19,8 +19,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the operations of a sorted map, or of a part of one, that can be derived from
- * neighbour searches and iteration. It has no state, so the views that it returns are live.
+ * Implements the operations of a sorted map, or of a part of one, that can be derived from neighbor
+ * searches and iteration. It has no state, so the views that it returns are live.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values

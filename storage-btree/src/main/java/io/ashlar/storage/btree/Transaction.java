@@ -8,11 +8,11 @@ import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
 
 /**
- * Reads and writes over several trees that commit atomically. A transaction sees its own writes,
- * and others see them after its commit. It takes no locks. Not thread-safe, but not bound to a
- * thread.
+ * A group of reads and writes, on any number of trees, that commits atomically. A transaction sees
+ * its own writes, and others see them after its commit. It takes no locks. A transaction is not
+ * thread-safe, but it can be handed from one thread to another.
  *
- * <p>After a write was rejected as too large, the transaction cannot commit.
+ * <p>Once a write has been rejected as too large, the transaction cannot commit.
  */
 public final class Transaction extends ReadView {
   private final TransactionState transaction;
@@ -46,13 +46,17 @@ public final class Transaction extends ReadView {
   }
 
   /**
-   * Commits and ends a transaction from {@link BTreeStore#begin}. One without writes never fails.
+   * Commits and ends a transaction from {@link BTreeStore#begin}. A transaction without writes
+   * never conflicts.
    *
-   * @return the version with the writes, or the version that was read if there are none
+   * @return the version that this commit created, or the snapshot's version if the transaction
+   *     wrote nothing
    * @throws ConflictException if the validation fails
    * @throws StorageException if the commit cannot be written. After a failed fsync, or a crash
-   *     right after a failed write, it may still be there when the store is opened again
-   * @throws IllegalStateException if the transaction has ended, or inside {@link BTreeStore#update}
+   *     right after a failed write, the commit may nevertheless be recovered when the store is
+   *     opened again
+   * @throws IllegalStateException if the transaction has ended, or if this method is called inside
+   *     {@link BTreeStore#update}
    */
   public long commit() {
     beforeCommit.run();

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A named tree within a {@link Transaction}. Arrays are copied, so the caller can reuse them.
  *
- * <p>A write throws an {@link IllegalArgumentException} if the key, the tree's name and one byte
- * exceed a quarter of {@link BTreeOptionsBuilder#pageBytes}, or if the transaction exceeds {@link
- * BTreeOptionsBuilder#maxTransactionBytes}.
+ * <p>A write throws an {@link IllegalArgumentException} if the combined length of the key and the
+ * tree name, plus one byte, exceeds a quarter of {@link BTreeOptionsBuilder#pageBytes}, or if the
+ * transaction exceeds {@link BTreeOptionsBuilder#maxTransactionBytes}.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -44,20 +44,21 @@ public final class Tree<K, V> extends TreeReader<K, V> {
   }
 
   /**
-   * Deletes a range, as one small write however many entries it has. {@code deleteRange(null,
-   * null)} drops the tree.
+   * Deletes all entries in a range. This counts as one small write, regardless of the number of
+   * entries. {@code deleteRange(null, null)} drops the tree.
    *
-   * @param from the first key, or null
-   * @param to the key after the range, or null
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
    */
   public void deleteRange(@Nullable K from, @Nullable K to) {
     transaction.delete(range(from, to));
   }
 
   /**
-   * Returns the value of a key, and makes a commit with writes conflict if that value has changed
-   * by then. This is {@code SELECT ... FOR UPDATE} without waiting, for levels below {@link
-   * Isolation#SERIALIZABLE}.
+   * Returns the value of a key, and validates this read at commit time. If another transaction has
+   * changed the value by then, the commit fails with a conflict, unless this transaction wrote
+   * nothing. This is a non-blocking counterpart of {@code SELECT ... FOR UPDATE}. It is not needed
+   * at {@link Isolation#SERIALIZABLE}, which validates every read.
    *
    * @param key the key
    * @return the value, or null if there is none
@@ -67,11 +68,12 @@ public final class Tree<K, V> extends TreeReader<K, V> {
   }
 
   /**
-   * Counts the entries of a range, and makes a commit with writes conflict if that number has
-   * changed by then. Constraints use this to hold at every isolation level.
+   * Counts the entries in a range, and validates the count at commit time. If another transaction
+   * has changed the count by then, the commit fails with a conflict, unless this transaction wrote
+   * nothing. Tables use this method to enforce constraints at every isolation level.
    *
-   * @param from the first key, or null
-   * @param to the key after the range, or null
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
    * @return the exact number
    */
   public long countRangeForUpdate(@Nullable K from, @Nullable K to) {

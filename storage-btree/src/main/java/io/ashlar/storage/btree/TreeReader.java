@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * ReadView} is closed. Keys and values are never null, and can be empty. Returned arrays are
  * copies.
  *
- * <p>A range is from a key, inclusive, to another, exclusive. A null bound is open, and a range
- * whose bounds are reversed is empty. A read throws a {@link CorruptionException} rather than
- * return bytes that were not written.
+ * <p>A range includes its lower bound and excludes its upper bound. A null bound leaves that side
+ * unbounded, and a range whose bounds are reversed is empty. A read throws a {@link
+ * CorruptionException} rather than return corrupted data.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -76,10 +76,11 @@ public sealed class TreeReader<K, V> permits Tree {
   }
 
   /**
-   * Counts the entries of a range in O(log n), plus that much for each own write in the range.
+   * Counts the entries in a range. This takes O(log n) time, plus O(log n) for each uncommitted
+   * write that this transaction has made in the range.
    *
-   * @param from the first key, or null
-   * @param to the key after the range, or null
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
    * @return the exact number
    */
   public final long countRange(@Nullable K from, @Nullable K to) {
@@ -90,8 +91,8 @@ public sealed class TreeReader<K, V> permits Tree {
    * Counts the committed entries of a range, for a query planner. Unlike {@link #countRange}, this
    * ignores the transaction's own writes, and never causes a conflict.
    *
-   * @param from the first key, or null
-   * @param to the key after the range, or null
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
    * @return the number
    */
   public final long estimate(@Nullable K from, @Nullable K to) {
@@ -99,11 +100,11 @@ public sealed class TreeReader<K, V> permits Tree {
   }
 
   /**
-   * Returns a cursor over a range, without a position.
+   * Returns a cursor over a range. Call one of its seek methods before reading from it.
    *
-   * @param from the first key, or null
-   * @param to the key after the range, or null
-   * @return the cursor, which needs no closing
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
+   * @return the cursor, which does not have to be closed
    */
   public final Cursor<K, V> cursor(@Nullable K from, @Nullable K to) {
     return new Cursor<>(this, range(from, to));
@@ -112,8 +113,8 @@ public sealed class TreeReader<K, V> permits Tree {
   /**
    * {@return the entries of a range in ascending order} They are read as the iteration proceeds.
    *
-   * @param from the first key, or null
-   * @param to the key after the range, or null
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
    */
   public final Iterable<Map.Entry<K, V>> entries(@Nullable K from, @Nullable K to) {
     KeyRange range = range(from, to);

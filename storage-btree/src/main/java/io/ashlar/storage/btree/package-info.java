@@ -9,7 +9,7 @@
  *
  * <p>The map is explained in the internal classes: {@code CountedTree} (how nodes split, borrow and
  * merge), {@code InnerNode} (how separators move), {@code KeyOrder} (how a key is found in a node)
- * and {@code Slots} (how little space is unused). They are based on
+ * and {@code Slots} (how node arrays grow without wasting memory). They are based on
  *
  * <ul>
  *   <li>R. Bayer, E. McCreight: Organization and Maintenance of Large Ordered Indexes, 1972: the

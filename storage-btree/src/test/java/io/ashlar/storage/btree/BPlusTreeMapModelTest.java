@@ -28,7 +28,7 @@ class BPlusTreeMapModelTest {
     "3, true", "4, true", "5, true", "7, true", "64, true", "256, true",
     "3, false", "4, false", "5, false", "7, false", "64, false", "256, false"
   })
-  void agreesWithTreeMapAndStaysSound(int order, boolean prefixes) {
+  void agreesWithTreeMapAndKeepsItsInvariants(int order, boolean prefixes) {
     Long only = Long.getLong("ashlar.btree.seed");
     long first = only == null ? 0 : only;
     long last = only == null ? SEEDS - 1 : only;

@@ -105,7 +105,7 @@ class BackgroundCheckpointTest {
   }
 
   @Test
-  void powerLossBesideConcurrentCheckpointsKeepsEveryAcknowledgedCommit() {
+  void powerLossDuringCheckpointsKeepsEveryAcknowledgedCommit() {
     try (BTreeStore store =
         BTreeStore.open(
             Stores.directory(disk), options().pageBytes(256).memoryBytes(32 << 10).build())) {

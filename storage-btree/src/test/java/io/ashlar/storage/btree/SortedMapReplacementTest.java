@@ -41,7 +41,7 @@ class SortedMapReplacementTest {
 
   /** Red when entries are looked up again by their keys: the test does not end. */
   @Test
-  void allOperationsEndWhateverTheComparatorReturns() {
+  void allOperationsTerminateWithAnInconsistentComparator() {
     NavigableMap<Integer, Integer> map = new BPlusTreeMap<>(OVERFLOWING);
     mixUp(map);
     map.clear();

@@ -58,7 +58,7 @@ class StoreTroubleTest {
   }
 
   @Test
-  void transactionThatRunsAloneAndWaitsForAnotherWriterIsNamed() {
+  void commitTimeoutNamesTheExclusiveTransactionThatBlocksIt() {
     try (BTreeStore store =
         BTreeStore.open(directory, Stores.tiny().maxWait(Duration.ofMillis(50)).build())) {
       assertThatThrownBy(() ->
@@ -72,7 +72,7 @@ class StoreTroubleTest {
   }
 
   @Test
-  void misuseIsRejectedWithTheWayOut() {
+  void misuseIsRejectedWithAMessageThatSuggestsAFix() {
     BTreeStore store = Stores.open(disk);
     assertThatThrownBy(() -> store.update(tx -> store.update(inner -> {})))
         .hasMessageContaining("nested");

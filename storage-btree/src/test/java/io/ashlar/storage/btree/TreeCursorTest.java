@@ -39,7 +39,7 @@ class TreeCursorTest {
 
   // Red when forEachRemaining looks for modifications once a leaf.
   @Test
-  void failsWhenAnActionRemovesWhatIsStillToCome() {
+  void failsWhenAnActionRemovesUnvisitedEntries() {
     for (int entries : new int[] {2, 20, 64, 500}) {
       BPlusTreeMap<Integer, Integer> map = mapOf(entries);
 
@@ -50,7 +50,7 @@ class TreeCursorTest {
 
   // Red when remove() looks for the next key with the comparator.
   @Test
-  void removesNothingOrGoesOnWhenTheComparatorThrows() {
+  void iteratorStaysConsistentWhenTheComparatorThrowsDuringRemove() {
     for (int comparisons = 0; comparisons < 12; comparisons++) {
       int[] left = {Integer.MAX_VALUE};
       Comparator<Integer> tired =

@@ -109,7 +109,7 @@ class TreePicturesTest {
 
   @ParameterizedTest
   @MethodSource("shapes")
-  void givesGraphvizWhatItAccepts(TreeShape shape, @TempDir Path folder) throws Exception {
+  void producesValidGraphvizInput(TreeShape shape, @TempDir Path folder) throws Exception {
     Path file = Files.writeString(folder.resolve("tree.dot"), shape.toDot());
     Path errors = folder.resolve("errors");
 
@@ -156,7 +156,7 @@ class TreePicturesTest {
   }
 
   @Test
-  void filmsEveryStepWithTheNodesThatTookPart() {
+  void recordsEveryStepWithTheAffectedNodes() {
     TreeShape shape = textbook();
     TreeFilm film = new TreeFilm(() -> shape);
 

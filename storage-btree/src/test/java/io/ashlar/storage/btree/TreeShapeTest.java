@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class TreeShapeTest {
 
   @Test
-  void staysAsItWasWhenTheListsItWasMadeOfChange() {
+  void copiesItsListsDefensively() {
     List<String> keys = new ArrayList<>(List.of("1", "3"));
     NodeShape leaf = new NodeShape(1, true, keys, List.of(), 0, 4);
 

@@ -59,7 +59,7 @@ class TreeVerifierTest {
   }
 
   @Test
-  void findsAHeadThatIsNotTheKeys() {
+  void findsAPrefixThatDoesNotMatchItsKey() {
     first.prefixes[0]--;
 
     assertBroken("prefix");

@@ -5,8 +5,8 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
-import io.ashlar.storage.log.file.SteadyChannel;
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.storage.log.file.UninterruptibleChannel;
 import io.ashlar.storage.log.record.SegmentHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,11 +17,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.CRC32C;
 
 /**
- * The file {@code OLDEST} of a standalone log, which says which segments must exist. In a store,
+ * The file {@code OLDEST} of a standalone log, which records which segments must exist. In a store,
  * the manifest does that.
  *
  * <p>Without the oldest segment's number, a power loss could bring back some of the released
- * segments but not others, and recovery would take the gap for corruption. Without a durable
+ * segments but not others, and recovery would mistake the gap for corruption. Without a durable
  * position, a log that has lost its end would look complete.
  *
  * <p>A release must work on a full disk, so the file is overwritten in place. It has two copies of
@@ -40,7 +40,7 @@ final class ControlFile implements AutoCloseable {
   private final ReentrantLock writing = new ReentrantLock();
 
   /** Guarded by {@link #writing}, like {@link #durable}. */
-  private Released released = Released.before(1);
+  private ReleasedRange released = ReleasedRange.before(1);
 
   private long durable;
 
@@ -65,7 +65,7 @@ final class ControlFile implements AutoCloseable {
     if ((exists || !segments.isEmpty()) && mode != RecoveryMode.SKIP_CORRUPT) {
       throw new CorruptionException(file + (exists ? " is corrupted" : " is missing"));
     }
-    released = Released.before(segments.isEmpty() ? 1 : segments.get(0));
+    released = ReleasedRange.before(segments.isEmpty() ? 1 : segments.get(0));
     if (!directory.isReadOnly()) {
       replace(encode(released, 0));
     }
@@ -78,7 +78,7 @@ final class ControlFile implements AutoCloseable {
     }
     for (int at : new int[] {0, SECOND_COPY}) {
       if (bytes.getInt(at + 3 * Long.BYTES) == checksum(bytes.array(), at)) {
-        released = new Released(bytes.position(at).getLong(), bytes.getLong());
+        released = new ReleasedRange(bytes.position(at).getLong(), bytes.getLong());
         durable = bytes.getLong();
         if (!directory.isReadOnly()) {
           repair(at == 0 ? SECOND_COPY : 0);
@@ -94,7 +94,7 @@ final class ControlFile implements AutoCloseable {
     if (SegmentFiles.isLinkedElsewhere(file)) {
       return; // The next change replaces the whole file.
     }
-    try (SteadyChannel channel = SteadyChannel.openToWrite(file)) {
+    try (UninterruptibleChannel channel = UninterruptibleChannel.openToWrite(file)) {
       channel.force(false);
       channel.write(ByteBuffer.wrap(encode(released, durable)), other);
       channel.force(false);
@@ -102,7 +102,7 @@ final class ControlFile implements AutoCloseable {
   }
 
   /** Returns what had been released when the log was opened. */
-  Released released() {
+  ReleasedRange released() {
     return released;
   }
 
@@ -114,7 +114,7 @@ final class ControlFile implements AutoCloseable {
   }
 
   /** Stores a release durably, unless this or a later one is stored already. */
-  void advance(Released next) {
+  void advance(ReleasedRange next) {
     writing.lock();
     try {
       if (next.below() > released.below()) {
@@ -151,13 +151,13 @@ final class ControlFile implements AutoCloseable {
     }
   }
 
-  private void store(Released nextReleased, long nextDurable, boolean durably) {
+  private void store(ReleasedRange nextReleased, long nextDurable, boolean durably) {
     directory.verifyIdentity();
     byte[] copy = encode(nextReleased, nextDurable);
     if (SegmentFiles.isLinkedElsewhere(file)) {
       replace(copy); // Overwriting would change a backup, too.
     } else {
-      try (SteadyChannel channel = SteadyChannel.openToWrite(file)) {
+      try (UninterruptibleChannel channel = UninterruptibleChannel.openToWrite(file)) {
         channel.write(ByteBuffer.wrap(copy), 0);
         if (durably) {
           channel.force(false);
@@ -186,7 +186,7 @@ final class ControlFile implements AutoCloseable {
     directory.force();
   }
 
-  private static byte[] encode(Released released, long durable) {
+  private static byte[] encode(ReleasedRange released, long durable) {
     ByteBuffer copy = ByteBuffer.allocate(COPY_BYTES);
     copy.putLong(released.below()).putLong(released.end()).putLong(durable);
     return copy.putInt(checksum(copy.array(), 0)).array();

@@ -3,9 +3,9 @@ package io.ashlar.storage.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when bytes on the disk are not those that the store wrote. The store never returns such
- * bytes. To recover the intact data, restore a backup or use the {@code repair} command of the
- * command-line tool.
+ * Thrown when the bytes on disk differ from the bytes that the store wrote. The store never returns
+ * such bytes. To recover the intact data, restore a backup or use {@code LsmStore.repair}, {@code
+ * BTreeStore.salvage} or, for a standalone log, {@link RecoveryMode#SKIP_CORRUPT}.
  */
 public final class CorruptionException extends StorageException {
   private static final long serialVersionUID = 1L;

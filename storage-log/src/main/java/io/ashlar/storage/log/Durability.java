@@ -1,8 +1,8 @@
 package io.ashlar.storage.log;
 
 /**
- * Which failures a write survives once it has returned. Weaker levels are faster by orders of
- * magnitude.
+ * Specifies which failures a write survives once it has returned. Weaker levels are faster by
+ * orders of magnitude.
  */
 public enum Durability {
   /**
@@ -15,7 +15,8 @@ public enum Durability {
   /**
    * Survives the end of the process, even by {@code kill -9}, because the operating system has the
    * write. A power loss may remove the newest writes. It always removes a suffix, so the store
-   * returns to a state that it once had. The default.
+   * returns to a state that it once had. This is the default for {@code LsmStore}, whereas {@code
+   * BTreeStore} defaults to {@link #SYNC}.
    */
   OS_BUFFERED,
 

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares one {@code force} among all threads that wait for the log to become durable (group commit:
- * DeWitt et al., "Implementation Techniques for Main Memory Database Systems", 1984).
+ * Shares one fsync among all threads that wait for the log to become durable (group commit: DeWitt
+ * et al., "Implementation Techniques for Main Memory Database Systems", 1984).
  *
  * <p>A thread that finds no fsync in progress becomes the leader and fsyncs everything written so
  * far. The other threads wait. If a waiter's record was written too late for that fsync, one of
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If each fsync began immediately, busy threads would form two groups that take turns, and each
  * call would wait for two fsyncs. A call therefore begins with a {@link YieldingWait}, until the
- * threads that the last fsync released have called again. A single thread expects no other one, and
- * so fsyncs immediately. A yielding thread holds no lock and is not in the queue, so it delays no
- * other thread if it loses its processor.
+ * threads that the last fsync released have called again. If only one thread uses the log, it has
+ * no other callers to wait for and fsyncs immediately. A yielding thread holds no lock and is not
+ * in the queue, so it delays no other thread if it loses its processor.
  *
  * <p>Thread-safe.
  */

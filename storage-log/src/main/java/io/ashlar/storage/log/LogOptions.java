@@ -1,14 +1,16 @@
 package io.ashlar.storage.log;
 
 /**
- * How a log writes its segments.
+ * Configures how a {@link WriteAheadLog} writes its segment files. Start with {@link #synced} or
+ * {@link #buffered}.
  *
  * @param mapped whether to write through mapped memory. An append then takes a twentieth of the
  *     time of a system call, but the next fsync is slow. Choose it if most records need to survive
  *     only a kill of the process. A segment switches to system calls when it is fsynced for the
  *     first time. Ignored on Windows
- * @param stepBytes the number of bytes by which a full segment grows, at least 512. They are filled
- *     with zeros, so that most fsyncs have no change of size to store
+ * @param stepBytes the number of bytes by which a full segment grows, from 512 bytes to 1 GiB. The
+ *     new space is filled with zeros in advance, so that most fsyncs do not have to update the file
+ *     size
  * @param spares the maximum number of obsolete segments kept for reuse, at least 0
  * @param segmentBytes the size at which the log rolls to the next segment, from 512 bytes to 2 GiB,
  *     or {@link #NO_ROLLING}. A larger record gets a segment of its own
@@ -26,7 +28,7 @@ public record LogOptions(boolean mapped, int stepBytes, int spares, long segment
    * Checks the options.
    *
    * @param mapped whether to write through mapped memory
-   * @param stepBytes the number of bytes by which a full segment grows, at least 512
+   * @param stepBytes the number of bytes by which a full segment grows, from 512 bytes to 1 GiB
    * @param spares the maximum number of obsolete segments kept for reuse, at least 0
    * @param segmentBytes the size at which the log rolls, or {@link #NO_ROLLING}
    * @throws IllegalArgumentException if a number is out of range
@@ -52,10 +54,11 @@ public record LogOptions(boolean mapped, int stepBytes, int spares, long segment
   }
 
   /**
-   * Creates the options of a log whose owner decides when to roll.
+   * Creates options for a log that starts a new segment only when {@link WriteAheadLog#roll} is
+   * called.
    *
    * @param mapped whether to write through mapped memory
-   * @param stepBytes the number of bytes by which a full segment grows, at least 512
+   * @param stepBytes the number of bytes by which a full segment grows, from 512 bytes to 1 GiB
    * @param spares the maximum number of obsolete segments kept for reuse, at least 0
    * @throws IllegalArgumentException if a number is out of range
    */
@@ -64,7 +67,8 @@ public record LogOptions(boolean mapped, int stepBytes, int spares, long segment
   }
 
   /**
-   * {@return these options with another segment size, and with steps that do not exceed it}
+   * {@return a copy of these options with the given segment size} If {@link #stepBytes()} is larger
+   * than that size, it is reduced to match.
    *
    * @param bytes from 512 bytes to 2 GiB, or {@link #NO_ROLLING}
    * @throws IllegalArgumentException if the size is out of range

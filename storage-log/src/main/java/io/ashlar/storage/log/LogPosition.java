@@ -3,8 +3,9 @@ package io.ashlar.storage.log;
 import io.ashlar.storage.log.record.SegmentHeader;
 
 /**
- * Positions in a log of several segments. A position is one number that grows with the log: the
- * segment's number in the upper 32 bits, the offset in the lower 32.
+ * Converts between log positions and segment numbers. A position is a {@code long} that increases
+ * with each record. Its upper 32 bits hold the segment number, and its lower 32 bits hold the
+ * offset within that segment.
  */
 public final class LogPosition {
   private LogPosition() {}

@@ -14,20 +14,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a log while other threads append to it, for example to bring a follower up to date that
- * lags behind.
+ * Reads a log while other threads append to it, for example to let a lagging follower catch up.
  *
- * <p>{@link #next} returns false once the reader has caught up, and true again after further
- * records were appended. A record is returned as soon as it was appended; it survives a power loss
- * only if its {@link #position} is at most {@link WriteAheadLog#synced}.
+ * <p>{@link #next} returns false once the reader has caught up, and true again after more records
+ * have been appended. A record is returned as soon as it has been appended; it survives a power
+ * loss only if its {@link #position} is at most {@link WriteAheadLog#synced}.
  *
- * <p>A reader fails because of a release only if it has not read one of the released records.
+ * <p>{@link WriteAheadLog#release} does not wait for readers. If it removes a record that a reader
+ * has not read yet, that reader fails. Other readers are not affected.
  *
- * <p>Used by one thread at a time.
+ * <p>A reader is not thread-safe.
  */
 public final class LogReader implements AutoCloseable {
   private final LogEnd logEnd;
-  private final Supplier<Released> releases;
+  private final Supplier<ReleasedRange> releases;
   private final StoreDirectory directory;
 
   /** The end of the last record returned, or the position at which the reader began. */
@@ -51,7 +51,8 @@ public final class LogReader implements AutoCloseable {
   private byte[] record = {};
   private boolean closed;
 
-  LogReader(LogEnd logEnd, Supplier<Released> releases, StoreDirectory directory, long position) {
+  LogReader(
+      LogEnd logEnd, Supplier<ReleasedRange> releases, StoreDirectory directory, long position) {
     this.logEnd = logEnd;
     this.releases = releases;
     this.directory = directory;
@@ -92,7 +93,7 @@ public final class LogReader implements AutoCloseable {
    * @throws InterruptedException if the thread is interrupted while it waits
    * @throws StorageException if the record was released, or cannot be read
    * @throws CorruptionException if the record is corrupted
-   * @throws IllegalStateException if the reader or the log is closed, also while the thread waits
+   * @throws IllegalStateException if the reader or the log is closed before or during the wait
    */
   public boolean next(Duration maxWait) throws InterruptedException {
     long remainingNanos = TimeUnit.NANOSECONDS.convert(maxWait);
@@ -109,7 +110,7 @@ public final class LogReader implements AutoCloseable {
   }
 
   private void skipReleased() {
-    Released released = releases.get();
+    ReleasedRange released = releases.get();
     if (position < released.start()) {
       released.requireKept(position);
       closeFile();
@@ -230,9 +231,9 @@ public final class LogReader implements AutoCloseable {
   }
 
   /**
-   * Returns where another reader can continue.
+   * Returns the current position. Pass it to {@link WriteAheadLog#read} to resume reading later.
    *
-   * @return the position after the last record
+   * @return the position after the last record that was read
    */
   public long position() {
     return returned;

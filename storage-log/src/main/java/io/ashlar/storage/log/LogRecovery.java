@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
-import io.ashlar.storage.log.file.SteadyChannel;
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.storage.log.file.UninterruptibleChannel;
 import io.ashlar.storage.log.record.LogLayout;
 import io.ashlar.storage.log.record.RecordReader;
 import io.ashlar.storage.log.record.SegmentHeader;
@@ -17,17 +17,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a log back after its store was closed or killed, or after a power loss.
  *
- * <p>Segments are read in order, each up to the first invalid place. The next segment counts if its
- * header says that it continues from exactly that place. Where this chain ends, recovery examines
- * everything after it. A fragment there may have been written when the invalid place was already
- * durable. If so, no crash can have caused the corruption, and acknowledged records are corrupt.
- * Otherwise it is a torn tail. {@link RecoveryMode} decides how each case is handled.
+ * <p>Recovery reads the segments in order, each up to its first invalid position. It accepts the
+ * next segment only if that segment's header says that it continues from exactly this position.
+ * Where the chain ends, recovery examines all later fragments, each of which records how much of
+ * the log was durable when it was written. If the invalid position was already durable, a crash
+ * cannot explain it, so acknowledged records have been corrupted. Otherwise the log has a <em>torn
+ * tail</em>: writes that had only partly reached the disk at the time of the crash. {@link
+ * RecoveryMode} decides how each case is handled.
  *
- * <p>The caller acts on the recovered records. But after a mere kill of the process they may have
- * been read from the operating system's cache, and the next power loss could still destroy them.
- * Therefore {@link #replay} makes the records durable before it returns. It also truncates the torn
- * tail and deletes the segments after it, which would otherwise appear to continue the log from
- * where it is resumed.
+ * <p>The caller will rely on the recovered records. If only the process was killed, however, they
+ * may have been read from the operating system's cache, and the next power loss could still destroy
+ * them. Therefore {@link #replay} makes the records durable before it returns. It also truncates
+ * the torn tail and deletes the segments after it, which would otherwise appear to continue the log
+ * from where it is resumed.
  */
 public final class LogRecovery {
   /**
@@ -88,7 +90,7 @@ public final class LogRecovery {
    *     no record must release it before appending
    * @param mode how to handle corruption
    * @param consumer receives the records. If it throws, the recovery ends with that exception
-   * @return what was found
+   * @return the number of records, and a description of any data that was dropped
    * @throws CorruptionException if the log has corruption that the mode does not tolerate. By then
    *     the consumer has received the records before the corruption
    * @throws StorageException if a file cannot be read or was written by a newer version
@@ -192,7 +194,8 @@ public final class LogRecovery {
       long number = numbers.get(i);
       try (ReadableFile file = ReadableFile.open(directory.log(number))) {
         RecordReader reader = new RecordReader(file, number);
-        RecordReader.Remains remains = reader.remains(i < replayed ? LogPosition.offset(end) : 0);
+        RecordReader.TailSummary remains =
+            reader.remains(i < replayed ? LogPosition.offset(end) : 0);
         followed |= remains.records();
         if (remains.synced() > 0) {
           synced = Math.max(synced, LogPosition.of(number, remains.synced()));
@@ -245,7 +248,8 @@ public final class LogRecovery {
   void putInOrder() {
     for (long number : numbers.subList(replayed, numbers.size())) {
       if (number == oldest && mustOldestExist()) {
-        try (SteadyChannel file = SteadyChannel.openToWrite(directory.log(number))) {
+        try (UninterruptibleChannel file =
+            UninterruptibleChannel.openToWrite(directory.log(number))) {
           file.truncate(0);
           file.force(true);
         }
@@ -257,7 +261,8 @@ public final class LogRecovery {
       if (number < LogPosition.segment(knownDurable) && number != lastSegment()) {
         continue;
       }
-      try (SteadyChannel file = SteadyChannel.openToWrite(directory.log(number))) {
+      try (UninterruptibleChannel file =
+          UninterruptibleChannel.openToWrite(directory.log(number))) {
         if (number == LogPosition.segment(end)) {
           file.truncate(LogPosition.offset(end));
         }

@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /**
  * The mapped memory of a segment's file: consecutive windows from the beginning of the file. The
  * first window is small, because memory stays mapped until a garbage collection, and many logs stay
- * small. Each further one doubles what is mapped, until the windows have their full size.
+ * small. Each new window doubles the mapped size, until windows reach their maximum size.
  *
  * <p>One thread adds windows, and another one may fsync them meanwhile.
  */

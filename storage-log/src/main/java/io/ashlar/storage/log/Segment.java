@@ -1,7 +1,7 @@
 package io.ashlar.storage.log;
 
-import io.ashlar.storage.log.file.SteadyChannel;
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.storage.log.file.UninterruptibleChannel;
 import io.ashlar.storage.log.record.FragmentWriter;
 import io.ashlar.storage.log.record.LogLayout;
 import java.io.UncheckedIOException;
@@ -26,7 +26,7 @@ final class Segment implements AutoCloseable {
 
   private final long number;
   private final StoreDirectory directory;
-  private final SteadyChannel file;
+  private final UninterruptibleChannel file;
 
   private final MappedWindows windows;
   private final FragmentWriter fragments;
@@ -87,7 +87,7 @@ final class Segment implements AutoCloseable {
   Segment(
       long number,
       StoreDirectory directory,
-      SteadyChannel file,
+      UninterruptibleChannel file,
       MappedWindows windows,
       LogOptions options,
       ByteBuffer gathered) {
@@ -304,7 +304,8 @@ final class Segment implements AutoCloseable {
   void shrink(long size) {
     try {
       if (closed) {
-        try (SteadyChannel again = SteadyChannel.openToWrite(directory.log(number))) {
+        try (UninterruptibleChannel again =
+            UninterruptibleChannel.openToWrite(directory.log(number))) {
           again.truncate(size);
         }
       } else {

@@ -2,8 +2,8 @@ package io.ashlar.storage.log;
 
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.SpaceReserve;
-import io.ashlar.storage.log.file.SteadyChannel;
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.storage.log.file.UninterruptibleChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates the files of new segments and recycles those of obsolete ones. Up to a limit, obsolete
  * files are kept as spares. Their mapped windows are kept with them, because memory is unmapped
- * only by a garbage collection, which may be far away, and a mapped file keeps its disk space even
- * after it is deleted.
+ * only by a garbage collection, which may not happen for a long time, and a mapped file keeps its
+ * disk space even after it is deleted.
  *
  * <p>Spares left over from an earlier run of the store are deleted. One of them may contain records
  * of a segment whose name was lost in a power loss and whose number is now reused.
@@ -57,11 +57,11 @@ final class SegmentFiles {
         delete(spare.file);
       } else {
         move(spare.file, file);
-        SteadyChannel again = SteadyChannel.openToWrite(file);
+        UninterruptibleChannel again = UninterruptibleChannel.openToWrite(file);
         return new Segment(number, directory, again, spare.windows, options, gathered);
       }
     }
-    SteadyChannel created = SteadyChannel.create(file);
+    UninterruptibleChannel created = UninterruptibleChannel.create(file);
     MappedWindows windows = new MappedWindows(options.stepBytes());
     return new Segment(number, directory, created, windows, options, gathered);
   }
@@ -90,7 +90,7 @@ final class SegmentFiles {
       return null;
     }
     move(reserved, directory.log(number));
-    SteadyChannel file = SteadyChannel.openToWrite(directory.log(number));
+    UninterruptibleChannel file = UninterruptibleChannel.openToWrite(directory.log(number));
 
     MappedWindows windows = new MappedWindows(options.stepBytes());
     Segment segment = new Segment(number, directory, file, windows, options, gathered);
@@ -164,7 +164,7 @@ final class SegmentFiles {
 
   private static void free(Path path) {
     if (isOnlyLinkedHere(path)) {
-      try (SteadyChannel file = SteadyChannel.openToWrite(path)) {
+      try (UninterruptibleChannel file = UninterruptibleChannel.openToWrite(path)) {
         file.truncate(0);
       } catch (StorageException e) {
         // Then a garbage collection frees the space.

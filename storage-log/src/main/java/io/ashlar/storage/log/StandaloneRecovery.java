@@ -39,7 +39,7 @@ final class StandaloneRecovery {
   }
 
   LogRecovery.Result run() {
-    Released released = control.released();
+    ReleasedRange released = control.released();
     List<Long> numbers = directory.numbers(FileKind.LOG);
     long last = numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1);
     long newest = LogPosition.segment(control.durable());

@@ -78,8 +78,9 @@ public interface StorageCodec<T> {
   }
 
   /**
-   * {@return a codec for whole numbers in eight bytes} It rejects bytes of another length, which
-   * another codec has written, with an {@link IllegalArgumentException}.
+   * {@return a codec that encodes a {@code long} in eight bytes} Decoding throws an {@link
+   * IllegalArgumentException} if the input has a different length, which usually means that another
+   * codec wrote it.
    */
   static StorageCodec<Long> longs() {
     return of(
@@ -89,8 +90,8 @@ public interface StorageCodec<T> {
   }
 
   /**
-   * {@return a codec for whole numbers in four bytes} It rejects bytes of another length, as {@link
-   * #longs} does.
+   * {@return a codec that encodes an {@code int} in four bytes} Decoding throws an {@link
+   * IllegalArgumentException} if the input has a different length.
    */
   static StorageCodec<Integer> ints() {
     return of(

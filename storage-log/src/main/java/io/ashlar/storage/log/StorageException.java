@@ -2,7 +2,10 @@ package io.ashlar.storage.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** The superclass of all exceptions of the store that are not caused by incorrect use. */
+/**
+ * Thrown when a storage operation fails for a reason other than incorrect use, such as an I/O error
+ * or a full disk.
+ */
 public class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

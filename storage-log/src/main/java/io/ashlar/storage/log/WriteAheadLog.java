@@ -22,9 +22,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write-ahead log: records in the order in which they were appended, in a chain of files.
+ * A write-ahead log, which appends records to a sequence of files called segments and replays them
+ * in order after a restart.
  *
- * <p>{@link #open} hands over the records of earlier runs and continues after them. {@link #append}
+ * <p>{@link #open} replays the records of earlier runs and continues after them. {@link #append}
  * adds a record, {@link #sync} makes it durable, {@link #read} follows the log while it grows, and
  * {@link #release} frees the space of records that are no longer needed.
  *
@@ -92,7 +93,7 @@ public final class WriteAheadLog implements AutoCloseable {
   private final NavigableMap<Long, Long> lastRecords = new ConcurrentSkipListMap<>();
 
   /** Written while no fsync is in progress, before the segments are removed. */
-  private volatile Released released;
+  private volatile ReleasedRange released;
 
   /** Set after a failed write. The next release then frees its files instead of keeping spares. */
   private volatile boolean isShortOfSpace;
@@ -130,7 +131,7 @@ public final class WriteAheadLog implements AutoCloseable {
       released = control.released();
       files.replenishReserve();
     } else {
-      released = Released.before(inherited.isEmpty() ? number : inherited.getFirst());
+      released = ReleasedRange.before(inherited.isEmpty() ? number : inherited.getFirst());
       inherited.forEach(old -> lastRecords.put(old, LogPosition.of(old + 1, 0)));
     }
     // Uses real time, because it measures the scheduler of the operating system. A single thread
@@ -143,13 +144,14 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * Opens the log in a directory, or creates one. Records of earlier runs are handed over first,
-   * then the log continues after them. If the last run ended with a power loss, a record that was
-   * cut off at the end of the log is dropped, and {@link #recovery} reports it.
+   * Opens the log in a directory, or creates one. This method first replays the records of earlier
+   * runs to the consumer. New records are appended after them. If the last run ended with a power
+   * loss, a record that was cut off at the end of the log is dropped, and {@link #recovery} reports
+   * it.
    *
    * @param directory the log's own directory. It is created if it does not exist, and locked until
    *     the log is closed
-   * @param options how to write
+   * @param options the options for writing segments
    * @param recovered receives the records that have not been released. If it throws, opening fails
    *     with that exception
    * @return the log, open for appending
@@ -167,8 +169,8 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * Opens or creates a log, and hands over only the records after a position, such as that of the
-   * caller's last checkpoint. Earlier records are verified, too.
+   * Opens or creates a log, and replays only the records after a position, such as the position of
+   * the caller's last checkpoint. Earlier records are verified, too.
    *
    * <p>After {@link RecoveryMode#SKIP_CORRUPT} the corrupt segments remain, and other modes still
    * reject them. Append the salvaged records again or store them elsewhere, then release the old
@@ -176,7 +178,7 @@ public final class WriteAheadLog implements AutoCloseable {
    *
    * @param directory the log's own directory. It is created if it does not exist, and locked until
    *     the log is closed
-   * @param options how to write
+   * @param options the options for writing segments
    * @param from a position of this log, or 0 to begin with the oldest record
    * @param mode how to handle corruption
    * @param recovered receives the records after the position. If it throws, opening fails with that
@@ -238,15 +240,16 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * Creates the log of a store that remembers the oldest segment itself. Segments of earlier logs
-   * in the directory must have been recovered by {@link LogRecovery}, which truncates the torn tail
-   * and makes the rest durable. They are kept until they are released, and the new log continues
-   * from them.
+   * Creates a log for a store that keeps track of the oldest needed segment itself, for example in
+   * a manifest. Most applications should use {@link #open} instead. If the directory already
+   * contains segments, first recover them with {@link LogRecovery}, which truncates the torn tail
+   * and makes the rest durable. The new log continues after those segments and keeps them until
+   * they are released.
    *
    * @param directory a locked directory
    * @param firstNumber the number of the first segment, at least 1. If a segment with this or a
    *     higher number exists, the log uses the next free number, see {@link #segment()}
-   * @param options how to write
+   * @param options the options for writing segments
    * @return the log, open for appending
    * @throws StorageException if the first segment cannot be written
    */
@@ -257,7 +260,7 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * Returns the report of the recovery that {@link #open} has made.
+   * Returns the result of the recovery that {@link #open} performed.
    *
    * @return the number of records that the log had, and what was dropped
    */
@@ -324,7 +327,7 @@ public final class WriteAheadLog implements AutoCloseable {
    *
    * @param length the record's length in bytes
    * @throws StorageException if there is no space. The log is unchanged, and the call can be
-   *     repeated
+   *     retried
    * @throws IllegalStateException if the log is closed
    */
   public void reserve(int length) {
@@ -413,10 +416,10 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * Begins the next segment. A log from {@link #open} stays in the current one if that has no
-   * records yet.
+   * Starts a new segment. If the log was opened with {@link #open} and its current segment is still
+   * empty, the log keeps using that segment.
    *
-   * @return its number
+   * @return the number of the segment that receives the next record
    * @throws StorageException if that fails. The log then continues in the old segment
    * @throws IllegalStateException if the log is closed
    */
@@ -476,8 +479,8 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * Waits until all records up to a position survive a power loss. Concurrent callers share one
-   * fsync of the file.
+   * Waits until all records up to a position are durable, which means that they will survive a
+   * power loss. Concurrent callers share one fsync of the file.
    *
    * @param position a position returned by {@link #append}
    * @throws StorageException if the records may not be durable because an fsync failed. From then
@@ -500,7 +503,7 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * Reads the records after a position, also those that are appended later.
+   * Creates a reader for the records after a position, including records that are appended later.
    *
    * @param position a position returned by {@link #append} or {@link LogReader#position}, or 0 to
    *     begin with the oldest record
@@ -525,12 +528,12 @@ public final class WriteAheadLog implements AutoCloseable {
     return end.position();
   }
 
-  private Released released() {
+  private ReleasedRange released() {
     return released;
   }
 
   /**
-   * Returns the end of the records that survive a power loss.
+   * Returns the position up to which the log has been fsynced and will survive a power loss.
    *
    * @return a position, see {@link LogPosition}
    */
@@ -565,7 +568,8 @@ public final class WriteAheadLog implements AutoCloseable {
 
   /**
    * Releases the segments whose records are no longer needed. Their files are reused, except those
-   * of earlier runs, which are deleted. Works on a full disk, and then deletes all of them.
+   * of earlier runs, which are deleted. This method also works on a full disk, where it deletes the
+   * released files instead of keeping them for reuse.
    *
    * @param below the first segment still needed, with which a recovery will begin: a number that
    *     {@link #roll} or {@link #segment} returned. The current segment is never released
@@ -583,7 +587,7 @@ public final class WriteAheadLog implements AutoCloseable {
     commits.requireUsable();
     long kept = Math.min(below, LogPosition.segment(written()));
     Map.Entry<Long, Long> last = lastRecords.lowerEntry(kept);
-    Released next = new Released(kept, last != null ? last.getValue() : released.end());
+    ReleasedRange next = new ReleasedRange(kept, last != null ? last.getValue() : released.end());
     if (control != null) {
       control.advance(next);
     }
@@ -648,9 +652,10 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * Closes the log without making further records durable. It first writes a note of what is
-   * durable. Corruption of the last records is then not mistaken for a torn tail. Disk space that
-   * the records do not need is freed. Idempotent.
+   * Closes the log and frees unused disk space. Closing does not fsync pending records, so call
+   * {@link #sync} first if they must survive a power loss. The log stores its durable position, so
+   * that recovery does not mistake corruption of the last synced records for a torn tail. Calling
+   * this method again has no effect.
    */
   @Override
   public void close() {

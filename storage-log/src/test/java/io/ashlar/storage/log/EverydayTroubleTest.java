@@ -144,7 +144,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void sparesGiveTheirSpaceToTheCurrentSegment() {
+  void spareSegmentsAreDeletedWhenTheCurrentSegmentNeedsSpace() {
     disk.inject(FileFault.noSpace(), this::exceedsCapacity);
     try (WriteAheadLog log = open()) {
       log.append(new byte[15_000]);
@@ -281,7 +281,7 @@ class EverydayTroubleTest {
   // Opening
 
   @Test
-  void opensFromAPositionAndPassesPositionsOn() {
+  void replaysFromAPositionAndReportsEachRecordsPosition() {
     long first;
     long second;
     try (WriteAheadLog log = open()) {

@@ -21,7 +21,7 @@ class LogContractTest extends WriteAheadLogContract {
 
   /** Otherwise what the contract asks about stale records would not concern this log. */
   @Test
-  void usesItsFilesAgain() throws IOException {
+  void recyclesSegmentFiles() throws IOException {
     CrashFileSystem disk = CrashFileSystem.create();
     Path directory = Files.createDirectory(disk.getPath("/log"));
 

@@ -136,7 +136,7 @@ class LogReaderTest {
 
   /** Red when the reader opens its file again, which then stays open. */
   @Test
-  void rejectsToReadAfterItWasClosed() {
+  void rejectsReadsAfterClose() {
     try (WriteAheadLog log = open(SMALL)) {
       log.append(record(0));
       LogReader reader = log.read(0);
@@ -211,7 +211,7 @@ class LogReaderTest {
    * the end of the log first, and takes a record beyond that end for corruption.
    */
   @Test
-  void findsARecordThatIsAppendedWhileItLooksForOne() {
+  void findsARecordAppendedDuringNext() {
     LogOptions spacious = new LogOptions(false, 4096, 2); // No file grows.
     boolean[] isAppended = {true};
     int operations = 0;
@@ -243,7 +243,7 @@ class LogReaderTest {
    * then continues in the new segment, and takes the record for corruption.
    */
   @Test
-  void findsARecordThatANewSegmentFollowsWhileItLooksForOne() {
+  void findsARecordWhenTheLogRollsDuringNext() {
     try (WriteAheadLog log = open(disk.getPath("/log"), SMALL);
         LogReader reader = log.read(0)) {
       meanwhile =
@@ -260,7 +260,7 @@ class LogReaderTest {
 
   /** All segments end at the same offset. Red when the reader compares nothing else. */
   @Test
-  void skipsNoSegmentsThatAreReleasedWhileItLooksForTheNext() {
+  void doesNotSilentlySkipConcurrentlyReleasedSegments() {
     try (WriteAheadLog log = open(disk.getPath("/log"), SMALL);
         LogReader reader = log.read(0)) {
       log.append(record(0));

@@ -96,7 +96,7 @@ class LogRecoveryTest {
   // The four modes
 
   @Test
-  void pointInTimeEndsAtTheFirstPlaceThatACrashMayHaveLeft() {
+  void pointInTimeStopsAtTheFirstTornRecord() {
     writeUnsynced();
     corruption('c');
 
@@ -104,7 +104,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void pointInTimeRejectsCorruptionBelowWhatWasDurable() {
+  void pointInTimeRejectsCorruptionOfDurableRecords() {
     writeAndSyncD();
     corruption('e');
     assertThat(look(RecoveryMode.POINT_IN_TIME)).isEqualTo("abcd");
@@ -122,7 +122,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void tolerateTailTakesATornTailButNoHole() {
+  void tolerateTailAcceptsATornTailButRejectsAHole() {
     writeUnsynced();
     corruption('f');
     assertThat(look(RecoveryMode.TOLERATE_TAIL)).isEqualTo("abcde");
@@ -132,7 +132,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void skipCorruptTakesAllThatIsValid() throws IOException {
+  void skipCorruptRecoversAllValidRecords() throws IOException {
     writeAndSyncD();
     corruption('a');
     corruption('d');
@@ -142,7 +142,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void tellsWhatWasLeftOut() {
+  void reportsDroppedData() {
     writeUnsynced();
     assertThat(result(RecoveryMode.POINT_IN_TIME)).isEqualTo(new LogRecovery.Result(6, null));
     assertThat(result(RecoveryMode.SKIP_CORRUPT)).isEqualTo(new LogRecovery.Result(6, null));
@@ -182,7 +182,7 @@ class LogRecoveryTest {
 
   /** The only trace that segment 2 was durable is in the beginning of segment 3. */
   @Test
-  void segmentRemembersWhatWasDurableBeforeIt() throws IOException {
+  void segmentHeaderRecordsTheDurablePosition() throws IOException {
     writeAndSyncD();
     Files.delete(segment(2));
     byte[] third = Files.readAllBytes(segment(3));
@@ -215,7 +215,7 @@ class LogRecoveryTest {
   // What recovery leaves behind
 
   @Test
-  void cutsTheTornTailAndDeletesWhatLayBehind() throws IOException {
+  void truncatesTheTornTailAndDeletesLaterSegments() throws IOException {
     writeUnsynced();
     corruption('d');
 
@@ -230,7 +230,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void changesNothingInADirectoryThatIsOnlyRead() throws IOException {
+  void leavesAReadOnlyDirectoryUnchanged() throws IOException {
     writeUnsynced();
     corruption('d');
     byte[] before = Files.readAllBytes(segment(2));
@@ -242,7 +242,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void changesNothingWhenItRejects() throws IOException {
+  void failedRecoveryLeavesTheFilesUnchanged() throws IOException {
     writeAndSyncD();
     corruption('a');
 
@@ -256,7 +256,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void recordOfSeveralFragmentsIsWholeOrNotThere() {
+  void fragmentedRecordIsRecoveredAtomically() {
     String large = "x".repeat(100_000);
     long end;
     try (StoreDirectory directory = StoreDirectory.lock(path, StoreKind.LOG, false)) {
@@ -275,7 +275,7 @@ class LogRecoveryTest {
 
   /** A user has tidied up: they look like any other {@code *.log}. */
   @Test
-  void tellsOfALogThatIsGone() {
+  void reportsAMissingLog() {
     try (StoreDirectory directory = StoreDirectory.lock(path, StoreKind.LOG, false)) {
       assertThat(LogRecovery.replay(directory, 1, 0, RecoveryMode.ABSOLUTE, IGNORE).corruption())
           .isNull();

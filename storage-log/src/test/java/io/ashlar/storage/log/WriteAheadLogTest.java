@@ -63,7 +63,7 @@ class WriteAheadLogTest {
   /** Red when the position is not checked: the caller then fsyncs in an endless loop. */
   @Test
   @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void rejectsToSyncBeyondTheLastRecord() {
+  void rejectsASyncBeyondTheLastRecord() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
       long position = append(log, "a");
 
@@ -103,7 +103,7 @@ class WriteAheadLogTest {
   }
 
   @Test
-  void positionsGrowOverSegments() {
+  void positionsIncreaseAcrossSegments() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 3, SMALL)) {
       long first = append(log, "a");
       long second = append(log, "b");
@@ -147,7 +147,7 @@ class WriteAheadLogTest {
   }
 
   @Test
-  void takesANumberAboveAllThatAreThere() throws IOException {
+  void newSegmentNumberExceedsAllExistingNumbers() throws IOException {
     Files.createFile(directory.log(12));
 
     try (WriteAheadLog log = WriteAheadLog.create(directory, 5, SMALL)) {
@@ -282,7 +282,7 @@ class WriteAheadLogTest {
 
   /** Red if a segment used again maps its file from where its earlier incarnation has stopped. */
   @Test
-  void recycledSegmentWritesIntoTheMemoryOfItsEarlierLife(@TempDir Path real) {
+  void recycledSegmentReusesItsMappedMemory(@TempDir Path real) {
     LogOptions mapped = new LogOptions(true, 1 << 16, 2);
     List<String> expected = new ArrayList<>();
     try (StoreDirectory stored = StoreDirectory.lock(real, StoreKind.LOG, false);
@@ -326,7 +326,7 @@ class WriteAheadLogTest {
   }
 
   @Test
-  void keepsNoMoreSparesThanItIsToldAndNoneOfAnEarlierLife() {
+  void limitsSpareSegmentsAndDeletesSparesFromEarlierRuns() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
       for (int i = 0; i < 4; i++) {
         log.roll();
@@ -360,7 +360,7 @@ class WriteAheadLogTest {
   // Segments opened ahead
 
   @Test
-  void rollOpensNoFileIfThatWasDoneAhead() {
+  void rollOpensNoFileAfterPrepare() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
       log.prepare();
       log.prepare();
@@ -377,7 +377,7 @@ class WriteAheadLogTest {
 
   /** Red when a recovery takes what the file has of its earlier incarnation for records. */
   @Test
-  void whatWasOpenedAheadIsNoPartOfTheLog() {
+  void preparedSegmentIsNotPartOfTheLog() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
       append(log, "released");
       log.release(log.roll());
@@ -415,7 +415,7 @@ class WriteAheadLogTest {
 
   /** Red if {@code force} fsyncs only the newest segment. */
   @Test
-  void syncOfTheNewestSegmentIsOneOfAllBefore() {
+  void syncingTheNewestSegmentAlsoSyncsEarlierSegments() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
       append(log, "a");
       log.roll();
@@ -466,7 +466,7 @@ class WriteAheadLogTest {
   }
 
   @Test
-  void goesOnByWritingAfterTheFirstSyncOfAMappedSegment(@TempDir Path real) {
+  void mappedSegmentSwitchesToSystemCallsAfterItsFirstSync(@TempDir Path real) {
     List<String> written = new ArrayList<>();
     try (StoreDirectory stored = StoreDirectory.lock(real, StoreKind.LOG, false);
         WriteAheadLog log = WriteAheadLog.create(stored, 1, LogOptions.buffered())) {
@@ -487,7 +487,7 @@ class WriteAheadLogTest {
   // Errors
 
   @Test
-  void appendThatFoundNoRoomIsReplacedByTheNext() {
+  void appendThatFailsOnAFullDiskIsOverwrittenByTheNext() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
       append(log, "before");
       disk.injectAt(2, FileFault.noSpace(), OperationKind.WRITE);
@@ -525,7 +525,7 @@ class WriteAheadLogTest {
 
   /** Red when {@code latestEnd} is too early: a record would then find no space half-way. */
   @Test
-  void appendGrowsNoFileAfterItsRoomWasReserved() throws IOException {
+  void appendDoesNotGrowTheFileAfterReserve() throws IOException {
     LogOptions exact = new LogOptions(false, 512, 0);
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, exact)) {
       for (int i = 0; i < 1000; i++) {
@@ -541,7 +541,7 @@ class WriteAheadLogTest {
   }
 
   @Test
-  void rollThatFoundNoRoomLeavesTheOldSegmentInUse() {
+  void rollOnAFullDiskKeepsTheOldSegment() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
       append(log, "before");
       disk.injectAt(1, FileFault.noSpace(), OperationKind.WRITE);
@@ -581,7 +581,7 @@ class WriteAheadLogTest {
   }
 
   @Test
-  void closedLogSaysSo() {
+  void closedLogRejectsOperations() {
     WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL);
     long position = append(log, "unforced");
     log.close();

@@ -66,7 +66,7 @@ class YieldingWaitTest {
    * time slice.
    */
   @Test
-  void pausesLongerAndLongerWhileYieldsGiveAwayTimeSlices() {
+  void backsOffWhileYieldsAreSlow() {
     assertThat(LongStream.generate(this::pauseAfterASlowYield).limit(9))
         .containsExactly(10L, 20L, 40L, 80L, 160L, 320L, 640L, 1_000L, 1_000L);
   }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * McCreight 1972; the variant with all entries in linked leaves is Comer's "B+-tree", 1979, section
  * 3). A node with one item too many is split. This adds a separator to its parent, which may have
  * to be split as well, and so on. Only a new root adds a level. A node that is less than half full
- * borrows from the fuller of its neighbours under the same parent. If that neighbour cannot spare
- * any items, the two are merged, and the parent has one child less.
+ * borrows from the fuller of its neighbors under the same parent. If that neighbor cannot spare any
+ * items, the two are merged, and the parent has one child less.
  *
  * <p>Extensions of the textbook algorithm:
  *
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A key greater than all others is added directly to the last leaf. If that leaf is full, it
  *       stays full, and the key starts a new leaf. Splitting in the middle would leave every leaf
  *       half empty after an ascending load.
- *   <li>Optionally, a full node first passes items to a neighbour, and only if that is full as well
+ *   <li>Optionally, a full node first passes items to a neighbor, and only if that is full as well
  *       are the two split into three (Knuth's B*-tree, The Art of Computer Programming 3, 6.2.4).
  *       Nodes are then 81 % full instead of 69 %.
  *   <li>A range is removed by dropping whole subtrees and then rebalancing both edges of the gap.
@@ -217,7 +217,7 @@ public final class CountedTree {
     report(TreeStep.Kind.SPLIT, child, fresh);
   }
 
-  /** Moves items from child {@code i} to its emptier neighbour, or splits the two into three. */
+  /** Moves items from child {@code i} to its emptier neighbor, or splits the two into three. */
   private void share(InnerNode parent, int i) {
     int left =
         i == 0 || (i + 1 < parent.size && sizeOf(parent, i + 1) < sizeOf(parent, i - 1))
@@ -237,7 +237,7 @@ public final class CountedTree {
     }
   }
 
-  /** Refills child {@code i}, which is too small, from a neighbour, or merges the two. */
+  /** Refills child {@code i}, which is too small, from a neighbor, or merges the two. */
   private void mend(InnerNode parent, int i) {
     int left =
         i == 0 || (i + 1 < parent.size && sizeOf(parent, i + 1) > sizeOf(parent, i - 1))
@@ -266,7 +266,7 @@ public final class CountedTree {
     report(TreeStep.Kind.MERGE, child, gone);
   }
 
-  /** Moves items between two neighbours until the left one has {@code wanted} items. */
+  /** Moves items between two neighbors until the left one has {@code wanted} items. */
   private static void balance(InnerNode parent, int left, int wanted) {
     int missing = wanted - sizeOf(parent, left);
     if (missing > 0) {
@@ -324,7 +324,7 @@ public final class CountedTree {
 
   /**
    * Refills the nodes on both sides of a gap. Each pass works from the leaves upwards. It cannot
-   * refill a node that has no neighbour under its parent, but it refills the parent, so that the
+   * refill a node that has no neighbor under its parent, but it refills the parent, so that the
    * next pass can.
    */
   void mendAround(int rank) {

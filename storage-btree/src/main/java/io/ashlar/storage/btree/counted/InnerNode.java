@@ -4,14 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node with children. For each child it stores the key that separates the child from its left
- * neighbour, and the number of entries below it.
+ * neighbor, and the number of entries below it.
  *
  * <p>Two slots are unused. Each makes a frequent case cheap or a rare one simple:
  *
  * <ul>
- *   <li>The key of the first child. The key that separates it from its left neighbour is in a node
- *       further up. While children move between neighbours, that key is moved down into this slot.
- *       Afterwards the key that then separates the two neighbours is moved up from it. A separator
+ *   <li>The key of the first child. The key that separates it from its left neighbor is in a node
+ *       further up. While children move between neighbors, that key is moved down into this slot.
+ *       Afterwards the key that then separates the two neighbors is moved up from it. A separator
  *       therefore <em>moves</em> up when an inner node is split, whereas one from a leaf is copied.
  *   <li>The count of the last child. If it is needed, it can be derived from the count of this
  *       node. An ascending load, which always adds to the last child of the last child, therefore
@@ -74,7 +74,7 @@ public final class InnerNode extends Node {
 
   /**
    * Moves the items of child {@code i} from {@code keep} on to {@code fresh}, which becomes its
-   * right neighbour.
+   * right neighbor.
    */
   void split(int i, int keep, Node fresh) {
     Node child = children[i];
@@ -130,7 +130,7 @@ public final class InnerNode extends Node {
     }
   }
 
-  /** Moves the key that separates child {@code i} from its left neighbour up from that child. */
+  /** Moves the key that separates child {@code i} from its left neighbor up from that child. */
   private void liftKey(int i) {
     Node child = children[i];
     keys[i] = child.key(0);

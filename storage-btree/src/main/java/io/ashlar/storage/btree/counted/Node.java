@@ -40,7 +40,7 @@ public abstract sealed class Node permits Leaf, InnerNode {
   public abstract int entries(int from, int to);
 
   /**
-   * Returns the key of an item. The key of item 0 separates this node from its left neighbour.
+   * Returns the key of an item. The key of item 0 separates this node from its left neighbor.
    * {@link InnerNode} explains when an inner node has one.
    */
   public abstract @Nullable Object key(int index);

@@ -7,7 +7,7 @@ package io.ashlar.storage.btree.counted;
  * @param leafCapacity the maximum number of entries in a leaf
  * @param splitsAtRightEdge whether an ascending load leaves full leaves behind. The nodes at the
  *     right edge may then be less than half full
- * @param sharesBeforeSplitting whether a full node first passes items to a neighbour, and is then
+ * @param sharesBeforeSplitting whether a full node first passes items to a neighbor, and is then
  *     split together with it, two nodes into three
  */
 public record NodeLimits(

@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Remembers what the deletion of a range must know about its pages: the children of inner pages, to
- * free them, and the large values of leaves, to delete their chunks. A transaction surveys its
- * snapshot before it takes the commit lock, so under the lock only pages that have changed since
- * then are read. The snapshot must stay retained, because pages are identified by their addresses.
- * Not thread-safe.
+ * Collects the information that a range deletion needs in advance: the children of inner pages,
+ * which must be freed, and the large values in leaves, whose overflow chunks must be deleted. A
+ * transaction surveys its snapshot before it takes the commit lock, so under the lock only pages
+ * that have changed since then are read. The snapshot must stay retained, because pages are
+ * identified by their addresses. Not thread-safe.
  */
 public final class DeletionSurvey {
   private record Surveyed(Page page, List<Page> children, List<KeyRange> chunks) {}

@@ -1,6 +1,6 @@
 package io.ashlar.storage.btree.cow;
 
-/** The stored keys from one, inclusive, to another, exclusive. */
+/** A range of stored keys that includes {@code from} and excludes {@code to}. */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record KeyRange(byte[] from, byte[] to) {
   /** Returns the range of one key. */

@@ -5,9 +5,10 @@ import java.util.Arrays;
 import java.util.Comparator;
 
 /**
- * The key space. All named trees share one B+tree: a stored key is the length of a tree's name, the
- * name, and the user's key. Pages store common prefixes once, so the name costs almost nothing, and
- * one root is a snapshot of all trees. The empty name belongs to the {@link Overflow} chunks.
+ * Maps user keys to stored keys. All named trees share one B+tree: a stored key is the length of a
+ * tree's name, the name, and the user's key. Pages store common prefixes once, so the name costs
+ * almost nothing, and one root is a snapshot of all trees. The empty name belongs to the {@link
+ * Overflow} chunks.
  */
 public final class Keys {
   /** A bound below all keys. */

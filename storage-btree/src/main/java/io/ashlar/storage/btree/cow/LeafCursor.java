@@ -6,8 +6,9 @@ import io.ashlar.storage.btree.page.PageLayout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A position within a range of a {@link PageTree}. Leaves have no sibling links, because a copied
- * leaf would need copies of all others. The cursor keeps its path instead. Not thread-safe.
+ * A position within a range of a {@link PageTree}. Leaves have no sibling links, because copying
+ * one leaf would then require copying all the others. The cursor keeps its path from the root
+ * instead. Not thread-safe.
  */
 public final class LeafCursor implements EntryCursor {
   /** One inner page of the path, with the index of the child that the path takes. */

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Creates the pages of one new version, and records the pages that they replace. Nothing that a
- * reader can reach changes, so {@link #discard} is all that a failed commit needs.
+ * Creates the pages of one new version, and records the pages that they replace. It never modifies
+ * a page that readers can reach, so a failed commit only has to call {@link #discard}.
  */
 public final class PageBuilder {
   private final Pager pager;

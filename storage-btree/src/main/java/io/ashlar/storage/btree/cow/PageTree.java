@@ -8,7 +8,7 @@ import io.ashlar.storage.btree.page.Pager;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The entries below one root, which never change. Thread-safe. */
+/** An immutable version of the B+tree, identified by its root page. Thread-safe. */
 public record PageTree(Pager pager, Page root) {
   /** Returns a copy of the value of a key, or null. */
   public byte @Nullable [] get(byte[] key) {

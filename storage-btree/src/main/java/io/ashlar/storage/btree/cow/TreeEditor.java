@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a commit to a tree by path copying. The changes are sorted, so one descent distributes
- * them to their leaves, and each affected page is rebuilt once. On the way back, a page is replaced
- * by none, one or several: deletion, copy and split are the same step.
+ * them to their leaves, and each affected page is rebuilt once. On the way back up, each page is
+ * replaced by zero, one or several new pages, so the same code handles deletion, copying and
+ * splitting.
  */
 public final class TreeEditor {
   private final PageBuilder builder;

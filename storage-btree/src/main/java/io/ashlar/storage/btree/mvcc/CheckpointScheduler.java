@@ -14,15 +14,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when checkpoints run, and slows down commits that outrun them. Thread-safe.
  *
- * <p>The <em>backlog</em> is 0 when half of the memory is dirty or the log has reached {@code
- * logBytes}, and 1 at three quarters of the memory or twice that log.
+ * <p>The <em>backlog</em> measures how far checkpoints have fallen behind. It is 0 when half of the
+ * memory is dirty or the log has reached {@code logBytes}, and 1 when three quarters of the memory
+ * is dirty or the log is twice that size.
  *
  * <ul>
  *   <li>Above 0, a checkpoint starts in the background.
  *   <li>Between 0 and 1, each commit waits briefly for it, and longer as the backlog grows. Many
  *       short delays take the place of one long stall.
  *   <li>At 1, the committer takes a checkpoint itself. This bounds the memory and the log even if
- *       the executor does nothing, and reports a lasting failure to a caller.
+ *       the executor does nothing, and reports a persistent failure to a caller.
  * </ul>
  */
 final class CheckpointScheduler {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Release the previous checkpoint's pages, and the older log segments.
  * </ol>
  *
- * <p>No page that a meta page reaches is overwritten, so there are no torn pages to repair. The
- * dirty pages of open snapshots are written too, because only then can they be evicted.
+ * <p>A page that is reachable from a meta page is never overwritten, so there are no torn pages to
+ * repair. The dirty pages of open snapshots are written too, because only then can they be evicted.
  */
 final class Checkpoints {
   /**

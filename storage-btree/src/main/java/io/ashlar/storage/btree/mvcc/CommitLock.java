@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders the commits. A transaction that runs alone holds it while user code runs, so each wait is
- * bounded, and its failure names the holder. Waits ignore interrupts, as the store's I/O does.
+ * Orders the commits. A transaction that runs exclusively holds this lock while user code runs, so
+ * each wait is bounded, and the timeout message names the thread that holds the lock. Waits ignore
+ * interrupts, as the store's I/O does.
  */
 final class CommitLock {
   private static final long HAND_OVER_NANOS = 200_000;

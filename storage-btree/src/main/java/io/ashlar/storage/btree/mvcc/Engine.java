@@ -35,12 +35,12 @@ import org.slf4j.LoggerFactory;
  *
  * <h2>A commit</h2>
  *
- * Transactions run concurrently on snapshots, and keep their writes to themselves. Under the commit
+ * Transactions run concurrently on snapshots, and buffer their writes privately. Under the commit
  * lock, a commit validates its reads, builds the next version in memory, reserves disk space for
  * its pages, and appends one log record. Until that append nothing has changed, so any failure
  * leaves the store as it was. The commit then releases the lock, waits for an fsync that it shares
  * with others, and only then publishes its version to readers. The next commit is validated against
- * the unpublished version, so the fsync is never under the lock.
+ * the unpublished version, so the lock is never held during the fsync.
  *
  * <h2>Threads</h2>
  *
@@ -60,7 +60,7 @@ public final class Engine implements AutoCloseable {
   /** With less free disk space, opening releases the reserve to begin a log segment. */
   private static final int MIN_BYTES_TO_OPEN = 64 << 10;
 
-  /** A commit that the disk rejects is repeated once, after a checkpoint has freed space. */
+  /** A commit that cannot be written is retried once, after a checkpoint has freed space. */
   private enum Attempt {
     FIRST,
     LAST

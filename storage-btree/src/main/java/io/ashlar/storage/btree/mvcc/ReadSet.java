@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Validation compares the snapshot with the latest tree. If each read has the same result in
  * both, the transaction would have done the same at the moment of its commit, so the commit order
- * is a serial order. A read of a missing key and a scan are ranges, which covers phantoms. The
- * store keeps no history of writes for this, so a long transaction costs the others nothing.
+ * is a serial order. Scans and reads of missing keys are recorded as key ranges, so validation also
+ * detects phantoms. The store keeps no history of writes for this, so a long transaction adds no
+ * overhead to other transactions.
  */
 final class ReadSet {
   private static final Comparator<KeyRange> RANGE_ORDER =

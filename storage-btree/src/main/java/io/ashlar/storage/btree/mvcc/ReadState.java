@@ -5,7 +5,10 @@ import io.ashlar.storage.btree.cow.KeyRange;
 import io.ashlar.storage.btree.cow.PageTree;
 import org.jspecify.annotations.Nullable;
 
-/** The reads of a snapshot or a transaction, in stored keys. */
+/**
+ * The read operations that snapshots and transactions share. All keys are stored keys, which
+ * include the tree name.
+ */
 public sealed interface ReadState permits SnapshotState, TransactionState {
   /** Returns a copy of the value of a key, or null. */
   byte @Nullable [] get(byte[] key);

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The commits since the last checkpoint. Appending, rolling and closing need the commit lock; the
- * rest is thread-safe.
+ * Logs the commits made since the last checkpoint. Appending, rolling and closing need the commit
+ * lock; the rest is thread-safe.
  */
 final class RedoLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RedoLog.class);

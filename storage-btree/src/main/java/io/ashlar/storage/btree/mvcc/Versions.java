@@ -16,15 +16,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retained versions, and the reclamation of the pages that none of them reaches. Thread-safe;
+ * Tracks the retained versions, and reclaims pages that none of them references. Thread-safe;
  * retaining and releasing take no lock.
  *
- * <p>A page belongs to the versions from its birth until the commit that replaces it. LMDB keeps
+ * <p>A page is live from the commit that creates it until the commit that replaces it. LMDB keeps
  * every page that was replaced after its oldest reader began, so one reader makes the file grow
- * with each commit. Here a page is kept only for a version <em>from its lifetime</em>, as with the
- * dead lists of ZFS. A replaced page is in the garbage of the newest retained version that reaches
- * it. When that version is released, the page moves to the next older one if it was born by then,
- * and is reclaimed otherwise. The last checkpoint retains its version like any reader.
+ * with each commit. Here a page is kept only while a version <em>in which it was live</em> is
+ * retained, as with the dead lists of ZFS. A replaced page is in the garbage list of the newest
+ * retained version that reaches it. When that version is released, the page moves to the next older
+ * version if it already existed in that version, and is reclaimed otherwise. The last checkpoint
+ * retains its version like any reader.
  */
 @SuppressWarnings("NonAtomicVolatileUpdate") // The count is written under the lock.
 final class Versions {

@@ -4,9 +4,9 @@ import java.util.BitSet;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Allocates addresses in the file, the lowest first. The file grows when a commit creates dirty
- * pages, not when they are written: a full disk then fails that commit, and never the checkpoint
- * that would free space. Thread-safe.
+ * Allocates addresses in the file, starting with the lowest free address. The file grows when a
+ * commit creates dirty pages, not when they are written: a full disk then fails that commit, and
+ * never the checkpoint that would free space. Thread-safe.
  */
 @SuppressWarnings("NonAtomicVolatileUpdate") // The counts are written under the lock.
 public final class FreeSpace {

@@ -1,14 +1,14 @@
 package io.ashlar.storage.btree.page;
 
 import io.ashlar.storage.log.StorageException;
-import io.ashlar.storage.log.file.SteadyChannel;
+import io.ashlar.storage.log.file.UninterruptibleChannel;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a checkpoint. The file begins with two copies, in separate blocks.
  *
- * @param storeId a random number, which the log records repeat
+ * @param storeId a random number, which every log record also contains
  * @param checkpoint counts the checkpoints. The copy with the higher number is the newer one
  * @param version the last commit that the tree contains
  * @param logPosition where recovery begins, or 0 if the store has no log yet
@@ -43,7 +43,7 @@ public record MetaPage(
   }
 
   /** Returns the copy in a slot, or null if it is corrupt. */
-  static @Nullable MetaPage read(SteadyChannel file, int slot) {
+  static @Nullable MetaPage read(UninterruptibleChannel file, int slot) {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     file.read(bytes, (long) slot * BLOCK_BYTES);
     if (bytes.getLong(0) != MAGIC

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
  * A reference to an immutable page, which is in memory, in the file, or both.
  *
  * <p>A parent holds these objects directly (pointer swizzling), so a descent needs no lookup in a
- * page table, and no latch or pin: a reader that has the content keeps it alive for the garbage
- * collector. A page is <em>dirty</em> until it has an address. Only clean pages are evicted.
+ * page table, and no latch or pin: the garbage collector keeps the content alive for as long as a
+ * reader references it. A page is <em>dirty</em> until it has an address. Only clean pages are
+ * evicted.
  */
 public final class Page {
   private static final AtomicReferenceFieldUpdater<Page, Object> CONTENT =

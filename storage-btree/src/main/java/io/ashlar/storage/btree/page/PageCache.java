@@ -5,8 +5,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the memory of all pages. Clean pages get what the dirty ones leave, and are evicted by
- * CLOCK. A hit writes at most one flag, and a miss takes no lock. Thread-safe.
+ * Bounds the memory of all pages. Clean pages may use the memory that dirty pages do not need, and
+ * are evicted by the CLOCK algorithm. A hit writes at most one flag, and a miss takes no lock.
+ * Thread-safe.
  */
 public final class PageCache {
   /** The headers of a page's objects, and its node in the queue. */

@@ -1,7 +1,7 @@
 package io.ashlar.storage.btree.page;
 
 import io.ashlar.storage.log.CorruptionException;
-import io.ashlar.storage.log.file.SteadyChannel;
+import io.ashlar.storage.log.file.UninterruptibleChannel;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.LongAdder;
@@ -9,24 +9,24 @@ import java.util.zip.CRC32C;
 
 /** The data file: two meta pages, and then numbered pages. Thread-safe. */
 public final class PageFile implements AutoCloseable {
-  private final SteadyChannel channel;
+  private final UninterruptibleChannel channel;
   private final int pageBytes;
   private final LongAdder reads = new LongAdder();
   private final LongAdder writes = new LongAdder();
 
-  private PageFile(SteadyChannel channel, int pageBytes) {
+  private PageFile(UninterruptibleChannel channel, int pageBytes) {
     this.channel = channel;
     this.pageBytes = pageBytes;
   }
 
   /** Creates an empty file. */
   public static PageFile create(Path path, int pageBytes) {
-    return new PageFile(SteadyChannel.create(path), pageBytes);
+    return new PageFile(UninterruptibleChannel.create(path), pageBytes);
   }
 
   /** Opens a file, and makes both meta pages equal and durable before any page can be reused. */
   public static PageFile open(Path path) {
-    SteadyChannel channel = SteadyChannel.openToWrite(path);
+    UninterruptibleChannel channel = UninterruptibleChannel.openToWrite(path);
     try {
       MetaPage newest = newestMeta(channel);
       PageFile file = new PageFile(channel, newest.pageBytes());
@@ -46,7 +46,7 @@ public final class PageFile implements AutoCloseable {
 
   /** Opens a file without changing it. */
   public static PageFile openToRead(Path path) {
-    SteadyChannel channel = SteadyChannel.openToRead(path);
+    UninterruptibleChannel channel = UninterruptibleChannel.openToRead(path);
     try {
       return new PageFile(channel, newestMeta(channel).pageBytes());
     } catch (Throwable e) {
@@ -56,7 +56,7 @@ public final class PageFile implements AutoCloseable {
   }
 
   /** The first copy is written first, so the second is newer only if the disk has lost a write. */
-  private static MetaPage newestMeta(SteadyChannel channel) {
+  private static MetaPage newestMeta(UninterruptibleChannel channel) {
     MetaPage first = MetaPage.read(channel, 0);
     MetaPage second = MetaPage.read(channel, 1);
     MetaPage newest =

@@ -8,14 +8,15 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The addresses that a checkpoint uses, as a chain of pages with extents. Its size depends on the
- * fragmentation of the file, not on the amount of data. The map does not list its own pages.
+ * Stores the addresses that a checkpoint uses as extents (ranges of consecutive addresses) in a
+ * chain of pages. The size of this map depends on the fragmentation of the file, not on the amount
+ * of data. The map does not list its own pages.
  */
 public final class SpaceMapFormat {
   private static final int HEADER_BYTES = 12;
   private static final int EXTENT_BYTES = 8;
 
-  /** The content of a chain, and its own pages with the first one first. */
+  /** The addresses that a space map lists, and the pages that store the map, in chain order. */
   public record SpaceMap(BitSet listed, List<Page> pages) {
     /** Returns the listed addresses and those of the map. */
     public BitSet used() {

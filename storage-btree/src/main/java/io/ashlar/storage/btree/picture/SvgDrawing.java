@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Renders a tree as a self-contained SVG image that follows the reader's light or dark colour
+ * Renders a tree as a self-contained SVG image that follows the reader's light or dark color
  * scheme.
  *
  * <p>The image shows keys, pointers, the links between leaves, and how full each node is. The last
- * is shown as the coloured part of the node's edge, or of the whole node if there is no space for
+ * is shown as the colored part of the node's edge, or of the whole node if there is no space for
  * its keys.
  */
 final class SvgDrawing {

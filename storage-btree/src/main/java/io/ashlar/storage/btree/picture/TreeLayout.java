@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The layout of a tree in an image, in pixels.
  *
- * <p>Leaves are placed side by side in key order, and every other node is centred above its
+ * <p>Leaves are placed side by side in key order, and every other node is centered above its
  * children. The number of leaves determines how much of each can be shown: see {@link Detail}.
  */
 final class TreeLayout {

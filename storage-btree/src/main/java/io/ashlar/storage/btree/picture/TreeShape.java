@@ -37,7 +37,7 @@ public record TreeShape(int order, int leafCapacity, int height, int size, NodeS
   }
 
   /**
-   * Returns an SVG image for browsers, which follows the user's light or dark colour scheme. It
+   * Returns an SVG image for browsers, which follows the user's light or dark color scheme. It
    * shows keys, pointers, the links between leaves, and how full each node is. In a tree with many
    * leaves, only the first and last key of each are shown. With hundreds of leaves, no keys are
    * shown.

@@ -16,9 +16,9 @@ public record TreeStep(Kind kind, int node, int other) {
      * right.
      */
     SPLIT,
-    /** {@code node} borrowed keys from {@code other}, a neighbour with more. */
+    /** {@code node} borrowed keys from {@code other}, a neighbor with more. */
     BORROW,
-    /** {@code node} received all keys of {@code other}, its right neighbour, which was removed. */
+    /** {@code node} received all keys of {@code other}, its right neighbor, which was removed. */
     MERGE,
     /** {@code node} is the new root above {@code other}, the old one, which is split next. */
     ROOT_GROW,

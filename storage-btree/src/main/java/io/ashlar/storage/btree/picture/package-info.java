@@ -1,4 +1,7 @@
-/** Descriptions of trees, and their drawings as text, SVG, Graphviz and an HTML film. */
+/**
+ * Describes the structure of a tree and renders it as text, SVG, Graphviz or a step-by-step HTML
+ * animation.
+ */
 @NullMarked
 package io.ashlar.storage.btree.picture;
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A component of a table's record. Its encoding begins with a marker, by which null sorts last, as
+ * A component of a table's record. Its encoding begins with a marker that makes null sort last, as
  * in PostgreSQL.
  */
 record Column(String name, int position, ColumnType type, Class<?> javaType) {

@@ -143,7 +143,7 @@ public final class Condition {
   }
 
   /**
-   * Returns a condition that needs both.
+   * Returns a condition that matches a row if both this condition and the other one match.
    *
    * @param other the second condition
    * @return the conjunction
@@ -153,7 +153,7 @@ public final class Condition {
   }
 
   /**
-   * Returns a condition that needs one of both.
+   * Returns a condition that matches a row if this condition or the other one matches.
    *
    * @param other the second condition
    * @return the disjunction

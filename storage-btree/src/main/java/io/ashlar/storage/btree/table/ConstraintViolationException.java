@@ -13,13 +13,13 @@ public final class ConstraintViolationException extends StorageException {
   public enum Kind {
     /** Another row has the same primary key. */
     PRIMARY_KEY,
-    /** Another row has the same values, none of them null. */
+    /** Another row has the same non-null values in the columns of a unique index. */
     UNIQUE,
-    /** A column is null. */
+    /** A column that must not be null is null. */
     NOT_NULL,
-    /** A predicate is false. */
+    /** The row does not satisfy a check constraint. */
     CHECK,
-    /** A row has no parent, or a parent would leave orphans. */
+    /** A row refers to a missing parent row, or a row to be deleted is still referenced. */
     FOREIGN_KEY
   }
 

@@ -10,10 +10,10 @@ import java.util.Map;
  * @param type how the index is read
  * @param possibleKeys the indexes that the condition restricts
  * @param key the index that is read
- * @param rows the committed entries that are read. The count is exact, except that it is 1 for
- *     {@link Type#CONST}, and an estimate if a limit ends the scan early
- * @param lookups the rows that are then fetched from the primary index, at most. 0 if the index
- *     covers the query
+ * @param rows the number of committed entries that are read. The count is exact, except that it is
+ *     1 for {@link Type#CONST}, and an estimate if a limit ends the scan early
+ * @param lookups the maximum number of rows that are then fetched from the primary index, or 0 if
+ *     the index covers the query
  * @param sorts whether the rows must be sorted in memory
  * @param unused for each other index, why it was not used
  */
@@ -26,17 +26,17 @@ public record Explanation(
     boolean sorts,
     Map<String, String> unused) {
 
-  /** The ways to read an index, the best first. */
+  /** The access types, from the most selective to the least selective. */
   public enum Type {
-    /** One row by a primary or unique key. */
+    /** Looks up one row by its primary key or a unique key. */
     CONST,
-    /** The entries with equal leading columns. */
+    /** Scans the index entries whose leading columns equal the given values. */
     REF,
-    /** Ranges of keys. */
+    /** Scans one or more key ranges of an index. */
     RANGE,
-    /** A whole secondary index, for its order or because it covers the query. */
+    /** Scans a whole secondary index, because it provides the sort order or covers the query. */
     INDEX,
-    /** The whole table. */
+    /** Scans the whole table. */
     ALL
   }
 

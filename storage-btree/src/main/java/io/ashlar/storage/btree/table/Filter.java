@@ -32,7 +32,10 @@ sealed interface Filter {
    */
   List<List<Interval>> branches();
 
-  /** The encoded values of a column from one, inclusive, to another, exclusive. */
+  /**
+   * Matches the encoded values of a column between {@code from}, inclusive, and {@code to},
+   * exclusive.
+   */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Interval(Column column, byte[] from, byte[] to, boolean isPoint) implements Filter {
     static Interval point(Column column, byte[] value) {

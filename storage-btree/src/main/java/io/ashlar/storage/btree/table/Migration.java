@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A changed table is copied to new trees in small transactions, so it need not fit into memory,
  * but the disk must have space for both copies. One last transaction switches the catalog to the
- * new trees and deletes the old ones. Foreign keys are checked just before that, so the order of
- * the changes does not matter to them.
+ * new trees and deletes the old ones. Foreign keys are checked just before that, so you can change
+ * parent and child tables in any order.
  */
 public final class Migration {
   private static final int BATCH_BYTES = 64 << 10;
@@ -80,16 +80,17 @@ public final class Migration {
   }
 
   /**
-   * Gives a table another definition, by passing each row through a function. This can add, rename,
-   * widen and drop columns, change the primary key, indexes and constraints, and rename the table.
+   * Changes the definition of a table, and passes each row through a conversion function. This can
+   * add, rename, widen and drop columns, change the primary key, indexes and constraints, and
+   * rename the table.
    *
    * @param from the definition that the table has now
    * @param to the new definition. If its name or the types of its primary key differ, alter the
    *     tables with foreign keys to it in the same migration
    * @param convert is called once for each row, and must not return null. If only indexes or
    *     constraints change, pass {@code row -> row}
-   * @param <A> the record of an old row
-   * @param <B> the record of a new row
+   * @param <A> the old row type
+   * @param <B> the new row type
    * @throws IllegalStateException if the stored table differs from {@code from}, or another table
    *     has the new name
    * @throws ConstraintViolationException if a converted row violates a constraint

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * It is planned at each execution. An unknown column, or a value of another type, causes an {@link
  * IllegalArgumentException}.
  *
- * @param <R> the record of a result
+ * @param <R> the record type of the results
  */
 public final class Query<R extends Record> {
   /** A result with its position in the order. */
@@ -56,7 +56,7 @@ public final class Query<R extends Record> {
   }
 
   /**
-   * Adds a condition, in addition to earlier ones.
+   * Adds a condition. A row must match this condition and all earlier ones.
    *
    * @param condition the condition
    * @return the new query
@@ -71,7 +71,7 @@ public final class Query<R extends Record> {
   }
 
   /**
-   * Sorts by a column, ascending with nulls last, after the columns of earlier calls.
+   * Sorts by a column, ascending with nulls last. Columns from earlier calls take precedence.
    *
    * @param column the column
    * @return the new query
@@ -86,7 +86,7 @@ public final class Query<R extends Record> {
   }
 
   /**
-   * Sorts by a column, descending with nulls first, after the columns of earlier calls.
+   * Sorts by a column, descending with nulls first. Columns from earlier calls take precedence.
    *
    * @param column the column
    * @return the new query
@@ -96,15 +96,15 @@ public final class Query<R extends Record> {
   }
 
   /**
-   * Continues after a result of this query (keyset paging). With an index that provides the order,
-   * every page costs as much as the first. Rows that are inserted or deleted between two pages do
-   * not shift the others.
+   * Returns a query that starts after the given result (keyset pagination). With an index that
+   * provides the order, every page costs as much as the first. Rows that are inserted or deleted
+   * between two pages do not shift the others.
    *
-   * @param last the last result of the previous page. Only its columns in the order matter, and the
-   *     row need not exist any more
+   * @param last the last result of the previous page. Only its sort columns matter, and the row
+   *     need not exist any more
    * @return the query for the next page. Call this method on the original query for each page
    * @throws IllegalArgumentException unless the order includes the primary key, which breaks ties,
-   *     and the results include the columns of the order
+   *     and the results include the sort columns
    */
   public Query<R> after(R last) {
     List<Column> sorted = order.stream().map(Ordering::column).toList();
@@ -136,10 +136,10 @@ public final class Query<R extends Record> {
   }
 
   /**
-   * Returns only some columns, so that a covering index can serve the query.
+   * Selects a subset of the columns, so that a covering index can serve the query.
    *
    * @param projection a record whose components have the names and types of columns
-   * @param <P> the record of a result
+   * @param <P> the record type of the results
    * @return the new query
    */
   public <P extends Record> Query<P> select(Class<P> projection) {

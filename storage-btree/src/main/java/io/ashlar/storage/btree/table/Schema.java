@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The migrations of an application, in order. The application applies its schema each time it
- * starts, and the store runs the migrations that it has not had:
+ * starts, and the store runs the migrations that have not been applied yet:
  *
  * <pre>{@code
  * Schema.of("create users", migration -> migration.create(USERS_V1))
@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Table<User> users = USERS.open(store);
  * }</pre>
  *
- * <p>The store records the names, so it rejects an older release, and one whose migrations were
- * reordered.
+ * <p>The store records the names of the applied migrations. It rejects a schema that lacks one of
+ * them, as an older release of the application would, or that lists them in a different order.
  *
  * <p>A migration is atomic and durable: after an exception or a power loss, the store has either
  * all of its changes or none. While it runs, readers see the old tables, and other threads' commits
@@ -68,7 +68,7 @@ public final class Schema {
   }
 
   /**
-   * {@return the number of migrations that a store has had}
+   * {@return the number of migrations that have been applied to a store}
    *
    * @param store the store
    */
@@ -81,11 +81,11 @@ public final class Schema {
   }
 
   /**
-   * Runs the migrations that the store has not had, one after another.
+   * Applies the pending migrations in order.
    *
    * @param store the store. Its trees whose names begin with {@code $} belong to the tables
-   * @throws IllegalStateException if the store has had other migrations than the first ones of this
-   *     schema
+   * @throws IllegalStateException if the migrations that were already applied are not a prefix of
+   *     this schema's migrations
    * @throws ConstraintViolationException if a row violates a constraint of the new schema
    */
   public void migrate(BTreeStore store) {
@@ -105,7 +105,7 @@ public final class Schema {
 
   /**
    * Undoes the last migration of this schema, so that the previous release can start again. Does
-   * nothing if the store has not had it. A later {@link #migrate} runs it again.
+   * nothing if that migration has not been applied. A later {@link #migrate} runs it again.
    *
    * @param store the store
    * @param changes converts the tables back to their earlier definitions
@@ -128,7 +128,7 @@ public final class Schema {
    *
    * @param store the store
    * @param tables their current definitions
-   * @throws ConstraintViolationException if a row refers to one that is lost
+   * @throws ConstraintViolationException if a row refers to a parent row that was lost
    */
   public static void rebuild(BTreeStore store, TableDefinition<?>... tables) {
     exclusively(

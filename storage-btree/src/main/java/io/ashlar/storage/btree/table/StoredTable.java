@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maps the rows of a table to trees, and checks its constraints. Immutable.
  *
- * <p>A constraint that involves other rows is a count "for update": of the rows with the same
- * unique values, of the parent, or of the children. The commit validates that count at every
- * isolation level, so of two transactions that would break a constraint together, the second
- * conflicts, and its retry gets the violation.
+ * <p>A constraint that involves other rows is checked by counting rows with {@code
+ * countRangeForUpdate}: the rows with the same unique values, the parent row, or the child rows.
+ * The commit validates that count at every isolation level, so if two transactions would break a
+ * constraint together, the second conflicts, and its retry reports the violation.
  *
  * @param indexes the primary index first
  */

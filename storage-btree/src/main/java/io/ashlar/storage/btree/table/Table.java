@@ -14,16 +14,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records in a {@link BTreeStore}, clustered by their primary key. {@link TableDefinition#open}
- * returns a table. Its constraints hold at every isolation level. Thread-safe; each operation takes
- * the transaction or snapshot, of the table's own store, in which it runs.
+ * A table of Java records in a {@link BTreeStore}, clustered by their primary key. {@link
+ * TableDefinition#open} returns a table. Its constraints hold at every isolation level. A table is
+ * thread-safe. Each operation takes the transaction or snapshot to run in, which must belong to the
+ * table's store.
  *
  * <p>Columns can be {@code boolean}, {@code int}, {@code long}, {@code double}, their wrappers,
  * {@code BigDecimal}, {@code String}, {@code byte[]}, enums, {@code UUID}, {@code Instant} and
  * {@code LocalDate}. Strings sort by code point. Enums are stored and sorted by name. Null sorts
  * last.
  *
- * @param <R> the record of a row
+ * @param <R> the record type of the rows
  */
 public final class Table<R extends Record> {
 
@@ -55,7 +56,9 @@ public final class Table<R extends Record> {
   }
 
   /**
-   * Returns a row, and makes the commit conflict if it has changed by then, at any isolation level.
+   * Returns a row, and validates this read at commit time at any isolation level. If another
+   * transaction has changed the row by then, the commit fails with a conflict, unless this
+   * transaction wrote nothing.
    *
    * @param tx the transaction
    * @param key one value for each column of the primary key

@@ -14,7 +14,7 @@ import io.ashlar.storage.btree.BTreeStore;
  * Table<User> users = USERS.open(store);
  * }</pre>
  *
- * @param <R> the record of a row
+ * @param <R> the record type of the rows
  */
 public final class TableDefinition<R extends Record> {
   /** The table before it has a place in a store. */
@@ -25,12 +25,12 @@ public final class TableDefinition<R extends Record> {
   }
 
   /**
-   * Begins a definition.
+   * Returns a builder for a table definition.
    *
    * @param name letters, digits and underscores
    * @param rowType a record whose components are the columns. Its constructor may validate and
    *     normalize values, but must leave stored values as they are
-   * @param <R> the record of a row
+   * @param <R> the record type of the rows
    * @return a builder
    * @throws IllegalArgumentException if a component has an unsupported type
    */
@@ -40,8 +40,8 @@ public final class TableDefinition<R extends Record> {
   }
 
   /**
-   * Verifies that a store has a table with exactly this definition. This reads no rows and changes
-   * nothing.
+   * Opens the table, after verifying that the stored table has exactly this definition. This reads
+   * no rows and changes nothing.
    *
    * @param store the store
    * @return the table, which is valid until a migration alters or drops it

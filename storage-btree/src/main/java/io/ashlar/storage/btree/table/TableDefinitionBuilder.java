@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * name causes an {@link IllegalArgumentException}. Indexes and constraints are named as in
  * PostgreSQL. Not thread-safe.
  *
- * @param <R> the record of a row
+ * @param <R> the record type of the rows
  */
 public final class TableDefinitionBuilder<R extends Record> {
   private record Secondary(List<Column> columns, List<Column> included, boolean unique) {}
@@ -59,7 +59,7 @@ public final class TableDefinitionBuilder<R extends Record> {
   /**
    * Sets the primary key, by which the rows are clustered. Required.
    *
-   * @param columns one or more, which cannot be null
+   * @param columns one or more column names. These columns must not contain null
    * @return this builder
    */
   public TableDefinitionBuilder<R> primaryKey(String... columns) {
@@ -90,11 +90,11 @@ public final class TableDefinitionBuilder<R extends Record> {
   }
 
   /**
-   * Adds a secondary index with copies of further columns. A query that needs no others does not
-   * look up the rows.
+   * Adds a covering index: a secondary index that also stores copies of other columns. A query that
+   * uses only the columns in the index does not have to fetch the rows.
    *
-   * @param columns the key
-   * @param included the further columns
+   * @param columns the columns of the index key
+   * @param included the additional columns to store
    * @return this builder
    */
   public TableDefinitionBuilder<R> coveringIndex(List<String> columns, String... included) {
@@ -119,7 +119,7 @@ public final class TableDefinitionBuilder<R extends Record> {
    *
    * @param name letters, digits and underscores. Only the name is stored, so give a changed check a
    *     new name and migrate the table
-   * @param condition depends on nothing but the row
+   * @param condition a predicate whose result must depend only on the row
    * @return this builder
    */
   public TableDefinitionBuilder<R> check(String name, Predicate<? super R> condition) {
@@ -131,11 +131,12 @@ public final class TableDefinitionBuilder<R extends Record> {
   }
 
   /**
-   * Adds a foreign key, and an index for it unless one begins with its columns. A row needs a
-   * parent unless one of the columns is null, and a parent with children cannot be deleted.
+   * Adds a foreign key. This also adds an index on its columns, unless an existing index begins
+   * with them. Each row must refer to an existing parent row unless one of these columns is null,
+   * and a parent row cannot be deleted while it is referenced.
    *
    * @param parent another table
-   * @param columns with the types of the parent's primary key
+   * @param columns the referencing columns, whose types must match the parent's primary key
    * @return this builder
    */
   public TableDefinitionBuilder<R> foreignKey(TableDefinition<?> parent, String... columns) {

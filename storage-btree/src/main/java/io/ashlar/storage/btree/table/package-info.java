@@ -1,6 +1,6 @@
 /**
- * Tables of records above a {@link io.ashlar.storage.btree.BTreeStore}, with indexes, constraints
- * and a query planner, and without SQL or joins. Begin with {@link
+ * Tables of records on top of a {@link io.ashlar.storage.btree.BTreeStore}, with indexes,
+ * constraints and a query planner, and without SQL or joins. Begin with {@link
  * io.ashlar.storage.btree.table.TableDefinition}.
  */
 @NullMarked

@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A new file that only grows, such as a table or manifest while it is written. It stays usable when
- * threads are interrupted: see {@link SteadyChannel}. After a failed append or fsync, every later
- * one fails as well, because the content of the file is then unknown and a second fsync would only
- * appear to succeed. Used by one thread at a time.
+ * threads are interrupted: see {@link UninterruptibleChannel}. After a failed append or fsync,
+ * every later one fails as well, because the content of the file is then unknown and a second fsync
+ * would only appear to succeed. Used by one thread at a time.
  */
 public final class AppendableFile implements AutoCloseable {
-  private final SteadyChannel channel;
+  private final UninterruptibleChannel channel;
   private long size;
   private @Nullable Throwable failure;
 
-  private AppendableFile(SteadyChannel channel) {
+  private AppendableFile(UninterruptibleChannel channel) {
     this.channel = channel;
   }
 
@@ -29,7 +29,7 @@ public final class AppendableFile implements AutoCloseable {
    * @throws StorageException if the file exists or cannot be created
    */
   public static AppendableFile create(Path path) {
-    return new AppendableFile(SteadyChannel.create(path));
+    return new AppendableFile(UninterruptibleChannel.create(path));
   }
 
   /** Returns the file's path. */

@@ -7,7 +7,7 @@ import java.util.Set;
 /**
  * Bounds how many files are open at the same time. When one more file is opened, the file that was
  * opened first is closed. Its owner does not notice, because the next read opens it again: see
- * {@link SteadyChannel}.
+ * {@link UninterruptibleChannel}.
  *
  * <p>The order of opening is used instead of the order of use, so that a read costs nothing extra.
  * Thread-safe. While several threads open files, the limit may be exceeded by one for each thread.
@@ -16,7 +16,7 @@ public final class OpenFiles {
   private final int limit;
 
   /** In the order of opening. Guarded by this object. */
-  private final Set<SteadyChannel> open = new LinkedHashSet<>();
+  private final Set<UninterruptibleChannel> open = new LinkedHashSet<>();
 
   /**
    * Creates a bound for files that are opened later.
@@ -27,13 +27,13 @@ public final class OpenFiles {
     this.limit = limit;
   }
 
-  void opened(SteadyChannel file) {
-    SteadyChannel first = null;
+  void opened(UninterruptibleChannel file) {
+    UninterruptibleChannel first = null;
     synchronized (this) {
       open.remove(file);
       open.add(file);
       if (open.size() > limit) {
-        Iterator<SteadyChannel> inOrder = open.iterator();
+        Iterator<UninterruptibleChannel> inOrder = open.iterator();
         first = inOrder.next();
         inOrder.remove();
       }
@@ -43,7 +43,7 @@ public final class OpenFiles {
     }
   }
 
-  synchronized void closed(SteadyChannel file) {
+  synchronized void closed(UninterruptibleChannel file) {
     open.remove(file);
   }
 }

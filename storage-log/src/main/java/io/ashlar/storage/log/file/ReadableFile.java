@@ -6,13 +6,13 @@ import java.nio.file.Path;
 
 /**
  * A read-only file, such as a table, for any number of concurrent threads. It stays usable when
- * threads are interrupted: see {@link SteadyChannel}. The file must not be renamed while it is
- * open.
+ * threads are interrupted: see {@link UninterruptibleChannel}. The file must not be renamed while
+ * it is open.
  */
 public final class ReadableFile implements AutoCloseable {
-  private final SteadyChannel channel;
+  private final UninterruptibleChannel channel;
 
-  private ReadableFile(SteadyChannel channel) {
+  private ReadableFile(UninterruptibleChannel channel) {
     this.channel = channel;
   }
 
@@ -24,7 +24,7 @@ public final class ReadableFile implements AutoCloseable {
    * @throws io.ashlar.storage.log.StorageException if it cannot be opened
    */
   public static ReadableFile open(Path path) {
-    return new ReadableFile(SteadyChannel.openToRead(path));
+    return new ReadableFile(UninterruptibleChannel.openToRead(path));
   }
 
   /**
@@ -36,7 +36,7 @@ public final class ReadableFile implements AutoCloseable {
    * @throws io.ashlar.storage.log.StorageException if it cannot be opened
    */
   public static ReadableFile open(Path path, OpenFiles bound) {
-    return new ReadableFile(SteadyChannel.openToRead(path, bound));
+    return new ReadableFile(UninterruptibleChannel.openToRead(path, bound));
   }
 
   /** Returns the file's path. */

@@ -60,8 +60,10 @@ public final class SpaceReserve {
         return;
       }
       if (bytes != size) {
-        try (SteadyChannel channel =
-            exists ? SteadyChannel.openToWrite(file) : SteadyChannel.create(file)) {
+        try (UninterruptibleChannel channel =
+            exists
+                ? UninterruptibleChannel.openToWrite(file)
+                : UninterruptibleChannel.create(file)) {
           if (bytes < size) {
             channel.truncate(bytes);
           } else {

@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>One owner.</b> No other store in this or another process can lock the directory ({@link
  *       DirectoryLock}).
  *   <li><b>One kind.</b> A store does not start in the directory of another {@link StoreKind}.
- *   <li><b>One identity.</b> Once the directory has been moved, emptied or replaced, no path is
- *       handed out any more. A running store therefore cannot damage a backup that was restored in
- *       its place. Callers must ask for a path each time they create, rename or delete a file.
+ *   <li><b>One identity.</b> Once the directory has been moved, emptied or replaced, this class
+ *       throws instead of returning a path. A running store therefore cannot damage a backup that
+ *       was restored in its place. Callers must ask for a path each time they create, rename or
+ *       delete a file.
  * </ul>
  *
  * <p>Thread-safe.
@@ -44,7 +45,7 @@ public final class StoreDirectory implements AutoCloseable {
    * The open directory, for {@link #force()}. It stays open, so that a shortage of file descriptors
    * cannot make an fsync fail. Null if the directory is read-only, and on Windows.
    */
-  private final @Nullable SteadyChannel names;
+  private final @Nullable UninterruptibleChannel names;
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -63,7 +64,7 @@ public final class StoreDirectory implements AutoCloseable {
     this.readOnly = readOnly;
     identities =
         readOnly ? List.of() : List.of(FileIdentity.of(path), FileIdentity.of(path.resolve(LOCK)));
-    names = readOnly || isWindows(path) ? null : SteadyChannel.openToForce(path);
+    names = readOnly || isWindows(path) ? null : UninterruptibleChannel.openToForce(path);
   }
 
   /**
@@ -126,7 +127,7 @@ public final class StoreDirectory implements AutoCloseable {
       }
     }
     if (!isWindows(parent)) {
-      try (SteadyChannel names = SteadyChannel.openToForce(parent)) {
+      try (UninterruptibleChannel names = UninterruptibleChannel.openToForce(parent)) {
         names.force(true);
       }
     }

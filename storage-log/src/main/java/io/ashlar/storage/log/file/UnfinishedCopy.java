@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /**
  * Marks a directory while a repair copies data into it. A copy that was interrupted is a valid
- * store, and without the marker it would open with a part of the data.
+ * store, and without the marker it would open with only part of the data.
  */
 public final class UnfinishedCopy {
   private static final String MARKER = "UNFINISHED";

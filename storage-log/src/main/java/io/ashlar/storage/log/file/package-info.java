@@ -1,12 +1,12 @@
 /**
- * The store's files: complete reads and writes, a {@code force} with a reliable result, and a
- * directory with one owner.
+ * File access for the storage engines. This package provides complete reads and writes, reliable
+ * reporting of fsync errors, and exclusive ownership of a directory.
  *
  * <p>All I/O uses {@link java.nio.channels.FileChannel}, which has three pitfalls that a store must
  * hide from its users. It may transfer fewer bytes than requested. It is closed for all threads
  * when one thread is interrupted while using it. And an interrupt during a {@code force} hides
- * whether the fsync failed. {@link io.ashlar.storage.log.file.SteadyChannel} avoids all three.
- * {@link io.ashlar.storage.log.file.ReadableFile} and {@link
+ * whether the fsync failed. {@link io.ashlar.storage.log.file.UninterruptibleChannel} avoids all
+ * three. {@link io.ashlar.storage.log.file.ReadableFile} and {@link
  * io.ashlar.storage.log.file.AppendableFile} build on it for tables and manifests, and the log uses
  * it for its segments.
  *

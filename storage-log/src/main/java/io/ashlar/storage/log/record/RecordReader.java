@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Reads records in the order in which they were appended, up to the end of the file or a torn tail.
  *
  * <p>If the next record is invalid, the fragments after it decide what that means. If any of them
- * was written when this place was already durable, no crash can have caused the corruption, and the
- * reader throws a {@link CorruptionException}. Otherwise it is a torn tail, and the records end
- * here.
+ * was written when the invalid record was already durable, no crash can have caused the corruption,
+ * and the reader throws a {@link CorruptionException}. Otherwise it is a torn tail, and the records
+ * end here.
  *
  * <p>Not thread-safe.
  */
@@ -152,23 +152,23 @@ public final class RecordReader {
   }
 
   /**
-   * The valid data after a place in the file.
+   * Summarizes the valid fragments that follow a given offset in the file.
    *
    * @param records whether there is any part of a record
    * @param synced the highest offset up to which, according to the fragments found, the file was
    *     durable
    */
-  public record Remains(boolean records, long synced) {}
+  public record TailSummary(boolean records, long synced) {}
 
   /** Examines everything from an offset to the end of the file. */
-  public Remains remains(long from) {
+  public TailSummary remains(long from) {
     boolean records = false;
     long synced = 0;
     for (long at = fragments.find(from); at >= 0; at = fragments.find(fragments.end())) {
       records |= fragments.type() != LogLayout.NOTE;
       synced = Math.max(synced, fragments.synced());
     }
-    return new Remains(records, synced);
+    return new TailSummary(records, synced);
   }
 
   /** Skips corrupted data. Returns false if no record begins after it. */

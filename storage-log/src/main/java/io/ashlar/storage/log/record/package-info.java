@@ -3,7 +3,7 @@
  * manifest of the LSM store. {@link io.ashlar.storage.log.record.RecordWriter} appends records to a
  * file, {@link io.ashlar.storage.log.record.RecordReader} reads them back.
  *
- * <p>Exported to the modules of Ashlar alone.
+ * <p>This package is exported only to other Ashlar modules.
  */
 @NullMarked
 package io.ashlar.storage.log.record;

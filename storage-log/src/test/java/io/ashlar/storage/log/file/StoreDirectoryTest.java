@@ -64,7 +64,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void rejectsADirectoryThatIsNone() throws IOException {
+  void rejectsAPathThatIsNotADirectory() throws IOException {
     Path file = Files.createFile(temporary.resolve("file"));
 
     assertThatThrownBy(() -> StoreDirectory.lock(temporary.resolve("none"), StoreKind.LOG, false))
@@ -94,7 +94,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void rejectsAStoreThatAnotherProcessHas() {
+  void rejectsADirectoryLockedByAnotherProcess() {
     try (ChildJvm other = ChildJvm.builder(Holder.class).arguments(temporary.toString()).start()) {
       other.awaitAcknowledged(1);
 
@@ -163,7 +163,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void interruptWhileLockingIsKeptAndDoesNoHarm() {
+  void lockingSurvivesAnInterruptAndPreservesTheFlag() {
     CrashFileSystem disk = CrashFileSystem.create();
     disk.injectAt(1, FileFault.interrupt(), OperationKind.LOCK);
 
@@ -176,7 +176,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void failedLockLeavesTheDirectoryToOthers() {
+  void directoryCanBeLockedAfterAFailedAttempt() {
     CrashFileSystem disk = CrashFileSystem.create();
     disk.injectAt(1, FileFault.ioError(), OperationKind.LOCK);
 
@@ -206,7 +206,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void closedDirectorySaysSoAndLeavesTheNextOwnerAlone() {
+  void closedDirectoryRejectsOperationsAndDoesNotAffectTheNextOwner() {
     StoreDirectory first = StoreDirectory.lock(temporary, StoreKind.LOG, false);
     first.close();
 
@@ -224,7 +224,7 @@ class StoreDirectoryTest {
   }
 
   @Test
-  void handsOutNoPathOnceItsFilesWereReplaced() throws IOException {
+  void rejectsPathRequestsAfterItsFilesWereReplaced() throws IOException {
     try (StoreDirectory directory =
         StoreDirectory.lock(CrashFileSystem.create().getPath("/store"), StoreKind.LOG, true)) {
       Path lock = directory.resolve("LOCK");

@@ -60,7 +60,7 @@ class RecordFileTest {
   }
 
   @Test
-  void checksumsAreThoseOfTheStandardMaskedAsLevelDbDoes() {
+  void checksumsAreStandardCrcsMaskedAsInLevelDb() {
     byte[] zeros = new byte[32];
     byte[] ones = new byte[32];
     Arrays.fill(ones, (byte) 0xFF);
@@ -175,7 +175,7 @@ class RecordFileTest {
   }
 
   @Test
-  void failedWriterSaysSoAndIsClosedInPeace() {
+  void failedWriterRejectsAppendsAndClosesWithoutError() {
     CrashFileSystem disk = (CrashFileSystem) path.getFileSystem();
     RecordWriter writer = new RecordWriter(AppendableFile.create(path), NUMBER);
     append(writer, "first");

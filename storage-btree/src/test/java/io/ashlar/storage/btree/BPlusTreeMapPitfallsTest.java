@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * under a break of one line, such as a separator not renewed after a borrow, or a merged leaf not
  * unlinked.
  */
-class BPlusTreeMapTrapsTest {
+class BPlusTreeMapPitfallsTest {
 
   private static BPlusTreeMap<Integer, Integer> textbookTree(int order, int entries) {
     BPlusTreeMap<Integer, Integer> map =
@@ -51,7 +51,7 @@ class BPlusTreeMapTrapsTest {
 
   /** Guards against this pitfall: an inner node is split and keeps its separator. */
   @Test
-  void innerSplitThatKeepsItsSeparator() {
+  void innerSplitMovesItsSeparatorUp() {
     BPlusTreeMap<Integer, Integer> map = textbookTree(4, 200);
 
     assertThat(nodes(map).stream().filter(node -> !node.leaf()).flatMap(n -> n.keys().stream()))
@@ -60,7 +60,7 @@ class BPlusTreeMapTrapsTest {
 
   /** Guards against this pitfall: the separator above is stale after a borrow. */
   @Test
-  void parentSeparatorStaleAfterABorrow() {
+  void borrowUpdatesTheParentSeparator() {
     BPlusTreeMap<Integer, Integer> map = textbookTree(5, 6);
     List<TreeStep.Kind> steps = new ArrayList<>();
     map.onStep(step -> steps.add(step.kind()));
@@ -74,7 +74,7 @@ class BPlusTreeMapTrapsTest {
 
   /** Guards against this pitfall: a leaf links to a dead node. */
   @Test
-  void leafLinkToADeadNode() {
+  void leavesNeverLinkToARemovedNode() {
     BPlusTreeMap<Integer, Integer> map = textbookTree(4, 100);
 
     for (int key = 0; key < 100; key += 3) {
@@ -90,7 +90,7 @@ class BPlusTreeMapTrapsTest {
 
   /** Guards against this pitfall: a root with one child. */
   @Test
-  void rootWithOneChild() {
+  void rootWithOneChildIsCollapsed() {
     BPlusTreeMap<Integer, Integer> map = textbookTree(3, 50);
 
     for (int key = 0; key < 50; key++) {
@@ -126,7 +126,7 @@ class BPlusTreeMapTrapsTest {
 
   /** Guards against this pitfall: {@code <} for {@code <=} at a separator that is a key, too. */
   @Test
-  void lessForLessOrEqualAtADuplicateSeparator() {
+  void findsAKeyThatEqualsASeparator() {
     BPlusTreeMap<Integer, Integer> map = textbookTree(3, 40);
 
     for (int key = 0; key < 40; key++) {
@@ -139,7 +139,7 @@ class BPlusTreeMapTrapsTest {
 
   /** Guards against this pitfall: references left behind by a split or a removal, which leak. */
   @Test
-  void staleReferencesAfterASplitOrADelete() {
+  void splitsAndDeletesLeaveNoStaleReferences() {
     BPlusTreeMap<Integer, Object> map = BPlusTreeMap.builder().leafCapacity(8).build();
     List<WeakReference<Object>> values = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
@@ -157,7 +157,7 @@ class BPlusTreeMapTrapsTest {
 
   /** Guards against this pitfall: half-full leaves after an ascending load. */
   @Test
-  void halfFullLeavesAfterAnAscendingLoad() {
+  void ascendingLoadFillsItsLeaves() {
     BPlusTreeMap<Integer, Integer> map = new BPlusTreeMap<>();
     for (int key = 0; key < 64 * 100; key++) {
       map.put(key, key);
@@ -169,7 +169,7 @@ class BPlusTreeMapTrapsTest {
 
   /** Guards against this pitfall: key prefixes with the wrong sign. */
   @Test
-  void signedPrefixes() {
+  void prefixesPreserveOrderAcrossTheSignBit() {
     assertOrdered(Integer.MIN_VALUE, -1, 0, 1, Integer.MAX_VALUE);
     assertOrdered(Long.MIN_VALUE, -1L, 0L, 1L, Long.MAX_VALUE);
     assertOrdered(
@@ -201,7 +201,7 @@ class BPlusTreeMapTrapsTest {
   }
 
   @Test
-  void unsignedBytesAreNotSigned() {
+  void byteArraysAreComparedAsUnsigned() {
     BPlusTreeMap<byte[], String> map =
         BPlusTreeMap.builder().build(KeyPrefixComparator.unsignedBytes());
     map.put(new byte[] {(byte) 0x80}, "80");
@@ -215,7 +215,7 @@ class BPlusTreeMapTrapsTest {
 
   /** Guards against this pitfall: equal key prefixes of keys of different length. */
   @Test
-  void equalPrefixesWithDifferentLength() {
+  void distinguishesKeysWithEqualPrefixesAndDifferentLengths() {
     BPlusTreeMap<byte[], Integer> bytes =
         BPlusTreeMap.builder().build(KeyPrefixComparator.unsignedBytes());
     for (int length = 12; length >= 0; length--) {
@@ -228,7 +228,7 @@ class BPlusTreeMapTrapsTest {
 
   /** Guards against this pitfall: an iterator is parked on a leaf that is merged. */
   @Test
-  void iteratorParkedOnAMergedLeaf() {
+  void iteratorContinuesAfterItsLeafIsMerged() {
     BPlusTreeMap<Integer, Integer> map = textbookTree(4, 60);
     List<Integer> seen = new ArrayList<>();
 
@@ -247,7 +247,7 @@ class BPlusTreeMapTrapsTest {
 
   /** Guards against this pitfall: a view forgets its bounds when leaves are split. */
   @Test
-  void viewBoundsAfterASplit() {
+  void viewKeepsItsBoundsAfterASplit() {
     BPlusTreeMap<Integer, Integer> map = textbookTree(3, 0);
     NavigableMap<Integer, Integer> view = map.subMap(10, true, 20, false);
 
@@ -266,7 +266,7 @@ class BPlusTreeMapTrapsTest {
    * Guards against this pitfall: {@code entry.setValue} after a split, or after the entry is gone.
    */
   @Test
-  void entrySetValueAfterASplit() {
+  void setValueWritesThroughAfterASplit() {
     BPlusTreeMap<Integer, String> map = BPlusTreeMap.builder().leafCapacity(4).build();
     for (int key = 0; key < 40; key += 10) {
       map.put(key, "old");
@@ -281,7 +281,7 @@ class BPlusTreeMapTrapsTest {
   }
 
   @Test
-  void entrySetValueAfterTheEntryIsGone() {
+  void setValueFailsAfterTheEntryWasRemoved() {
     BPlusTreeMap<Integer, String> map = new BPlusTreeMap<>();
     map.put(1, "old");
     Map.Entry<Integer, String> entry = map.entrySet().iterator().next();
@@ -296,7 +296,7 @@ class BPlusTreeMapTrapsTest {
    * Guards against this pitfall: a comparator that throws, or is inconsistent with {@code equals}.
    */
   @Test
-  void comparatorThatThrows() {
+  void throwingComparatorLeavesTheMapUnchanged() {
     int[] comparisonsLeft = {Integer.MAX_VALUE};
     Comparator<Integer> tired =
         (left, right) -> {
@@ -367,7 +367,7 @@ class BPlusTreeMapTrapsTest {
 
   // Red when BPlusTreeMap.remove does not clear the map after its last key.
   @Test
-  void keysOfAnotherClassAfterTheLastOfOne() {
+  void emptiedMapAcceptsKeysOfAnotherClass() {
     BPlusTreeMap<Object, Integer> map = new BPlusTreeMap<>();
     map.put(1, 1);
     map.remove(1);
@@ -380,7 +380,7 @@ class BPlusTreeMapTrapsTest {
 
   /** Guards against this pitfall: removals that shrink a tall tree. */
   @Test
-  void deepDeletes() {
+  void deepTreeStaysValidWhenAlmostAllKeysAreRemoved() {
     BPlusTreeMap<Integer, Integer> map = textbookTree(3, 20_000);
     assertThat(map.shape().height()).isGreaterThan(12);
     Set<Integer> kept = new HashSet<>(List.of(0, 9_999, 19_999));

@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** {@link AppendableFile} writes, {@link ReadableFile} reads. */
-class FilesOfTheStoreTest {
+class AppendableFileTest {
   private final CrashFileSystem disk = CrashFileSystem.create();
   private final Path path = disk.getPath("/000001.sst");
 
@@ -84,7 +84,7 @@ class FilesOfTheStoreTest {
   }
 
   @Test
-  void fileThatMayHoldAPartOfAnAppendTakesNoOther() {
+  void rejectsAppendsAfterAFailedAppend() {
     try (AppendableFile file = AppendableFile.create(path)) {
       disk.injectAt(1, FileFault.shortTransfer(3), OperationKind.WRITE);
       disk.injectAt(2, FileFault.noSpace(), OperationKind.WRITE);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class SteadyChannelTest {
+class UninterruptibleChannelTest {
   private final CrashFileSystem disk = CrashFileSystem.create();
   private final Path path = disk.getPath("/file");
 
@@ -45,7 +45,7 @@ class SteadyChannelTest {
 
   @Test
   void readsWhatItHasWritten() throws IOException {
-    try (SteadyChannel file = SteadyChannel.create(path)) {
+    try (UninterruptibleChannel file = UninterruptibleChannel.create(path)) {
       file.write(bytes("0123456789"), 0);
       file.write(bytes("ab"), 4);
 
@@ -63,11 +63,11 @@ class SteadyChannelTest {
 
   /** Red without the loop in {@code transfer}. */
   @Test
-  void partialWriteIsFinishedAndPartialReadToo() throws IOException {
+  void completesPartialReadsAndWrites() throws IOException {
     byte[] written = random(300_000);
     disk.inject(FileFault.shortTransfer(7001), operation -> true);
 
-    try (SteadyChannel file = SteadyChannel.create(path)) {
+    try (UninterruptibleChannel file = UninterruptibleChannel.create(path)) {
       file.write(ByteBuffer.wrap(written), 5);
       byte[] read = new byte[written.length];
       file.read(ByteBuffer.wrap(read), 5);
@@ -79,8 +79,8 @@ class SteadyChannelTest {
   /** Red if {@code steadily} does not open the file again, or forgets the interrupt. */
   @ParameterizedTest
   @EnumSource(names = {"READ", "WRITE", "TRUNCATE", "FORCE"})
-  void interruptInAnyOperationIsKeptAndDoesNoHarm(OperationKind kind) throws IOException {
-    try (SteadyChannel file = SteadyChannel.create(path)) {
+  void everyOperationSurvivesAnInterruptAndPreservesTheFlag(OperationKind kind) throws IOException {
+    try (UninterruptibleChannel file = UninterruptibleChannel.create(path)) {
       disk.injectAt(1, FileFault.interrupt(), kind);
 
       file.write(bytes("precious"), 0);
@@ -98,7 +98,7 @@ class SteadyChannelTest {
   }
 
   private void forceNames() {
-    try (SteadyChannel names = SteadyChannel.openToForce(disk.getPath("/"))) {
+    try (UninterruptibleChannel names = UninterruptibleChannel.openToForce(disk.getPath("/"))) {
       names.force(true);
     }
   }
@@ -109,7 +109,7 @@ class SteadyChannelTest {
 
   @Test
   void worksInAThreadThatIsInterruptedAlready() throws IOException {
-    try (SteadyChannel file = SteadyChannel.create(path)) {
+    try (UninterruptibleChannel file = UninterruptibleChannel.create(path)) {
       Thread.currentThread().interrupt();
 
       file.write(bytes("abc"), 0);
@@ -122,12 +122,11 @@ class SteadyChannelTest {
 
   /** Real files, and interrupts that come at any moment, also in the middle of another's read. */
   @Test
-  void threadsThatAreInterruptedAllTheTimeReadWhatIsThere(@TempDir Path directory)
-      throws Exception {
+  void readsStayCorrectUnderConstantInterrupts(@TempDir Path directory) throws Exception {
     byte[] written = random(1 << 16);
     AtomicBoolean done = new AtomicBoolean();
     AtomicReference<Throwable> failure = new AtomicReference<>();
-    try (SteadyChannel file = SteadyChannel.create(directory.resolve("file"))) {
+    try (UninterruptibleChannel file = UninterruptibleChannel.create(directory.resolve("file"))) {
       file.write(ByteBuffer.wrap(written), 0);
       List<Thread> readers = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
@@ -169,8 +168,8 @@ class SteadyChannelTest {
 
   /** An interrupt at the same time as an error must not turn it into a success. */
   @Test
-  void interruptedFsyncIsAskedOfAnotherDescriptorWhoseErrorCounts() {
-    try (SteadyChannel file = SteadyChannel.create(path)) {
+  void interruptedFsyncReportsTheErrorFromASecondDescriptor() {
+    try (UninterruptibleChannel file = UninterruptibleChannel.create(path)) {
       file.write(bytes("lost"), 0);
       disk.injectAt(1, FileFault.interrupt(), OperationKind.FORCE);
       disk.injectAt(2, FileFault.ioError(), OperationKind.FORCE);
@@ -185,24 +184,24 @@ class SteadyChannelTest {
 
   @Test
   void errorsNameTheFileAndWhatFailed() {
-    try (SteadyChannel file = SteadyChannel.create(path)) {
+    try (UninterruptibleChannel file = UninterruptibleChannel.create(path)) {
       disk.injectAt(1, FileFault.noSpace(), OperationKind.WRITE);
       assertThatThrownBy(() -> file.write(bytes("x"), 0))
           .isInstanceOf(StorageException.class)
           .hasMessage("cannot write /file")
           .hasRootCauseMessage("No space left on device");
     }
-    assertThatThrownBy(() -> SteadyChannel.create(path))
+    assertThatThrownBy(() -> UninterruptibleChannel.create(path))
         .isInstanceOf(StorageException.class)
         .hasMessage("cannot create /file");
-    assertThatThrownBy(() -> SteadyChannel.openToRead(disk.getPath("/none")))
+    assertThatThrownBy(() -> UninterruptibleChannel.openToRead(disk.getPath("/none")))
         .isInstanceOf(StorageException.class)
         .hasMessage("cannot open /none");
   }
 
   @Test
-  void closedFileSaysSo() {
-    SteadyChannel file = SteadyChannel.create(path);
+  void closedFileRejectsOperations() {
+    UninterruptibleChannel file = UninterruptibleChannel.create(path);
     file.force(true);
     file.close();
     file.close();
@@ -222,7 +221,7 @@ class SteadyChannelTest {
     long[] largest = {0};
     disk.onOperation(operation -> largest[0] = Math.max(largest[0], operation.length()));
 
-    try (SteadyChannel file = SteadyChannel.create(disk.getPath("/large"))) {
+    try (UninterruptibleChannel file = UninterruptibleChannel.create(disk.getPath("/large"))) {
       file.write(ByteBuffer.wrap(new byte[2 << 20]), 0);
       assertThat(file.read(ByteBuffer.wrap(new byte[2 << 20]), 0)).isEqualTo(2 << 20);
     }

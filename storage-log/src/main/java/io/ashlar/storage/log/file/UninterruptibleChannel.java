@@ -26,20 +26,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Fsync</h2>
  *
- * A {@code force} cannot simply be repeated. If it fails and an interrupt arrives at the same time,
- * the channel reports only the interrupt. The operating system has then reported its error and
+ * An fsync cannot simply be retried. If it fails and an interrupt arrives at the same time, the
+ * channel reports only the interrupt. The operating system has then reported its error and
  * forgotten it, so the next {@code force} succeeds although bytes are lost (Rebello et al., ATC
  * 2020). However, Linux reports an error once to each descriptor that was open when it occurred.
  * This class therefore opens a second channel, and no caller's thread ever uses it. After an
  * interrupt, a dedicated thread fsyncs the second channel, and its result is the one that counts.
  *
- * <p>The second channel is opened together with the first one. A shortage of file descriptors is
- * thus found out when a file is opened, which can be repeated, and never in a {@code force}.
+ * <p>The second channel is opened together with the first one. Running out of file descriptors
+ * therefore fails the open, which is safe to retry, rather than an fsync, which is not.
  *
  * <p>Any number of threads may read and write concurrently, but only one at a time may fsync. Every
  * I/O error is thrown as a {@link StorageException} that names the file.
  */
-public final class SteadyChannel implements AutoCloseable {
+public final class UninterruptibleChannel implements AutoCloseable {
   /**
    * The largest number of bytes passed to a channel at once. For heap arrays the JDK copies through
    * a direct buffer. It caches that buffer per thread, or per carrier thread, at the size of the
@@ -67,7 +67,7 @@ public final class SteadyChannel implements AutoCloseable {
   private volatile FileChannel channel;
   private boolean closed;
 
-  private SteadyChannel(
+  private UninterruptibleChannel(
       FileIdentity identity,
       FileChannel channel,
       @Nullable FileChannel witness,
@@ -87,7 +87,7 @@ public final class SteadyChannel implements AutoCloseable {
    * @param path an existing file
    * @return the open file, which cannot be fsynced
    */
-  public static SteadyChannel openToRead(Path path) {
+  public static UninterruptibleChannel openToRead(Path path) {
     return openToRead(path, null);
   }
 
@@ -98,12 +98,12 @@ public final class SteadyChannel implements AutoCloseable {
    * @param bound bounds the number of open files, or null for no bound
    * @return the open file, which cannot be fsynced
    */
-  public static SteadyChannel openToRead(Path path, @Nullable OpenFiles bound) {
-    SteadyChannel opened;
+  public static UninterruptibleChannel openToRead(Path path, @Nullable OpenFiles bound) {
+    UninterruptibleChannel opened;
     try {
       FileIdentity identity = FileIdentity.read(path);
       FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
-      opened = new SteadyChannel(identity, channel, null, bound, StandardOpenOption.READ);
+      opened = new UninterruptibleChannel(identity, channel, null, bound, StandardOpenOption.READ);
     } catch (IOException e) {
       throw new StorageException("cannot open " + path, e);
     }
@@ -119,7 +119,7 @@ public final class SteadyChannel implements AutoCloseable {
    * @param directory an existing directory
    * @return the open directory
    */
-  public static SteadyChannel openToForce(Path directory) {
+  public static UninterruptibleChannel openToForce(Path directory) {
     return openTwice(directory, StandardOpenOption.READ);
   }
 
@@ -129,16 +129,17 @@ public final class SteadyChannel implements AutoCloseable {
    * @param path an existing file
    * @return the open file
    */
-  public static SteadyChannel openToWrite(Path path) {
+  public static UninterruptibleChannel openToWrite(Path path) {
     return openTwice(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
   }
 
-  private static SteadyChannel openTwice(Path path, StandardOpenOption... options) {
+  private static UninterruptibleChannel openTwice(Path path, StandardOpenOption... options) {
     try {
       FileIdentity identity = FileIdentity.read(path);
       FileChannel witness = FileChannel.open(path, options);
       try {
-        return new SteadyChannel(identity, FileChannel.open(path, options), witness, null, options);
+        return new UninterruptibleChannel(
+            identity, FileChannel.open(path, options), witness, null, options);
       } catch (Throwable e) {
         witness.close();
         throw e;
@@ -154,7 +155,7 @@ public final class SteadyChannel implements AutoCloseable {
    * @param path a path at which no file exists
    * @return the open file
    */
-  public static SteadyChannel create(Path path) {
+  public static UninterruptibleChannel create(Path path) {
     try {
       Files.createFile(path);
     } catch (IOException e) {

@@ -6,10 +6,10 @@ package io.ashlar.storage.log;
  * @param below the first segment that is kept
  * @param end the end of the last released record. A reader at or after it has missed nothing
  */
-record Released(long below, long end) {
+record ReleasedRange(long below, long end) {
   /** Returns the release of all segments before one, whose records are unknown. */
-  static Released before(long segment) {
-    return new Released(segment, LogPosition.of(segment, 0));
+  static ReleasedRange before(long segment) {
+    return new ReleasedRange(segment, LogPosition.of(segment, 0));
   }
 
   /** Returns the position before the oldest record that is kept. */
