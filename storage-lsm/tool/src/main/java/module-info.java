@@ -1,5 +1,5 @@
 /**
- * The command-line tool that looks into the files of a store. See {@link
+ * The command-line tool that inspects the files of a store. See {@link
  * io.ashlar.storage.lsm.tool.LsmTool}.
  */
 module io.ashlar.storage.lsm.tool {

@@ -13,7 +13,7 @@ import io.ashlar.storage.lsm.state.Flushes;
 import io.ashlar.storage.lsm.state.Health;
 import io.ashlar.storage.lsm.state.Maintenance;
 import io.ashlar.storage.lsm.state.MemTables;
-import io.ashlar.storage.lsm.state.Publication;
+import io.ashlar.storage.lsm.state.SequencePublisher;
 import io.ashlar.storage.lsm.state.Tree;
 import io.ashlar.storage.lsm.version.DeadRanges;
 import java.lang.ref.Reference;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the steps that must be sequential hold a lock: assigning sequence numbers, and appending
  * the batch, which is already encoded, to the log. The log therefore has the order of the sequence
  * numbers. Many threads then insert their changes into the memtable concurrently, and the changes
- * become visible in order ({@link Publication}). A write that must survive a power loss finally
- * waits for the log's next {@code force}, which all waiting writes share. Readers may see the write
+ * become visible in order ({@link SequencePublisher}). A write that must survive a power loss
+ * finally waits for the log's next fsync, which all waiting writes share. Readers may see the write
  * before that.
  *
  * <p><b>The log comes last.</b> Everything that can fail is done before a batch is in the log, such
@@ -57,7 +57,7 @@ final class CommitPipeline {
 
   private final Tree tree;
   private final WriteAheadLog log;
-  private final Publication publication;
+  private final SequencePublisher publication;
   private final Health health;
   private final MemTables memTables;
   private final long memTableBytes;
@@ -98,7 +98,7 @@ final class CommitPipeline {
   CommitPipeline(
       Tree tree,
       WriteAheadLog log,
-      Publication publication,
+      SequencePublisher publication,
       Health health,
       MemTables memTables,
       MemTable active,
@@ -234,7 +234,7 @@ final class CommitPipeline {
         reserve.isShort()
             ? Math.min(memTableBytes, DiskReserve.CHECK_INTERVAL_BYTES)
             : memTableBytes;
-    return active.bytes() >= limit || tree.isWornOut();
+    return active.bytes() >= limit || tree.needsEarlyFlush();
   }
 
   private boolean hasRoom() {

@@ -1,16 +1,21 @@
 package io.ashlar.storage.lsm;
 
 /**
- * The trade-off between rewriting data, searching many places for a key, and storing obsolete data.
- * It can be changed each time the store is opened. The tree then changes its shape gradually.
+ * Selects the trade-off between write amplification (how often data is rewritten), read
+ * amplification (how many tables a lookup searches) and space amplification (how much obsolete data
+ * is kept). It can be changed each time the store is opened. The tree then changes its shape
+ * gradually.
  */
 public enum CompactionStyle {
   /**
-   * Keeps one sorted run per level: the fewest places to search and the least obsolete data, but
-   * the most writing. The default.
+   * Keeps one sorted run per level. This gives lower read and space amplification, but higher write
+   * amplification. It is the default.
    */
   LEVELED,
 
-  /** Merges many runs of similar size into one: the least writing, but the most space. */
+  /**
+   * Merges runs of similar size into one. This gives lower write amplification, but needs more disk
+   * space.
+   */
   SIZE_TIERED
 }

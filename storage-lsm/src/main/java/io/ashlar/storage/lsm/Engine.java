@@ -13,19 +13,19 @@ import io.ashlar.storage.log.file.StoreKind;
 import io.ashlar.storage.lsm.memtable.ChunkPool;
 import io.ashlar.storage.lsm.memtable.MemTable;
 import io.ashlar.storage.lsm.spi.MergeOperator;
-import io.ashlar.storage.lsm.state.Disposal;
+import io.ashlar.storage.lsm.state.BackgroundThreads;
+import io.ashlar.storage.lsm.state.CleanupExecutor;
 import io.ashlar.storage.lsm.state.ExpiryClock;
 import io.ashlar.storage.lsm.state.FilterMemory;
 import io.ashlar.storage.lsm.state.FrozenMemTable;
 import io.ashlar.storage.lsm.state.Health;
 import io.ashlar.storage.lsm.state.MemTables;
 import io.ashlar.storage.lsm.state.MemorySource;
-import io.ashlar.storage.lsm.state.OpenParts;
 import io.ashlar.storage.lsm.state.OpenTable;
-import io.ashlar.storage.lsm.state.OwnThreads;
-import io.ashlar.storage.lsm.state.Publication;
 import io.ashlar.storage.lsm.state.ReadState;
 import io.ashlar.storage.lsm.state.Replay;
+import io.ashlar.storage.lsm.state.ResourceStack;
+import io.ashlar.storage.lsm.state.SequencePublisher;
 import io.ashlar.storage.lsm.state.SnapshotList;
 import io.ashlar.storage.lsm.state.TableFiles;
 import io.ashlar.storage.lsm.state.Tree;
@@ -44,12 +44,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The components of an open store and their connections.
+ * Creates and connects the components of an open store.
  *
  * <pre>
- * put -> WriteSide: WritePace -> CommitPipeline -> log, memtable -> Publication
- *                                      | when full
- *                                      v
+ * put -> WriteSide: WriteThrottle -> CommitPipeline -> log, memtable -> SequencePublisher
+ *                                          | when full
+ *                                          v
  * get -> Reads -> Tree: ReadState (memtables, TableSet) &lt;- Flushes, Compactions &lt;- Maintenance
  * </pre>
  */
@@ -72,18 +72,18 @@ final class Engine implements AutoCloseable {
   final Health health;
   final ExpiryClock clock;
   final SnapshotList snapshots = new SnapshotList();
-  final Publication publication;
+  final SequencePublisher publication;
   final MemoryBudget.Share memory;
   private final FilterMemory filters;
   final TableFiles files;
-  final Disposal disposal;
+  final CleanupExecutor disposal;
   final Tree tree;
   final Reads reads;
 
   /** Null if the store is read-only. */
   private final @Nullable WriteSide writeSide;
 
-  private final OpenParts parts = new OpenParts();
+  private final ResourceStack parts = new ResourceStack();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** Opens a store: its tables, and the writes in its log that are not in tables yet. */
@@ -108,10 +108,10 @@ final class Engine implements AutoCloseable {
       // first.
       Replay replay = replayLog(memTables);
       Manifest manifest = parts.add(openManifest());
-      publication = new Publication(replay.lastSequence(), health);
+      publication = new SequencePublisher(replay.lastSequence(), health);
 
       Executor background = options.readOnly ? Runnable::run : background();
-      disposal = new Disposal(background);
+      disposal = new CleanupExecutor(background);
       files =
           new TableFiles(
               directory,
@@ -149,7 +149,7 @@ final class Engine implements AutoCloseable {
           log == null ? null : parts.add(new WriteSide(this, log, memTables, active, background));
       if (writeSide == null) {
         divideMemory();
-      } else if (background instanceof OwnThreads threads) {
+      } else if (background instanceof BackgroundThreads threads) {
         threads.repeat(writeSide::tidy, TIDY_NANOS);
       }
       if (writeSide != null && options.recoveryMode == RecoveryMode.SKIP_CORRUPT) {
@@ -215,7 +215,8 @@ final class Engine implements AutoCloseable {
     return options.executor != null
         ? options.executor
         : parts.add(
-            new OwnThreads(directory, options.compactionThreads, options.closeTimeout.toNanos()));
+            new BackgroundThreads(
+                directory, options.compactionThreads, options.closeTimeout.toNanos()));
   }
 
   private TableOptions tableOptions() {

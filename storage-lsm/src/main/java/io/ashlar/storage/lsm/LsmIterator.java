@@ -9,7 +9,7 @@ import io.ashlar.storage.lsm.spi.MergeOperator;
 import io.ashlar.storage.lsm.state.DeadRun;
 import io.ashlar.storage.lsm.state.ExpiryClock;
 import io.ashlar.storage.lsm.state.IteratorBuffers;
-import io.ashlar.storage.lsm.state.Merging;
+import io.ashlar.storage.lsm.state.OperandMerger;
 import io.ashlar.storage.lsm.state.ReadState;
 import io.ashlar.storage.lsm.state.Tree;
 import io.ashlar.storage.lsm.version.MergingCursor;
@@ -33,15 +33,15 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>An open iterator retains the memory and files that it reads, so it must be closed. An iterator
- * left open for a long time makes the store grow. Used by one thread at a time. Every method throws
- * {@link IllegalStateException} once the iterator or its store is closed.
+ * left open for a long time makes the store grow. An iterator is not thread-safe. Every method
+ * throws {@link IllegalStateException} once the iterator or its store is closed.
  *
  * <p><b>Versions.</b> The underlying cursor iterates over all versions of all keys, newest version
- * first. Moving forward, the first version that the snapshot can see decides, and the other
- * versions of the key are skipped. Moving backward, the oldest version comes first, so the iterator
- * reads all versions of a key, and the last one that the snapshot can see decides. The cursor is
- * then positioned before the current key. A change of direction therefore seeks from the current
- * key. Single steps would not be correct (LevelDB's issue 200).
+ * first. Moving forward, the first version that the snapshot can see determines the value, and the
+ * other versions of the key are skipped. Moving backward, the oldest version comes first, so the
+ * iterator reads all versions of a key, and the last one that the snapshot can see determines the
+ * value. The cursor is then positioned before the current key. A change of direction therefore
+ * seeks from the current key. Single steps would not be correct (LevelDB's issue 200).
  *
  * <p><b>Deleted keys</b> are skipped one by one only the first time: see {@link
  * io.ashlar.storage.lsm.version.DeadRanges}.
@@ -149,9 +149,9 @@ public final class LsmIterator implements AutoCloseable {
   }
 
   /**
-   * Moves to a key, or to the next one if the key does not exist.
+   * Moves to the first key that is greater than or equal to the target.
    *
-   * @param target the lowest key wanted
+   * @param target the key to search for
    */
   public void seek(byte[] target) {
     leave();
@@ -161,9 +161,9 @@ public final class LsmIterator implements AutoCloseable {
   }
 
   /**
-   * Moves to a key, or to the previous one if the key does not exist.
+   * Moves to the last key that is less than or equal to the target.
    *
-   * @param target the highest key wanted
+   * @param target the key to search for
    */
   public void seekForPrev(byte[] target) {
     leave();
@@ -384,7 +384,8 @@ public final class LsmIterator implements AutoCloseable {
       operands.add(copyOfValue(0));
       cursor.next();
     } while (cursor.isValid() && isDecided());
-    byte[] folded = Merging.fold(merge, Arrays.copyOf(decided, decidedLength), oldest, operands);
+    byte[] folded =
+        OperandMerger.fold(merge, Arrays.copyOf(decided, decidedLength), oldest, operands);
     showOwn(folded, folded.length);
     place = Place.BEHIND;
   }
@@ -425,7 +426,7 @@ public final class LsmIterator implements AutoCloseable {
     if (kind == Trailer.MERGE) {
       byte[] older = live ? Arrays.copyOf(ownValue, ownValueLength) : null;
       byte[] name = Arrays.copyOf(decided, decidedLength);
-      byte[] folded = Merging.fold(merge, name, older, List.of(copyOfValue(0)));
+      byte[] folded = OperandMerger.fold(merge, name, older, List.of(copyOfValue(0)));
       keepValue(folded, 0, folded.length);
       return true;
     }

@@ -83,7 +83,7 @@ public final class LsmMetrics implements MeterBinder {
    * tags.
    *
    * @param store the store to measure
-   * @param tags further tags of all meters
+   * @param tags additional tags for every meter
    */
   public LsmMetrics(LsmStore store, Iterable<Tag> tags) {
     this.store = store;

@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options for opening a store. Immutable. The defaults suit a first store: writes survive the
- * end of the process, and the store uses a quarter of the heap, at most 512 MiB.
+ * The options for opening a store. Immutable. By default, writes survive the end of the process,
+ * and the store uses a quarter of the heap, at most 512 MiB.
  *
  * <pre>{@code
  * LsmOptions.builder().memoryBytes(64 << 20).writeOptions(WriteOptions.sync()).build()
@@ -60,7 +60,7 @@ public final class LsmOptions {
 
   LsmOptions(LsmOptionsBuilder builder) {
     name = builder.name;
-    comparator = UserOrder.of(builder.comparator);
+    comparator = GuardedComparator.of(builder.comparator);
     mergeOperator = builder.mergeOperator;
     compression = builder.compression;
     memory = builder.memory;
@@ -128,7 +128,7 @@ public final class LsmOptions {
     return new LsmOptionsBuilder();
   }
 
-  /** Returns the options that matter in a log or an error report. */
+  /** Returns a summary of the main options, for logs and error reports. */
   @Override
   public String toString() {
     return "LsmOptions[memoryBytes="

@@ -15,7 +15,10 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Builds {@link LsmOptions}. Not thread-safe. */
+/**
+ * Builds {@link LsmOptions}. Not thread-safe. A setter throws an {@link IllegalArgumentException}
+ * if its argument is out of range.
+ */
 public final class LsmOptionsBuilder {
   private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
 
@@ -165,7 +168,7 @@ public final class LsmOptionsBuilder {
   }
 
   /**
-   * Sets the size of the Bloom filters, which save lookups of absent keys from searching tables.
+   * Sets the size of the Bloom filters, which let a lookup skip tables that do not contain its key.
    *
    * @param bits the number of bits per key in the last level, from 0 (no filters) to 64. Default:
    *     10, with a false positive rate of one in a hundred. The small levels above use 1.5 times as
@@ -189,9 +192,9 @@ public final class LsmOptionsBuilder {
   }
 
   /**
-   * Sets the minimum size limit of the uppermost sorted level. The limit never exceeds a third of
-   * the level below. A higher value reduces writing, but lets more obsolete data accumulate in that
-   * level until the store is idle.
+   * Sets the minimum target size of the base level, which is the first level in use below level 0.
+   * The target never exceeds a third of the size of the next level. A higher value reduces write
+   * amplification, but lets more obsolete data accumulate in that level until the store is idle.
    *
    * @param bytes on disk, at least 4 KiB. Default: the size of ten flushes, after compression
    * @return this builder
@@ -213,9 +216,9 @@ public final class LsmOptionsBuilder {
   }
 
   /**
-   * Sets how much disk space the store keeps for deletions. On a full disk it rejects other writes
-   * in time, so that data can still be deleted, and {@link LsmStore#compactMajor} or {@link
-   * LsmStore#compactRange} can free its space.
+   * Sets how much disk space the store keeps for deletions. When the disk fills up, the store
+   * rejects other writes while this space is still available, so that data can still be deleted,
+   * and {@link LsmStore#compactMajor} or {@link LsmStore#compactRange} can free its space.
    *
    * @param bytes the size of a reserve that is always held, or 0 for none. By default, the store
    *     holds a reserve only while the disk has less than about 2 GiB free. That reserve is 4 MiB
@@ -255,8 +258,8 @@ public final class LsmOptionsBuilder {
   }
 
   /**
-   * Limits the write rate of compactions, to leave disk bandwidth to others. If the limit is lower
-   * than compactions need, they fall behind and writers are throttled.
+   * Limits the write rate of compactions, to leave disk bandwidth for other work. If the limit is
+   * lower than compactions need, they fall behind and writers are throttled.
    *
    * @param bytes per second, at least 64 KiB. By default there is no limit
    * @return this builder
@@ -328,16 +331,16 @@ public final class LsmOptionsBuilder {
   }
 
   /**
-   * Sets the executor that runs flushes and compactions. It receives one task for flushes and one
-   * for each of {@link #compactionThreads} at a time. Each task runs until there is no more work.
-   * The store never shuts the executor down. The executor must not reject tasks before the store is
-   * closed.
+   * Sets the executor that runs flushes and compactions. At any time, the store has submitted at
+   * most one flush task and {@link #compactionThreads} compaction tasks. Each task runs until there
+   * is no more work. The store never shuts the executor down. The executor must not reject tasks
+   * before the store is closed.
    *
    * <p>With an executor, the store does nothing while it is idle. It then reclaims no space, and
-   * repeats a failed flush or compaction only after the next write.
+   * retries a failed flush or compaction only after the next write.
    *
-   * <p>{@code Runnable::run} runs them on the thread whose write needs them. Use it where no other
-   * thread can run meanwhile, as on a node of a simulation.
+   * <p>{@code Runnable::run} runs flushes and compactions on the writing thread. Use it where no
+   * other thread can run meanwhile, as on a node of a simulation.
    *
    * @param runner by default the store has its own threads
    * @return this builder

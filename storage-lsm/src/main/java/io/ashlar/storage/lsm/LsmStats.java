@@ -23,13 +23,13 @@ import java.util.List;
  * @param writtenBytes the size of the keys and values written by users, plus a few bytes for each
  * @param tableBytesWritten the number of bytes written by flushes and compactions
  * @param debtBytes the number of bytes waiting to be compacted
- * @param backgroundTasks the number of tasks that flush, compact or look for such work, or 0 once
- *     the tree is in shape
+ * @param backgroundTasks the number of tasks that flush, compact or look for such work, or 0 if the
+ *     store is idle
  * @param delayedWrites the number of writes that had to wait for flushes and compactions
  * @param delayedNanos the total time that they waited
  * @param snapshots the number of open snapshots
- * @param corruption a description of each corrupted table found by a compaction. Compactions leave
- *     such tables alone. The command-line tool's {@code repair} recovers their intact entries
+ * @param corruption a description of each corrupted table found by a compaction. Compactions skip
+ *     such tables. The command-line tool's {@code repair} recovers their intact entries
  * @param isWritable false if the store is read-only, because it was opened that way or has failed
  */
 public record LsmStats(
@@ -112,7 +112,7 @@ public record LsmStats(
   }
 
   /**
-   * Returns in how many places a lookup may have to search, ignoring filters.
+   * Returns the number of sorted runs that a lookup may have to search, ignoring Bloom filters.
    *
    * @return the number of memtables, tables in level 0 and other non-empty levels
    */

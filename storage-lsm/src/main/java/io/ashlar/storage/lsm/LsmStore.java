@@ -4,7 +4,7 @@ import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.file.UnfinishedCopy;
 import io.ashlar.storage.lsm.state.TableSet;
-import io.ashlar.storage.lsm.table.Spares;
+import io.ashlar.storage.lsm.table.ObjectPool;
 import io.ashlar.storage.lsm.version.KeyRange;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +53,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
   private final Engine engine;
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   private final WriteOptions writeOptions;
-  private final Spares<WriteBatch> batches = new Spares<>();
+  private final ObjectPool<WriteBatch> batches = new ObjectPool<>();
 
   private LsmStore(Engine engine, WriteOptions writeOptions) {
     this.engine = engine;
@@ -90,9 +90,9 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * Saves the readable data of a corrupted store into a new one. The corrupted store is not
    * changed. Neither its manifest nor its indexes are needed.
    *
-   * <p>Without a usable manifest, tables that a crash has left behind cannot be told from current
-   * ones. Deleted keys can then reappear, and merge operands can be applied twice. The result says
-   * so.
+   * <p>Without a usable manifest, tables that a crash has left behind cannot be distinguished from
+   * current ones. Deleted keys can then reappear, and merge operands can be applied twice. The
+   * returned list reports this case.
    *
    * @param from the directory of the corrupted store, which must not be open
    * @param to a directory without a store. If the repair does not finish, it cannot be opened;
@@ -126,7 +126,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *
    * @param key at most {@link WriteBatch#MAXIMUM_KEY_LENGTH} bytes, may be empty; copied
    * @param value may be empty; copied
-   * @param timeToLive starting now, more than zero, with a precision of milliseconds
+   * @param timeToLive the positive duration after which the value expires, with a precision of
+   *     milliseconds
    */
   public void put(byte[] key, byte[] value, Duration timeToLive) {
     if (timeToLive.isZero() || timeToLive.isNegative()) {
@@ -203,7 +204,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
   /**
    * Adds an operand to the value of a key, without reading the value. The store's {@link
    * io.ashlar.storage.lsm.spi.MergeOperator} applies it later. Operands do not expire. If the value
-   * below an operand expires, the operand remains and is applied as if there had been no value.
+   * that an operand applies to expires, the operand remains and is applied as if there had been no
+   * value.
    *
    * @param key the key
    * @param operand an operand that the merge operator understands
@@ -262,14 +264,14 @@ public final class LsmStore implements LsmView, AutoCloseable {
 
   /**
    * Applies all changes of a batch atomically, unless one of the given keys has changed since a
-   * snapshot. This makes it possible to compute the changes from values that the snapshot has
-   * shown, without a lock.
+   * snapshot. Use this method for optimistic concurrency control: read from a snapshot, compute the
+   * changes, and retry with a new snapshot if it returns false.
    *
    * @param batch the changes, which must not be modified until this method returns
    * @param since a snapshot of this store
    * @param keys the keys whose values the changes depend on. A key has changed if it was written or
    *     deleted, even if its value is the same again. An expired value does not count as a change,
-   *     and a key that had no value and has none again may not count either
+   *     and a key that was inserted and deleted again since the snapshot may go undetected
    * @return false if a key has changed, and nothing was written
    * @throws IllegalArgumentException if the snapshot belongs to another store
    */
@@ -379,7 +381,9 @@ public final class LsmStore implements LsmView, AutoCloseable {
   // Maintenance
 
   /**
-   * Flushes all memtables to a table, and waits until that is done. Never needed for durability.
+   * Flushes all memtables to a table, and waits until that is done. Writes that go through the log
+   * do not need a flush to be durable, but writes with {@link Durability#NONE} are only in memory
+   * until they are flushed.
    */
   public void flush() {
     engine.writeSide().flush();
@@ -458,7 +462,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
   /**
    * Returns the name of the store in metrics.
    *
-   * @return the name that was set, or that of the store's directory
+   * @return the name that was set, or else the name of the store's directory
    */
   public String name() {
     String name = engine.options.name;
@@ -471,7 +475,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
   /**
    * Returns statistics about the store.
    *
-   * @return the statistics, each consistent only in itself. Collecting them costs more than a read
+   * @return the current statistics, whose values may come from slightly different moments.
+   *     Collecting them costs more than a read
    */
   public LsmStats stats() {
     return engine.stats();

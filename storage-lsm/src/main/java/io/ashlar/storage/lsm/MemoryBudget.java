@@ -15,17 +15,17 @@ import io.ashlar.storage.lsm.table.BlockCache;
  *
  * <p>Each store reserves a fixed part for its memtables. All of these parts together may take half
  * of the budget. The indexes of tables take what they need, about 35 bytes for each block, or 1 %
- * of the data. So do open iterators, for data read ahead and for flushed memtables that they
- * retain. Filters take up to half of the rest: if they need more, those of the last level are not
- * loaded. The remainder is a block cache shared by all stores according to use. A closed store
- * returns its part. Thread-safe.
+ * of the data. Open iterators also take what they need, for data read ahead and for flushed
+ * memtables that they retain. Filters take up to half of the rest: if they need more, those of the
+ * last level are not loaded. The remainder is a block cache shared by all stores according to use.
+ * A closed store returns its part. Thread-safe.
  *
  * <p>Only indexes and iterators can exceed the budget. The store then logs a warning.
  *
- * <p><b>What is not counted:</b> batches on their way into the store, and batches larger than half
- * a memtable until they are flushed; the current block of an iterator or lookup in each table; and
+ * <p><b>What is not counted:</b> batches that are being written, and batches larger than half a
+ * memtable until they are flushed; the current block of an iterator or lookup in each table; and
  * the working memory of flushes and compactions, about 64 KiB for each input table and 20 bytes for
- * each key of the output table. The log is written through memory of the operating system.
+ * each key of the output table. The log is written through the operating system's page cache.
  */
 public final class MemoryBudget {
   static final long MIN_BYTES = 1 << 20;

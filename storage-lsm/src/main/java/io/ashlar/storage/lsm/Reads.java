@@ -6,7 +6,7 @@ import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
 import io.ashlar.storage.lsm.state.ExpiryClock;
-import io.ashlar.storage.lsm.state.FilterUse;
+import io.ashlar.storage.lsm.state.FilterStats;
 import io.ashlar.storage.lsm.state.IteratorBuffers;
 import io.ashlar.storage.lsm.state.Lookup;
 import io.ashlar.storage.lsm.state.MemorySource;
@@ -46,7 +46,7 @@ final class Reads {
   private final @Nullable MergeOperator merge;
   private final ExpiryClock clock;
   private final LongSupplier visible;
-  final FilterUse filters = new FilterUse();
+  final FilterStats filters = new FilterStats();
 
   /** The size of the read buffers of open iterators. */
   private final LongAdder bufferBytes = new LongAdder();

@@ -15,8 +15,8 @@ import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.memtable.ChunkPool;
 import io.ashlar.storage.lsm.state.FrozenMemTable;
 import io.ashlar.storage.lsm.state.MemTables;
-import io.ashlar.storage.lsm.state.OpenParts;
 import io.ashlar.storage.lsm.state.Replay;
+import io.ashlar.storage.lsm.state.ResourceStack;
 import io.ashlar.storage.lsm.table.BlockCache;
 import io.ashlar.storage.lsm.table.ReadPurpose;
 import io.ashlar.storage.lsm.table.TableBuffers;
@@ -96,7 +96,7 @@ final class Repair {
   }
 
   private void copy(StoreDirectory from, Sources sources, Path target) {
-    try (OpenParts parts = new OpenParts()) {
+    try (ResourceStack parts = new ResourceStack()) {
       Engine store = parts.add(new Engine(target, options));
       readLog(from, sources);
       for (long number : sources.tables) {
@@ -134,7 +134,7 @@ final class Repair {
     }
   }
 
-  private void readTable(OpenParts parts, Path file, Engine store) {
+  private void readTable(ResourceStack parts, Path file, Engine store) {
     try {
       TableReader table = parts.add(open(file));
       table.verifyChecksums();

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A view of the store as it was when {@link LsmStore#snapshot} was called, regardless of later
  * writes. Creating a snapshot costs almost nothing, but an open snapshot prevents compactions from
- * dropping the old values it can see. It must be closed. Iterators created before that remain
- * usable.
+ * dropping the old values it can see. It must be closed. Iterators created from a snapshot remain
+ * usable after the snapshot is closed.
  */
 public final class Snapshot implements LsmView, AutoCloseable {
   private final Reads reads;
@@ -58,8 +58,8 @@ public final class Snapshot implements LsmView, AutoCloseable {
   }
 
   /**
-   * Returns the same number for a write to a store. Those of different stores have nothing to do
-   * with each other.
+   * Returns the sequence number, after checking that this snapshot belongs to the given store.
+   * Sequence numbers from different stores are not comparable.
    */
   long sequence(Reads store) {
     if (store != reads) {
@@ -73,7 +73,10 @@ public final class Snapshot implements LsmView, AutoCloseable {
     return "Snapshot[" + (closed.get() ? "closed" : "sequence=" + sequence) + "]";
   }
 
-  /** Releases the old values. Idempotent. */
+  /**
+   * Closes the snapshot, so that compactions can drop the old values that only it could see.
+   * Idempotent.
+   */
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {

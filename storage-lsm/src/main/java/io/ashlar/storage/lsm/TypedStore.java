@@ -58,7 +58,7 @@ public final class TypedStore<K, V> {
    *
    * @param key the key
    * @param value the value
-   * @param timeToLive starting now, more than zero
+   * @param timeToLive the positive duration after which the value expires
    */
   public void put(K key, V value, Duration timeToLive) {
     store.put(keys.encode(key), values.encode(value), timeToLive);

@@ -14,7 +14,7 @@ import java.util.Objects;
  *
  * <p>A batch is encoded as the record that the log will contain, so writing it requires no further
  * encoding. See {@link BatchFormat} for the format. A batch can be written several times, and
- * reused after {@link #clear()}. Used by one thread at a time. Must not be modified while it is
+ * reused after {@link #clear()}. A batch is not thread-safe, and must not be modified while it is
  * being written.
  */
 public final class WriteBatch {
@@ -127,7 +127,7 @@ public final class WriteBatch {
   /**
    * Returns the size of the batch in the log.
    *
-   * @return the number of bytes, slightly more than its keys and values have
+   * @return the number of bytes, slightly more than the total length of the keys and values
    */
   public int sizeBytes() {
     return size;

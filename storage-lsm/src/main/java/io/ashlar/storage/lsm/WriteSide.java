@@ -55,7 +55,7 @@ final class WriteSide implements AutoCloseable {
 
   private final Engine engine;
   private final WriteAheadLog log;
-  private final WritePace pace;
+  private final WriteThrottle pace;
   private final Flushes flushes;
   private final Maintenance maintenance;
   private final CommitPipeline pipeline;
@@ -90,7 +90,7 @@ final class WriteSide implements AutoCloseable {
     this.engine = engine;
     this.log = log;
     LsmOptions options = engine.options;
-    pace = new WritePace(options.ticker, LockSupport::parkNanos);
+    pace = new WriteThrottle(options.ticker, LockSupport::parkNanos);
     reserve =
         new DiskReserve(
             new SpaceReserve(engine.directory),
@@ -272,7 +272,7 @@ final class WriteSide implements AutoCloseable {
     long written = pipeline.writtenBytes();
     compactions.setIdle(written == writtenWhenTidied);
     writtenWhenTidied = written;
-    if (engine.tree.isWornOut()) {
+    if (engine.tree.needsEarlyFlush()) {
       pipeline.freeze();
     }
     treeChanged();
@@ -291,7 +291,7 @@ final class WriteSide implements AutoCloseable {
       }
       return condition == null || condition.getAsBoolean();
     }
-    if (engine.options.comparator instanceof UserOrder order) {
+    if (engine.options.comparator instanceof GuardedComparator order) {
       order.check(batch);
     }
     pace.await(batch.sizeBytes(), options.onStall());

@@ -96,7 +96,7 @@ class AllocationTest {
 
   /** The memtable takes memory in large pieces, which it gives on when it is flushed. */
   @Test
-  void aWriteAllocatesNothingButTheMemTable() {
+  void aWriteAllocatesOnlyMemTableSpace() {
     Runnable put =
         () -> {
           for (int i = 0; i < KEYS; i++) {

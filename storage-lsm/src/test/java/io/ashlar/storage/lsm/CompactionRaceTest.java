@@ -107,7 +107,7 @@ class CompactionRaceTest {
 
   /** Red when a compaction begins that would write where another one does: the store fails then. */
   @Test
-  void aTableIsNotMovedBetweenTwoThatBecomeOne() {
+  void aTableIsNotMovedBetweenTwoTablesThatAreBeingMerged() {
     for (int key : List.of(100, 900)) {
       store.put(key(key), new byte[20]);
       store.compactRange(key(key), key(key));
@@ -164,7 +164,7 @@ class CompactionRaceTest {
 
   /** Red when no edit can be made while a checkpoint is: to another disk it may take an hour. */
   @Test
-  void writersGoOnWhileACheckpointIsMade() throws InterruptedException {
+  void writesContinueDuringACheckpoint() throws InterruptedException {
     fill();
     boolean[] isDone = {false};
     Thread flush =
@@ -192,7 +192,7 @@ class CompactionRaceTest {
 
   /** Red when a compaction is not told to stop, or is not waited for. */
   @Test
-  void closingEndsACompactionAndLeavesNothingOfIt() throws Exception {
+  void closeCancelsACompactionAndDeletesItsOutput() throws Exception {
     fill();
     List<Path> tables = tables();
     Thread closing = new Thread(store::close);

@@ -211,7 +211,7 @@ class ConditionalWriteTest {
 
   /** Red when the codec replaces the surrogate by a question mark, as {@code getBytes} does. */
   @Test
-  void aTextWithHalfASurrogatePairDoesNotOverwriteAnotherKey() {
+  void aStringWithAnUnpairedSurrogateDoesNotOverwriteAnotherKey() {
     TypedStore<String, Integer> counts = store.typed(StorageCodec.strings(), StorageCodec.ints());
     String bird = "owl" + Character.toString(0x1F989);
     counts.put("owl?", 1);

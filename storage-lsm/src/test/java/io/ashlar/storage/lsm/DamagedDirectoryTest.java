@@ -83,7 +83,7 @@ class DamagedDirectoryTest {
 
   /** The lost edits looked like a torn tail, and opening the store deleted their tables. */
   @Test
-  void manifestThatHasLostItsEndCostsNoTable() throws IOException {
+  void truncatedManifestDoesNotCauseTablesToBeDeleted() throws IOException {
     fill();
     CrashFileSystem original = disk;
     byte[] manifest = Files.readAllBytes(files("/db", "MANIFEST").get(0));
@@ -101,7 +101,7 @@ class DamagedDirectoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {".log", ".sst"})
-  void filesThatAreDeletedAfterAKillAreMissed(String suffix) throws IOException {
+  void detectsFilesDeletedAfterAKill(String suffix) throws IOException {
     fill();
     kill();
     for (Path file : files("/db", suffix)) {

@@ -132,7 +132,7 @@ class DeadRunTest {
 
   /** A stack is emptied from its end, while a few values lie at its bottom. */
   @Test
-  void passesARunBackwardsAsWell() {
+  void skipsDeletedKeysWhenIteratingBackward() {
     CountingOrder order = new CountingOrder();
     Path directory = CrashFileSystem.create().getPath("/stack");
     LsmOptions options = small().memTableBytes(200 << 10).comparator(order).build();

@@ -74,7 +74,7 @@ class EverydayTroubleTest {
   /** Red when small tables are moved down, as larger ones are: there are as many as openings. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void oneEntryForEachOpeningMakesFewTables(boolean ascending) {
+  void reopeningForEachWriteCreatesFewTables(boolean ascending) {
     SeededRandom random = SeededRandom.of(1);
     Set<Integer> keys = new HashSet<>();
     int mostTables = 0;
@@ -186,7 +186,7 @@ class EverydayTroubleTest {
    * second descriptor for an fsync is opened only by the fsync.
    */
   @Test
-  void writingGoesOnAfterAShortageOfFileDescriptors() {
+  void writesResumeAfterRunningOutOfFileDescriptors() {
     int rejected = 0;
     int begin = 0;
     boolean reached = true;
@@ -255,7 +255,7 @@ class EverydayTroubleTest {
 
   /** Red when each error of a compaction but those of files makes the store read-only. */
   @Test
-  void aCompactionThatRanOutOfMemoryIsRepeated() {
+  void aCompactionThatRanOutOfMemoryIsRetried() {
     boolean[] isShort = {false};
     SeededRandom ids = SeededRandom.of(1);
     LsmOptions options =
@@ -285,7 +285,7 @@ class EverydayTroubleTest {
 
   /** At each read of a table in turn. Red when a filter that cannot be loaded ends all writing. */
   @Test
-  void writingGoesOnAfterAShortageOfMemory() {
+  void writesResumeAfterRunningOutOfMemory() {
     int[] readsLeft = {0};
     disk.onOperation(operation -> {
       if (operation.kind() == OperationKind.READ && --readsLeft[0] == 0) {
@@ -460,7 +460,7 @@ class EverydayTroubleTest {
 
   /** Red when the store keeps the latest time that it has seen. */
   @Test
-  void aClockThatWasAheadIsForgotten() {
+  void expiryRecoversAfterAClockThatWasAheadIsCorrected() {
     Instant start = now;
     try (LsmStore store = LsmStore.open(directory, options().build())) {
       now = start.plus(Duration.ofDays(365));
@@ -478,7 +478,7 @@ class EverydayTroubleTest {
 
   /** Red when an iterator remembers a range without values, whatever the time is. */
   @Test
-  void iteratorsShowAgainWhatSeemedToHaveExpired() {
+  void iteratorsSeePrematurelyExpiredValuesAfterAClockCorrection() {
     Instant start = now;
     try (LsmStore store = LsmStore.open(directory, options().build())) {
       store.delete(key(0));
@@ -498,7 +498,7 @@ class EverydayTroubleTest {
 
   /** Red when the range ends at the last key that an iterator shows. */
   @Test
-  void anOpenRangeDeletesWhatSeemedToHaveExpired() {
+  void unboundedRangeDeletionIncludesPrematurelyExpiredValues() {
     Instant start = now;
     try (LsmStore store = LsmStore.open(directory, options().build())) {
       store.put(key(1), VALUE);

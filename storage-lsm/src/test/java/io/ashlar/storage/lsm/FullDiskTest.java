@@ -74,7 +74,7 @@ class FullDiskTest {
 
   /** Red when a flush is not tried again. */
   @Seeds(10)
-  void goesOnWhenThereIsSpaceAgain(SeededRandom random) {
+  void resumesWhenSpaceIsFreed(SeededRandom random) {
     Map<Integer, byte[]> written = new HashMap<>();
     int phase = random.nextInt(PERIOD);
     int rejected = 0;
@@ -142,7 +142,7 @@ class FullDiskTest {
 
   /** Red without {@code log.reserve}: the log then has a part of the write, and takes no more. */
   @Test
-  void aWriteThatTheLogHasNoRoomForFailsAlone() {
+  void aWriteThatDoesNotFitInTheLogDoesNotFailTheStore() {
     try (LsmStore store = openForLongValues()) {
       store.put(bytes(1), bytes(1));
       isFull = true;
@@ -161,7 +161,7 @@ class FullDiskTest {
 
   /** Red when the segment behind the batch is opened after that is in the log. */
   @Test
-  void aLargeBatchThatTheLogHasNoRoomBehindFailsAlone() {
+  void aLargeBatchThatCannotRollTheLogDoesNotFailTheStore() {
     try (LsmStore store = LsmStore.open(disk.getPath("/db"), options(SeededRandom.of(1)))) {
       disk.inject(
           FileFault.noSpace(),
@@ -202,7 +202,7 @@ class FullDiskTest {
 
   /** Red when the log is fsynced only if there is space for what is not in it. */
   @Test
-  void closingMakesTheLogDurableThoughTheRestFindsNoSpace() {
+  void closeSyncsTheLogEvenOnAFullDisk() {
     LsmStore store = LsmStore.open(disk.getPath("/db"), options(SeededRandom.of(1)));
     store.put(bytes(1), bytes(1));
     store.write(

@@ -29,7 +29,7 @@ class IdleLookupsTest {
   }
 
   @Test
-  void keepNoOutdatedState() {
+  void idleLookupsDoNotRetainAnOutdatedState() {
     try (LsmStore store = open()) {
       store.put(KEY, new byte[100]);
       assertThat(store.get(KEY)).hasSize(100);
@@ -41,7 +41,7 @@ class IdleLookupsTest {
   }
 
   @Test
-  void keepNoStateThatIsReplacedUnderThem() throws Exception {
+  void lookupsDoNotRetainAStateReplacedWhileTheyRun() throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(2);
     AtomicBoolean isOver = new AtomicBoolean();
     try (LsmStore store = open()) {

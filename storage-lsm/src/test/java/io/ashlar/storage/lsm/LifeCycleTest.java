@@ -78,7 +78,7 @@ class LifeCycleTest {
   }
 
   @Test
-  void saysWhatItIs() {
+  void hasDescriptiveStringRepresentations() {
     try (LsmStore store = LsmStore.open(directory, small().build())) {
       store.put(KEY, VALUE);
       Snapshot snapshot = store.snapshot();
@@ -101,7 +101,7 @@ class LifeCycleTest {
    * deleted if it does not begin with the first segment.
    */
   @Test
-  void makesNoNewStoreOverALogThatLostItsManifest() throws IOException {
+  void doesNotCreateAStoreOverALogWithoutAManifest() throws IOException {
     LsmStore.open(directory, small().build()).close();
     try (LsmStore store = LsmStore.open(directory, small().build())) {
       store.put(KEY, VALUE);
@@ -136,7 +136,7 @@ class LifeCycleTest {
   }
 
   @Test
-  void givesUpAWriteThatWouldStall() {
+  void rejectsAWriteThatWouldStall() {
     Queue<Runnable> neverRun = new ArrayDeque<>();
     WriteOptions failFast = WriteOptions.ofDefaults().with(StallPolicy.failFast());
     LsmOptions options =
@@ -166,7 +166,7 @@ class LifeCycleTest {
    * queue up for the lock before the writer does.
    */
   @Test
-  void givesUpInTimeThoughThereIsRoomNowAndThen() throws Exception {
+  void stalledWriteTimesOutDespiteIntermittentProgress() throws Exception {
     AtomicLong passed = new AtomicLong();
     Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
@@ -307,7 +307,7 @@ class LifeCycleTest {
   }
 
   @Test
-  void tellsOfUnloggedWritesThatItLosesByClosing() {
+  void closeReportsLostUnloggedWrites() {
     Queue<Runnable> neverRun = new ArrayDeque<>();
     WriteOptions unlogged = WriteOptions.ofDefaults().with(Durability.NONE);
     LsmOptions options =
@@ -326,7 +326,7 @@ class LifeCycleTest {
    * the manifest does not say how much of a log a closed store has.
    */
   @Test
-  void missesTheLogOfAClosedStore() throws IOException {
+  void detectsTheMissingLogOfAClosedStore() throws IOException {
     try (LsmStore store = LsmStore.open(directory, small().build())) {
       store.put(KEY, VALUE);
     }
@@ -386,7 +386,7 @@ class LifeCycleTest {
   }
 
   @Test
-  void makesNoStoreWhereThereIsNoneUnlessTold() {
+  void createsAMissingStoreOnlyIfConfigured() {
     assertThatThrownBy(() -> LsmStore.open(directory, small().createIfMissing(false).build()))
         .isInstanceOf(StorageException.class);
     assertThatThrownBy(() -> LsmStore.open(directory, small().readOnly(true).build()))
@@ -394,7 +394,7 @@ class LifeCycleTest {
   }
 
   @Test
-  void remembersItsOrderOfKeysAndItsMergeOperator() {
+  void persistsItsComparatorAndMergeOperatorNames() {
     LsmStore.open(directory, small().mergeOperator(StoreModel.APPEND).build()).close();
     KeyComparator other =
         new KeyComparator() {
@@ -441,7 +441,7 @@ class LifeCycleTest {
 
   /** Red when a memtable that is begun in between is left out, though the number covers it. */
   @Test
-  void anIteratorHasAllWritesThatItsNumberCovers() {
+  void anIteratorSeesAllWritesUpToItsSequenceNumber() {
     Engine engine = new Engine(directory, small().build());
     WriteSide writeSide = engine.writeSide();
     writeSide.write(batch(1), WriteOptions.ofDefaults());
@@ -468,7 +468,7 @@ class LifeCycleTest {
   }
 
   @Test
-  void rejectsWhatItCannotHold() {
+  void rejectsInvalidWritesAndAcceptsTheLongestKey() {
     try (LsmStore store = LsmStore.open(directory, small().build())) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> store.put(new byte[WriteBatch.MAXIMUM_KEY_LENGTH + 1], VALUE))

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class LsmMetricsTest {
   /** Red when a lookup counts nothing, or all that it passes by. */
   @Test
-  void tellsWhatFiltersAreGoodFor() {
+  void reportsBloomFilterEffectiveness() {
     LsmOptions options = LsmOptions.builder().memoryBytes(8 << 20).executor(Runnable::run).build();
     try (LsmStore store = LsmStore.open(CrashFileSystem.create().getPath("/db"), options)) {
       for (int i = 0; i < 2000; i += 2) {
@@ -59,7 +59,7 @@ class LsmMetricsTest {
   }
 
   @Test
-  void showsWhatTheStoreIsLike() {
+  void publishesStoreStatistics() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     LsmOptions options = LsmOptions.builder().memoryBytes(8 << 20).executor(Runnable::run).build();
     LsmStore store = LsmStore.open(CrashFileSystem.create().getPath("/birds"), options);

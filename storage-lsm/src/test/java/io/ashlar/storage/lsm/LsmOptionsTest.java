@@ -42,7 +42,7 @@ class LsmOptionsTest {
   }
 
   @Test
-  void namesWhatIsWrongAndTheLimit() {
+  void errorMessagesNameTheInvalidOptionAndItsLimit() {
     LsmOptionsBuilder builder = LsmOptions.builder();
 
     assertThatIllegalArgumentException()
@@ -62,7 +62,7 @@ class LsmOptionsTest {
 
   /** Red when a store is made with an order whose name no caller can give again. */
   @Test
-  void rejectsWhatHasNoName() {
+  void rejectsAnUnnamedComparatorOrMergeOperator() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> LsmOptions.builder().comparator(new Unnamed()))
         .withMessage("comparator has no name()");
@@ -90,7 +90,7 @@ class LsmOptionsTest {
 
   /** Red when blocks are written that are read by another codec of the same number. */
   @Test
-  void rejectsACodecThatTakesTheNumberOfABuiltInOne() {
+  void rejectsACustomCodecWithABuiltInId() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> LsmOptions.builder().compression(new Numbered(1)))
         .withMessage("id of the codec=1, must be from 64 to 127");
@@ -114,7 +114,7 @@ class LsmOptionsTest {
   }
 
   @Test
-  void sayWhatMattersInALog() {
+  void toStringListsTheMainOptions() {
     assertThat(LsmOptions.builder().memoryBytes(64 << 20).compactionThreads(2).build())
         .hasToString(
             "LsmOptions[memoryBytes=67108864, memTableBytes=4194304, tableBytes=4194304,"
@@ -125,7 +125,7 @@ class LsmOptionsTest {
   }
 
   @Test
-  void saysWhatAPolicyIs() {
+  void toStringDescribesTheStallPolicy() {
     assertThat(StallPolicy.block()).hasToString("block");
     assertThat(StallPolicy.failFast()).hasToString("failFast");
     assertThat(StallPolicy.maxWait(Duration.ofSeconds(2))).hasToString("maxWait PT2S");
@@ -133,7 +133,7 @@ class LsmOptionsTest {
   }
 
   @Test
-  void makesBoundsOfAPrefix() {
+  void derivesBoundsFromAPrefix() {
     assertThat(ReadOptions.ofDefaults().prefix(new byte[] {1, -1}).upperBound()).containsExactly(2);
     assertThat(ReadOptions.ofDefaults().prefix(new byte[] {-1, -1}).upperBound()).isNull();
     ReadOptions both = ReadOptions.ofDefaults().from(new byte[] {1, 5}).prefix(new byte[] {1});

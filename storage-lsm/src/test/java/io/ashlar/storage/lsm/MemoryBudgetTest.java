@@ -59,7 +59,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void aClosedStoreLeavesItsPartToTheOthers() {
+  void aClosedStoreReturnsItsShareOfTheBudget() {
     try (LsmStore one = open("one")) {
       long alone = one.stats().cacheCapacityBytes();
       LsmStore other = open("other");
@@ -76,7 +76,7 @@ class MemoryBudgetTest {
 
   /** Red when what iterators keep is not counted: a flushed memtable, and what they read ahead. */
   @Test
-  void theCacheMakesRoomForOpenIterators() {
+  void theCacheShrinksForOpenIterators() {
     try (LsmStore store = open("one")) {
       use(store, BYTES);
       IntStream.range(0, 50).forEach(i -> store.put(key(i), new byte[1000]));

@@ -34,7 +34,7 @@ class RepairTest {
   }
 
   @Test
-  void savesWhatIsIntactOfACorruptedStore() throws IOException {
+  void recoversIntactDataFromACorruptedStore() throws IOException {
     try (LsmStore store = LsmStore.open(corrupted)) {
       for (int i = 0; i < 1000; i++) {
         store.put(new byte[] {9, (byte) (i >> 8), (byte) i}, new byte[100]);
@@ -67,7 +67,7 @@ class RepairTest {
 
   /** Red when a table of which nothing is left ends the repair. */
   @Test
-  void savesTheOtherTablesWhereNothingIsLeftOfOne() throws IOException {
+  void recoversTheOtherTablesWhenOneIsDestroyed() throws IOException {
     Path lost = table();
     try (LsmStore store = LsmStore.open(corrupted)) {
       store.flush();
@@ -83,7 +83,7 @@ class RepairTest {
   }
 
   @Test
-  void overwritesNoStore() {
+  void doesNotOverwriteAnExistingStore() {
     LsmStore.repair(corrupted, saved, OPTIONS);
 
     assertThatThrownBy(() -> LsmStore.repair(corrupted, saved, OPTIONS))
@@ -92,7 +92,7 @@ class RepairTest {
   }
 
   @Test
-  void makesNoStoreOfNothing() {
+  void failsIfThereIsNothingToRecover() {
     assertThatThrownBy(() -> LsmStore.repair(temporary, saved, OPTIONS))
         .isInstanceOf(StorageException.class)
         .hasMessage("there is nothing to save in " + temporary);

@@ -108,7 +108,7 @@ class UserCodeTest {
 
   /** Red when the store takes the user's word for it: a flush then drops one of them. */
   @Test
-  void keysThatTheOrderFindsEqualAreKeptApart() {
+  void differentKeysThatCompareAsEqualStayDistinct() {
     LsmOptions options = small().comparator(new IgnoringCase()).build();
     try (LsmStore store = LsmStore.open(directory, options)) {
       for (String key : List.of("owl", "Lark", "Owl", "lark")) {
@@ -130,7 +130,7 @@ class UserCodeTest {
   /** Red when a write that fails behind the log is not told of: the next one waits for it. */
   @Test
   @Timeout(60)
-  void anOrderThatFailsLeavesNoWriterWaiting() {
+  void aThrowingComparatorLeavesNoWriterWaiting() {
     ByNumber order = new ByNumber();
     try (LsmStore store = LsmStore.open(directory, small().comparator(order).build())) {
       for (int i = 0; i < 200; i++) {
@@ -152,7 +152,7 @@ class UserCodeTest {
 
   /** Red when what an operator throws ends a flush, and with it all writing. */
   @Test
-  void anOperandThatCannotBeMergedConcernsItsKeyAlone() {
+  void anInvalidOperandAffectsOnlyItsOwnKey() {
     LsmOptions options = small().mergeOperator(SUM).build();
     try (LsmStore store = LsmStore.open(directory, options)) {
       store.put(number(1), number(10));

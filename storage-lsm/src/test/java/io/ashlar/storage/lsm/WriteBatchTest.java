@@ -19,7 +19,7 @@ class WriteBatchTest {
   private static final byte[] VALUE = {4, 5};
 
   @Test
-  void isTheRecordThatTheLogHolds() {
+  void isEncodedAsALogRecord() {
     WriteBatch batch = new WriteBatch().put(KEY, VALUE).delete(new byte[] {9});
     BatchFormat.putHeader(batch.bytes(), 0x0102, batch.count());
 
@@ -61,7 +61,7 @@ class WriteBatchTest {
   }
 
   @Test
-  void canBeFilledAgain() {
+  void canBeReusedAfterClear() {
     WriteBatch batch = new WriteBatch().merge(KEY, VALUE);
     batch.clear();
 
@@ -113,7 +113,7 @@ class WriteBatchTest {
   }
 
   @Test
-  void aValueMayEndWhenTimeDoesOrBegins() {
+  void acceptsExtremeExpiryTimes() {
     WriteBatch batch = new WriteBatch();
 
     batch.put(KEY, VALUE, Instant.MAX).put(KEY, VALUE, Instant.MIN);

@@ -43,8 +43,9 @@ import org.slf4j.LoggerFactory;
  * nothing older reappears if the clock is set back.
  *
  * <p><b>Operands</b> of one stripe are folded into one. They are also folded into the value below
- * them if it is in the same stripe, or into no value if there is certainly none. An operand is
- * never folded into an expiring value, because the operand must outlive the value.
+ * them if it is in the same stripe, or turned into a value if the key is known to have no older
+ * one. An operand is never folded into an expiring value, because the operand must outlive the
+ * value.
  *
  * <p><b>User code may fail.</b> In that case nothing is folded or dropped and the merge continues.
  * A single operand that the operator cannot read must not stop the store.

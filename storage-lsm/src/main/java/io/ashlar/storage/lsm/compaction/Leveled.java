@@ -12,23 +12,23 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one sorted run per level, with each level T times larger than the one above: few places to
- * search and little obsolete data, at the cost of more writing.
+ * Keeps one sorted run per level, with each level T times larger than the one above: low read and
+ * space amplification, at the cost of higher write amplification.
  *
  * <p><b>Level sizes are derived from the last level.</b> The last level contains nearly all data.
  * In the worst case, everything above it is a newer version of data below, which makes the older
- * version obsolete. Each level may therefore have a T-th of the size of the level below it,
- * starting from the actual size of the last one. This keeps obsolete data below 1/(T-1) of the live
- * data. With fixed sizes starting at the top, a last level that has just been started may be
- * smaller than the one above it, and half of the store may be obsolete (Dong et al., <i>Optimizing
- * Space Amplification in RocksDB</i>, CIDR 2017).
+ * version obsolete. Each level may therefore have 1/T of the size of the level below it, starting
+ * from the actual size of the last one. This keeps obsolete data below 1/(T-1) of the live data.
+ * With fixed sizes starting at the top, a last level that has just been started may be smaller than
+ * the one above it, and half of the store may be obsolete (Dong et al., <i>Optimizing Space
+ * Amplification in RocksDB</i>, CIDR 2017).
  *
  * <p><b>A level must be worthwhile.</b> Merging into a level of N bytes in portions of n bytes
  * costs (N + n) / n writes per byte. An intermediate level makes the last step cheaper, but is a
- * step of its own. A level that holds little more than one portion saves nothing. Therefore, if a
- * T-th is less than {@link TreeShape#baseBytes}, a level may have that size instead, but no more
- * than a third of the level below. If even that is too small, the level does not exist. Small
- * stores thus trade space for fewer writes, until they are idle.
+ * step of its own. A level that holds little more than one portion saves nothing. Therefore, if 1/T
+ * of the level below is less than {@link TreeShape#baseBytes}, a level may have that size instead,
+ * but no more than a third of the level below. If even that is too small, the level does not exist.
+ * Small stores thus trade space for fewer writes, until they are idle.
  *
  * <p><b>Levels may be skipped.</b> If a portion would make a level exceed its size, most of the
  * data would soon have to move on. It is therefore merged into the next level immediately, together
@@ -37,20 +37,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Compaction in parts.</b> A level that is too large passes one file down, which is merged
  * with the files that it overlaps. The strategy picks the file that moves the most data for the
- * fewest writes, and adds its neighbours if they reduce the cost. A file without overlaps is only
+ * fewest writes, and adds its neighbors if they reduce the cost. A file without overlaps is only
  * moved in the metadata. Keys written in ascending order are therefore written only once.
  *
  * <p><b>Small files stay in level 0.</b> Some programs write little and flush often, for example
  * because they are started every minute. As long as the files of level 0 together are smaller than
  * a usual flush, they are only merged with each other, and only into files at least twice as large.
  * Moving them down would leave as many files as there were flushes, and merging them down would
- * rewrite a part of the store for a few entries. Small neighbours that are in another level already
+ * rewrite a part of the store for a few entries. Small neighbors that are in another level already
  * are merged within it.
  *
  * <p><b>If the way down is blocked,</b> because files below are busy, or corrupted and permanently
- * excluded, files would pile up in level 0, and each of them is a place to search. Once there are
- * twice as many as usual, they are merged above the blocked files. From there, each part moves down
- * as soon as it can.
+ * excluded, files would pile up in level 0, and a lookup would have to search each of them. Once
+ * there are twice as many as usual, they are merged above the blocked files. From there, each part
+ * moves down as soon as it can.
  *
  * @param shape the target sizes
  */
@@ -318,7 +318,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   }
 
   /**
-   * Adds neighbouring files as long as this reduces the writes per byte. Files below that extend
+   * Adds neighboring files as long as this reduces the writes per byte. Files below that extend
    * beyond the edges are rewritten only once for all of them.
    */
   private CompactionPlan compactFile(

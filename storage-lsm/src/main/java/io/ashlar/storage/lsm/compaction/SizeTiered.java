@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects runs of similar size until there are T of them, and merges them into one run of the next
- * size. This causes the fewest writes, at the cost of many places to search and much obsolete data.
- * For data that is written more often than read, or never overwritten.
+ * size. This gives low write amplification, at the cost of higher read and space amplification. It
+ * suits data that is written more often than read, or never overwritten.
  *
  * <p>Each byte is written once per size, that is log_T(N/M) times. An overwritten key may be in
  * every run. Therefore, everything is merged once all other runs together are twice as large as the

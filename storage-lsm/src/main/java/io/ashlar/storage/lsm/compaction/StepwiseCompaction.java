@@ -19,7 +19,7 @@ import java.util.Set;
  * </ol>
  *
  * <p>This writes several times as much as a single merge. Later writes are ignored, so it always
- * ends. Immutable.
+ * terminates. Immutable.
  */
 public final class StepwiseCompaction {
   private static final int MAX_LOWER_TABLES = 3;

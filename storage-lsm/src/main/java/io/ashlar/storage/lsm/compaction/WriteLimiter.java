@@ -5,10 +5,10 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the write rate of compactions, to leave disk bandwidth to others. Bytes are accounted for
- * after they were written: the next write waits until the rate allows for the previous ones. The
- * rate therefore holds on average, and a pause does not accumulate credit for a burst. Thread-safe
- * and lock-free.
+ * Limits the write rate of compactions, to leave disk bandwidth for other work. Bytes are accounted
+ * for after they were written: the next write waits until the rate allows for the previous ones.
+ * The rate therefore holds on average, and a pause does not accumulate credit for a burst.
+ * Thread-safe and lock-free.
  */
 public final class WriteLimiter {
   private static final double NANOS_PER_SECOND = 1e9;

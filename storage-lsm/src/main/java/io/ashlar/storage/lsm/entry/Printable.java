@@ -3,7 +3,7 @@ package io.ashlar.storage.lsm.entry;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/** Formats bytes for people: as text if they are printable ASCII, otherwise in hexadecimal. */
+/** Formats bytes for display: as text if they are printable ASCII, otherwise in hexadecimal. */
 public final class Printable {
   private static final int LONGEST = 64;
 

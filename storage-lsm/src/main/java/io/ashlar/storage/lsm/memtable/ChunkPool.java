@@ -87,7 +87,7 @@ public final class ChunkPool {
     return mostFilterBytes;
   }
 
-  /** Returns the number of keys in the last memtable: see {@link AddedKeys}. */
+  /** Returns the number of keys in the last memtable: see {@link MemTableFilter}. */
   long expectedKeys() {
     return expectedKeys;
   }

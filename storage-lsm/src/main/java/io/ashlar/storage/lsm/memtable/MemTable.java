@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class MemTable implements MemoryRun {
   private final ChunkPool pool;
   private final SkipList list;
-  private final AddedKeys keys;
+  private final MemTableFilter keys;
   private final RangeDeletions deletions = new RangeDeletions();
   private final LongAdder entries = new LongAdder();
   private final ReaderCount readers;
@@ -34,7 +34,7 @@ public final class MemTable implements MemoryRun {
   public MemTable(KeyComparator order, ChunkPool pool) {
     this.pool = pool;
     list = new SkipList(order, pool);
-    keys = new AddedKeys(pool, pool.expectedKeys());
+    keys = new MemTableFilter(pool, pool.expectedKeys());
     readers = new ReaderCount(this::recycle);
   }
 

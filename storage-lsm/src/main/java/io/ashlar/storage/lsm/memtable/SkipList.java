@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * step down costs almost nothing: the link below is adjacent to the one above, and contains
  * {@linkplain PartialKeys part of the key} to which it leads. Therefore half of the towers reach
  * the next level. A quarter is common in lists where a step down requires reading another key, but
- * would take half as many steps to the right again.
+ * would take 50 % more steps to the right.
  *
  * <p><b>Concurrency.</b> Entries are never removed, which keeps the algorithm simple. A tower is
  * first linked on level 0, by one compare-and-set. At that moment the entry is in the list. The

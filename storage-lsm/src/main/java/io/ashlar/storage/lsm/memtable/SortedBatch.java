@@ -14,7 +14,7 @@ import java.util.List;
  * Immutable, so its readers need not be counted: the garbage collector reclaims it.
  *
  * <p>Keys and values stay in one array, as in the batch. A second array has four words per entry,
- * in order, and is searched by bisection.
+ * in order, and supports binary search.
  */
 public final class SortedBatch implements MemoryRun {
   private final Entries entries;
@@ -63,7 +63,7 @@ public final class SortedBatch implements MemoryRun {
 
   @Override
   public Cursor cursor() {
-    return new Walk(entries);
+    return new BatchCursor(entries);
   }
 
   @Override
@@ -270,11 +270,11 @@ public final class SortedBatch implements MemoryRun {
   }
 
   /** Iterates over the entries by index. */
-  private static final class Walk extends Cursor {
+  private static final class BatchCursor extends Cursor {
     private final Entries entries;
     private int entry;
 
-    Walk(Entries entries) {
+    BatchCursor(Entries entries) {
       this.entries = entries;
     }
 

@@ -9,11 +9,11 @@
  *
  * <p>From the outside in: {@code MemTable} counts its readers ({@link
  * io.ashlar.storage.lsm.memtable.ReaderCount}) and stores range tombstones separately from the
- * entries. {@code AddedKeys} avoids most searches for keys that are elsewhere. {@code SkipList}
- * implements the algorithm. {@code Towers} and {@code EntryBytes} are its memory, allocated by
- * {@code ChunkSpace} from chunks that the {@link io.ashlar.storage.lsm.memtable.ChunkPool} recycles
- * from one memtable to the next. No entry is an object, so the garbage collector has nothing to
- * trace, however many entries there are.
+ * entries. {@code MemTableFilter} avoids most searches for keys that are elsewhere. {@code
+ * SkipList} implements the algorithm. {@code Towers} and {@code EntryBytes} are its memory,
+ * allocated by {@code ChunkSpace} from chunks that the {@link
+ * io.ashlar.storage.lsm.memtable.ChunkPool} recycles from one memtable to the next. No entry is an
+ * object, so the garbage collector has nothing to trace, however many entries there are.
  *
  * <ul>
  *   <li>W. Pugh: Skip Lists: A Probabilistic Alternative to Balanced Trees, CACM 33(6), 1990

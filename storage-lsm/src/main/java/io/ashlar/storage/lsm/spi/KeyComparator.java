@@ -33,9 +33,10 @@ public interface KeyComparator {
   int compare(byte[] a, int aOffset, int aLength, byte[] b, int bOffset, int bLength);
 
   /**
-   * Returns a key's head: 64 bits whose unsigned order never contradicts {@link #compare}. Two keys
-   * with different heads are ordered by their heads alone, which avoids a cache miss in most
-   * comparisons. Keys with equal heads are compared in full. Equal keys must have equal heads.
+   * Returns a key's <em>head</em>, also known as an abbreviated key: 64 bits whose unsigned order
+   * never contradicts {@link #compare}. Two keys with different heads are ordered by their heads
+   * alone, which avoids a cache miss in most comparisons. Keys with equal heads are compared in
+   * full. Equal keys must have equal heads.
    *
    * @param key the array that contains the key
    * @param offset the index of its first byte
@@ -47,8 +48,8 @@ public interface KeyComparator {
   }
 
   /**
-   * Returns the default comparator: unsigned bytes from left to right, with a prefix before its
-   * extensions.
+   * Returns the default comparator, which orders keys lexicographically as unsigned bytes. If one
+   * key is a prefix of another, the shorter one comes first.
    *
    * @return the order of {@link java.util.Arrays#compareUnsigned(byte[], byte[])}
    */

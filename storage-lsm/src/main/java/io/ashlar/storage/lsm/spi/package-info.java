@@ -1,5 +1,5 @@
 /**
- * The extension points of the store, and the exceptions that its lower layers throw.
+ * The extension points of the store.
  *
  * <p>{@link io.ashlar.storage.lsm.spi.KeyComparator} orders keys, {@link
  * io.ashlar.storage.lsm.spi.MergeOperator} folds partial updates, and {@link

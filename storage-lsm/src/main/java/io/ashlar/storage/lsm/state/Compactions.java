@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Transient errors.</b> A compaction needs space before it frees any. If there is none, or if
  * file descriptors or memory are short, nothing changes, and the compaction is retried after a
- * pause. Meanwhile writes go on.
+ * pause. Writes continue in the meantime.
  */
 public final class Compactions implements Maintenance.Work {
   private static final Logger LOG = LoggerFactory.getLogger(Compactions.class);
@@ -117,7 +117,7 @@ public final class Compactions implements Maintenance.Work {
   /** The corruption found, by file. */
   private final Map<FileMetadata, CorruptionException> corrupted = new ConcurrentHashMap<>();
 
-  private final Pause pause;
+  private final RetryDelay pause;
 
   /** Whether the store has not been written to for a while. */
   private volatile boolean idle;
@@ -145,7 +145,7 @@ public final class Compactions implements Maintenance.Work {
     this.sampleClock = sampleClock;
     this.mostAtOnce = mostAtOnce;
     this.tableBytes = tableBytes;
-    pause = new Pause("a compaction", PAUSE_NANOS, nanoTime, reserve);
+    pause = new RetryDelay("a compaction", PAUSE_NANOS, nanoTime, reserve);
   }
 
   /** Requests the compaction of a range, or of the whole store if the range is null. */

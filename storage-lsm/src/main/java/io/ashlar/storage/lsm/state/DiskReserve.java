@@ -11,8 +11,7 @@ import java.util.function.LongSupplier;
  *
  * <p>A deletion needs space before it frees any: in the log, and for the tables that a compaction
  * writes. The first flush, compaction or deletion that finds the disk full frees the reserve, and
- * is repeated. From then on the store accepts only deletions, until the reserve has its space
- * again.
+ * is retried. From then on the store accepts only deletions, until the reserve has been restored.
  *
  * <p>By default the reserve is as large as the data, up to a limit, because a compaction may have
  * to copy that much. It exists only while the disk is nearly full, so most stores never write it.

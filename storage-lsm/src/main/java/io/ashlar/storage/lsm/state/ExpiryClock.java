@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Decides whether a value has expired, although the system clock may be wrong for a while.
+ * Provides the time that determines whether values have expired, and tolerates a system clock that
+ * is temporarily wrong.
  *
  * <p><b>Small steps backwards</b> of up to a minute are ignored: this clock stands still instead. A
  * value that has once expired therefore stays expired, whether or not a compaction has dropped it

@@ -37,15 +37,15 @@ public final class Flushes implements Maintenance.Work {
 
   private final Tree tree;
   private final CompactionJob job;
-  private final Publication publication;
+  private final SequencePublisher publication;
   private final WriteAheadLog log;
-  private final Pause pause;
+  private final RetryDelay pause;
   private final Listener listener;
 
   public Flushes(
       Tree tree,
       CompactionJob job,
-      Publication publication,
+      SequencePublisher publication,
       WriteAheadLog log,
       LongSupplier nanoTime,
       DiskReserve reserve,
@@ -54,7 +54,7 @@ public final class Flushes implements Maintenance.Work {
     this.job = job;
     this.publication = publication;
     this.log = log;
-    pause = new Pause("a flush", PAUSE_NANOS, nanoTime, reserve);
+    pause = new RetryDelay("a flush", PAUSE_NANOS, nanoTime, reserve);
     this.listener = listener;
   }
 

@@ -7,10 +7,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records whether the store is writable. The first error after which memory and disk may differ,
- * such as a failed {@code force}, makes the store read-only permanently: writes are rejected with
- * that error as their cause. Nothing is retried, because the kernel may have dropped the bytes that
- * it could not write, and would report success the next time (Rebello et al., ATC 2020). Reopening
- * the store starts from what is actually on the disk.
+ * such as a failed fsync, makes the store read-only permanently: writes are rejected with that
+ * error as their cause. Nothing is retried, because the kernel may have dropped the bytes that it
+ * could not write, and would report success the next time (Rebello et al., ATC 2020). Reopening the
+ * store starts from what is actually on the disk.
  */
 public final class Health {
   private static final Logger LOG = LoggerFactory.getLogger(Health.class);

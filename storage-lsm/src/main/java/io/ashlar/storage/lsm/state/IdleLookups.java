@@ -1,13 +1,13 @@
 package io.ashlar.storage.lsm.state;
 
-import io.ashlar.storage.lsm.table.Spares;
+import io.ashlar.storage.lsm.table.ObjectPool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lookups of a read state that are idle between two calls. They remain registered as readers of
- * the state, so a call need not enter or leave it. This saves two atomic writes, which matters for
- * a lookup that the filters resolve. RocksDB caches its "super version" per thread for the same
- * reason.
+ * Caches the {@link Lookup} objects of a read state between calls. They remain registered as
+ * readers of the state, so a call need not enter or leave it. This saves two atomic writes, which
+ * matters for a lookup that the filters resolve. RocksDB caches its "super version" per thread for
+ * the same reason.
  *
  * <p><b>Idle lookups do not keep an outdated state alive.</b> A thread that retires a state first
  * marks it as retired, and then makes its idle lookups leave. A thread that returns a lookup first
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * what the other has done.
  */
 public final class IdleLookups {
-  private final Spares<Lookup> lookups = new Spares<>();
+  private final ObjectPool<Lookup> lookups = new ObjectPool<>();
 
   /** Returns an idle lookup for exclusive use by the caller, or null if there is none. */
   public @Nullable Lookup take() {

@@ -35,7 +35,7 @@ public final class Lookup {
   private final KeyComparator order;
   private final @Nullable MergeOperator merge;
   private final ExpiryClock clock;
-  private final FilterUse filters;
+  private final FilterStats filters;
   private final FoundEntry found = new FoundEntry();
 
   private byte[] key = NOTHING;
@@ -65,7 +65,7 @@ public final class Lookup {
       KeyComparator order,
       @Nullable MergeOperator merge,
       ExpiryClock clock,
-      FilterUse filters) {
+      FilterStats filters) {
     this.state = state;
     this.order = order;
     this.merge = merge;
@@ -301,7 +301,7 @@ public final class Lookup {
   }
 
   private void merge(byte @Nullable [] oldest) {
-    byte[] folded = Merging.fold(merge, key, oldest, operands);
+    byte[] folded = OperandMerger.fold(merge, key, oldest, operands);
     operands = List.of();
     value = folded;
     valueOffset = 0;

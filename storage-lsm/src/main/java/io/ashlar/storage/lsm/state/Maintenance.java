@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Schedules flushes and compactions as soon as there is work: one flush at a time, alongside
  * several concurrent compactions. Tasks of an executor do the work. Each task runs one job after
- * another, and ends when there is none left. Flushes come first, because writers wait for them. A
- * task that starts a job next to which another one may run submits a further task to look for it.
+ * another, and ends when there is none left. Flushes come first, because writers wait for them.
+ * When a task starts a job and another job could run concurrently, it submits a second task to look
+ * for one.
  *
  * <p>With a single-threaded executor, a flush has to wait for the compaction in progress. An
  * executor that runs tasks in the calling thread is supported as well. Writers then do the work

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A memtable with its range tombstones arranged for readers. A reader that finds new range
- * tombstones arranges them. This is rare: most stores have none, and checking costs only a look at
- * a list.
+ * A memtable together with a search index for its range tombstones. A reader that finds new range
+ * tombstones updates the index. This is rare, because most stores have none, and the check is
+ * cheap.
  *
  * <p>Entries that a range tombstone deletes stay in the memtable, and iterators have to skip them
- * repeatedly. Once the skipping has cost more time than a flush, the memtable counts as worn out.
+ * repeatedly. Once the skipping has cost more time than a flush, the memtable is flushed early.
  * After a flush there is nothing left to skip.
  */
 public final class MemorySource {
@@ -54,7 +54,7 @@ public final class MemorySource {
     }
   }
 
-  public boolean isWornOut() {
+  public boolean needsEarlyFlush() {
     return steps.get() > MAX_STEPS;
   }
 

@@ -4,7 +4,7 @@ import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.lsm.compaction.TableOutput;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
-import io.ashlar.storage.lsm.table.Spares;
+import io.ashlar.storage.lsm.table.ObjectPool;
 import io.ashlar.storage.lsm.table.TableBuffers;
 import io.ashlar.storage.lsm.table.TableOptions;
 import io.ashlar.storage.lsm.table.TableProperties;
@@ -23,7 +23,7 @@ import java.nio.file.Files;
 final class NewTable implements TableOutput {
   private final long number;
   private final AppendableFile file;
-  private final Spares<TableBuffers> spares;
+  private final ObjectPool<TableBuffers> spares;
   private final TableBuffers buffers;
   private final TableWriter writer;
   private final StoreDirectory directory;
@@ -36,7 +36,7 @@ final class NewTable implements TableOutput {
       AppendableFile file,
       TableOptions options,
       StoreDirectory directory,
-      Spares<TableBuffers> spares) {
+      ObjectPool<TableBuffers> spares) {
     this.number = number;
     this.file = file;
     this.directory = directory;

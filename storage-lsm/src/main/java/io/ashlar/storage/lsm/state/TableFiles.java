@@ -13,9 +13,9 @@ import io.ashlar.storage.lsm.compaction.TableOutput;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.table.BlockCache;
+import io.ashlar.storage.lsm.table.ObjectPool;
 import io.ashlar.storage.lsm.table.ReadBuffer;
 import io.ashlar.storage.lsm.table.ReadPurpose;
-import io.ashlar.storage.lsm.table.Spares;
 import io.ashlar.storage.lsm.table.TableBuffers;
 import io.ashlar.storage.lsm.table.TableOptions;
 import io.ashlar.storage.lsm.table.TableReader;
@@ -51,8 +51,8 @@ public final class TableFiles implements TableAccess {
   private final RandomGenerator random;
   private final Executor disposal;
   private final LongSupplier numbers;
-  private final Spares<TableBuffers> buffers = new Spares<>();
-  private final Spares<ReadBuffers> reading = new Spares<>();
+  private final ObjectPool<TableBuffers> buffers = new ObjectPool<>();
+  private final ObjectPool<ReadBuffers> reading = new ObjectPool<>();
   private final Map<Long, OpenTable> tables = new ConcurrentHashMap<>();
 
   /**

@@ -241,9 +241,9 @@ public final class Tree implements AutoCloseable {
   }
 
   /** Returns whether the active memtable should be flushed although it is not full. */
-  public boolean isWornOut() {
+  public boolean needsEarlyFlush() {
     ReadState state = current;
-    return state != null && state.active.isWornOut();
+    return state != null && state.active.needsEarlyFlush();
   }
 
   /** Returns the memtables that wait to be flushed, newest first. */

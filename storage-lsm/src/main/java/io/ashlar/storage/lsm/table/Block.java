@@ -28,10 +28,11 @@ import org.jspecify.annotations.Nullable;
  * cache lines. In bytewise order, adjacent keys share prefixes, and a key is stored without the
  * prefix that it shares with the previous one ("front coding"; Witten, Moffat and Bell, "Managing
  * Gigabytes", 1999, section 4.1). Every sixteenth key or so is a <i>restart</i>, which is stored
- * whole (Dean and Ghemawat, LevelDB, 2011). A search finds the restart by bisection over one array
- * of {@link KeyComparator#head heads}. It then scans the following keys without reconstructing any.
- * Two lengths are enough to tell on which side of the target a key lies: the prefix that it shares
- * with the previous key, and the prefix that the previous key shares with the target.
+ * whole (Dean and Ghemawat, LevelDB, 2011). A search finds the restart by binary search over one
+ * array of {@link KeyComparator#head heads}. It then scans the following keys without
+ * reconstructing any. Two lengths are enough to tell on which side of the target a key lies: the
+ * prefix that it shares with the previous key, and the prefix that the previous key shares with the
+ * target.
  *
  * <p>With other comparators every key is stored whole. The comparator then works directly on the
  * block's bytes, and neither searches nor scans copy anything. Compression removes the repetition.
@@ -82,7 +83,7 @@ final class Block {
 
   private int homeIndex;
 
-  /** The block's queue in the cache and its neighbours there. Guarded by the cache's shard. */
+  /** The block's queue in the cache and its neighbors there. Guarded by the cache's shard. */
   @Nullable BlockQueue queue;
 
   @Nullable Block older;

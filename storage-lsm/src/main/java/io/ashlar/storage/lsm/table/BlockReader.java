@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the data blocks of a table for one cursor, from the cache or else from the file. Most of
- * the cost of a read is its fixed part, so files are read in larger pieces as long as the cursor
- * continues to the next block. Not thread-safe.
+ * the cost of a read does not depend on its size, so files are read in larger pieces as long as the
+ * cursor continues to the next block. Not thread-safe.
  */
 final class BlockReader {
   private final BlockFile file;

@@ -13,7 +13,7 @@ import java.util.Arrays;
  * the second block's first key with this property (Bayer and Unterauer, "Prefix B-Trees", 1977),
  * which is usually a few bytes long. With other comparators it is the first key itself.
  *
- * <p>The search is a bisection over one {@code long[]} with the fences' {@link KeyComparator#head
+ * <p>A lookup is a binary search over one {@code long[]} with the fences' {@link KeyComparator#head
  * heads}. Only fences with the same head as the target are compared in full. The keys of a table
  * often share a prefix ("user:000012"), which would make all heads equal. In bytewise order, the
  * common prefix of all fences is therefore compared once, and the heads are taken from the bytes

@@ -6,7 +6,7 @@ import io.ashlar.storage.lsm.spi.CompressionCodec;
 final class Lz4Codec implements CompressionCodec {
   static final Lz4Codec INSTANCE = new Lz4Codec();
 
-  private final Spares<Lz4Encoder> encoders = new Spares<>();
+  private final ObjectPool<Lz4Encoder> encoders = new ObjectPool<>();
 
   private Lz4Codec() {}
 

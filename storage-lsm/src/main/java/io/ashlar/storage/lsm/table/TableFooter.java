@@ -13,10 +13,10 @@ import io.ashlar.storage.log.StorageException;
  * @param uniqueId the file's id
  */
 record TableFooter(
-    BlockPlace tombstones,
-    BlockPlace filter,
-    BlockPlace fences,
-    BlockPlace properties,
+    BlockHandle tombstones,
+    BlockHandle filter,
+    BlockHandle fences,
+    BlockHandle properties,
     long uniqueId) {
 
   void write(ByteSink out) {
@@ -31,7 +31,7 @@ record TableFooter(
     out.putLong(TableLayout.MAGIC);
   }
 
-  private static void write(BlockPlace place, ByteSink out) {
+  private static void write(BlockHandle place, ByteSink out) {
     out.putLong(place.position());
     out.putInt(place.length());
   }
@@ -60,7 +60,7 @@ record TableFooter(
     return read;
   }
 
-  private static BlockPlace readPlace(ByteSource in) {
-    return new BlockPlace(in.readLong(), in.readInt());
+  private static BlockHandle readPlace(ByteSource in) {
+    return new BlockHandle(in.readLong(), in.readInt());
   }
 }

@@ -112,11 +112,11 @@ public final class TableReader implements AutoCloseable {
     return footer;
   }
 
-  private ByteSource read(byte kind, BlockPlace place, ReadBuffer buffer) {
+  private ByteSource read(byte kind, BlockHandle place, ReadBuffer buffer) {
     return file.read(kind, place.position(), place.length(), buffer);
   }
 
-  private @Nullable ByteSource readIfThere(byte kind, BlockPlace place, ReadBuffer buffer) {
+  private @Nullable ByteSource readIfThere(byte kind, BlockHandle place, ReadBuffer buffer) {
     return place.exists() ? read(kind, place, buffer) : null;
   }
 

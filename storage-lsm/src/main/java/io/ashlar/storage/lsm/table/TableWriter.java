@@ -26,7 +26,7 @@ public final class TableWriter implements AutoCloseable {
   private final ByteSink unpacked;
   private final FenceIndex.Builder fences;
   private final BloomFilter.Builder filter;
-  private final TableTally tally;
+  private final TablePropertiesCollector tally;
   private final List<RangeTombstone> rangeTombstones = new ArrayList<>();
 
   /** The last key added, and its trailer. */
@@ -65,7 +65,7 @@ public final class TableWriter implements AutoCloseable {
     out = new BlockOutput(file, options.uniqueId(), buffers.pending);
     block = new BlockBuilder(options.restartShift(), buffers.keys, buffers.values);
     fences = new FenceIndex.Builder(order, buffers.fences);
-    tally = new TableTally(order);
+    tally = new TablePropertiesCollector(order);
   }
 
   /**
@@ -222,13 +222,13 @@ public final class TableWriter implements AutoCloseable {
         tally.properties(
             tableFirst, Arrays.copyOf(last, lastLength), out.position() - TableLayout.HEADER_BYTES);
 
-    BlockPlace tombstones = BlockPlace.NONE;
+    BlockHandle tombstones = BlockHandle.NONE;
     if (!rangeTombstones.isEmpty()) {
       unpacked.truncate(0);
       TombstoneBlock.write(rangeTombstones, unpacked);
       tombstones = writeUnpacked(TableLayout.TOMBSTONES, options.codec());
     }
-    BlockPlace filterPlace = BlockPlace.NONE;
+    BlockHandle filterPlace = BlockHandle.NONE;
     if (options.filterBitsPerKey() > 0 && tally.hasEntries()) {
       unpacked.truncate(0);
       filter.build(options.filterBitsPerKey()).write(unpacked);
@@ -236,10 +236,10 @@ public final class TableWriter implements AutoCloseable {
     }
     unpacked.truncate(0);
     fences.write(unpacked);
-    BlockPlace fencePlace = writeUnpacked(TableLayout.FENCES, options.codec());
+    BlockHandle fencePlace = writeUnpacked(TableLayout.FENCES, options.codec());
     unpacked.truncate(0);
     properties.write(unpacked);
-    BlockPlace propertiesPlace = writeUnpacked(TableLayout.PROPERTIES, Codecs.none());
+    BlockHandle propertiesPlace = writeUnpacked(TableLayout.PROPERTIES, Codecs.none());
 
     long checksum =
         out.finish(
@@ -248,9 +248,9 @@ public final class TableWriter implements AutoCloseable {
     return new TableSummary(properties, out.position(), options.uniqueId(), checksum);
   }
 
-  private BlockPlace writeUnpacked(byte kind, CompressionCodec codec) {
+  private BlockHandle writeUnpacked(byte kind, CompressionCodec codec) {
     long position = out.position();
-    return new BlockPlace(position, out.write(kind, unpacked, codec));
+    return new BlockHandle(position, out.write(kind, unpacked, codec));
   }
 
   private void checkOpen() {

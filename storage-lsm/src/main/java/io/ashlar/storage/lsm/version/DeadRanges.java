@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Correctness.</b> A record states that no key in the range has a value for any reader that
  * sees the record's sequence number. This is true until a key in the range is written. Each writer
  * therefore reports the keys that it has written, after they are in the memtable and before any
- * reader can see them ({@link #written}). The range is then cut off before that key. What remains
- * are writes that the reader did not see when it discovered the range, and whose writers reported
+ * reader can see them ({@link #written}). The range is then cut off before that key. This does not
+ * cover writes that the reader did not see when it discovered the range, and whose writers reported
  * their keys before the range was recorded. A range must therefore be recorded in this order:
  *
  * <ol>

@@ -20,7 +20,7 @@ public final class LevelCursor extends Cursor {
    */
   private int index = -1;
 
-  private Cursor current = Nowhere.INSTANCE;
+  private Cursor current = EmptyCursor.INSTANCE;
 
   /**
    * Creates a cursor without a position.
@@ -97,7 +97,7 @@ public final class LevelCursor extends Cursor {
   private boolean open(int target) {
     if (target < 0 || target >= files.size()) {
       index = target;
-      current = Nowhere.INSTANCE;
+      current = EmptyCursor.INSTANCE;
       return false;
     }
     if (target != index) {
@@ -108,8 +108,8 @@ public final class LevelCursor extends Cursor {
   }
 
   /** The cursor of a level without files. */
-  private static final class Nowhere extends Cursor {
-    static final Nowhere INSTANCE = new Nowhere();
+  private static final class EmptyCursor extends Cursor {
+    static final EmptyCursor INSTANCE = new EmptyCursor();
 
     @Override
     public void seekToFirst() {}

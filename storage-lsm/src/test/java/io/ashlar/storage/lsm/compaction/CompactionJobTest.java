@@ -179,7 +179,7 @@ class CompactionJobTest {
   }
 
   @Test
-  void tellsThePaceEveryByte() {
+  void reportsEveryWrittenByteForThrottling() {
     List<Entry> many =
         IntStream.range(0, 20_000).mapToObj(i -> put("%05d".formatted(i), i, "")).toList();
     add(0, tables.add(many));

@@ -169,7 +169,7 @@ class CompactionMergeTest {
   }
 
   @Test
-  void dropsWhatARangeDeletes() {
+  void dropsEntriesCoveredByARangeTombstone() {
     Merge merge = merging().deletions(deleteRange("a", "c", 5)).snapshots(2);
 
     assertThat(
@@ -183,7 +183,7 @@ class CompactionMergeTest {
   }
 
   @Test
-  void keepsDeletionsOfRangesThatHideSomething() {
+  void keepsRangeTombstonesThatStillHideEntries() {
     RangeTombstone[] deletions = {
       deleteRange("a", "m", 5), deleteRange("c", "p", 3), deleteRange("m", "z", 5)
     };
@@ -200,7 +200,7 @@ class CompactionMergeTest {
 
   /** Red when a value that has ended is dropped and leaves nothing behind. */
   @Test
-  void valueThatEndedDoesNotResurrectTheOneBelow() {
+  void expiredValueDoesNotResurrectAnOlderValue() {
     assertThat(merging().olderEverywhere().at(100).of(putUntil("a", 3, 100, "short")))
         .containsExactly(delete("a", 3));
     assertThat(merging().at(100).of(putUntil("a", 3, 100, "short"), put("a", 1, "for ever")))
@@ -238,7 +238,7 @@ class CompactionMergeTest {
   }
 
   @Test
-  void foldsOperandsOnlyWithinWhatAllReadersSeeAlike() {
+  void doesNotFoldOperandsAcrossSnapshots() {
     assertThat(merging().olderEverywhere().of(merge("a", 4, "3"), merge("a", 3, "2")))
         .containsExactly(merge("a", 4, "2,3"));
     assertThat(

@@ -161,7 +161,7 @@ class CompactionModelTest {
     return running.stream().anyMatch(other -> other.plan().files().contains(file));
   }
 
-  /** Some neighbouring runs, whether that is wise or not. */
+  /** Some neighboring runs, whether that is wise or not. */
   private @Nullable CompactionPlan anyPlan(SeededRandom random) {
     Tiers tiers = new Tiers(version, file -> false, SHAPE);
     int runs = tiers.runs().size();

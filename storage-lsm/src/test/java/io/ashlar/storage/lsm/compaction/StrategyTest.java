@@ -54,7 +54,7 @@ class StrategyTest {
 
   /** Dead data are at most a tenth when nothing is left to do. */
   @Test
-  void leveledStoresLittleThatIsDead() {
+  void leveledHasLowSpaceAmplification() {
     SimulatedTree tree = overwrite(new Leveled(SHAPE), KEYS, 5 * KEYS);
 
     tree.idle();
@@ -63,7 +63,7 @@ class StrategyTest {
   }
 
   @Test
-  void leveledWritesLessWithoutLevelsThatDoNotPay() {
+  void leveledReducesWritesByOmittingSmallLevels() {
     SimulatedTree tree = overwrite(new Leveled(SHAPE), 4 * KEYS, 20 * KEYS);
     SimulatedTree strict = overwrite(new Leveled(STRICT), 4 * KEYS, 20 * KEYS);
 
@@ -72,7 +72,7 @@ class StrategyTest {
 
   /** Of a small store up to a third may be dead in between, and a few flushes. */
   @Test
-  void leveledTradesSpaceOfSmallStoresForWriting() {
+  void leveledTradesSpaceForFewerWritesInSmallStores() {
     SimulatedTree tree = overwrite(new Leveled(SHAPE), KEYS, 10 * KEYS);
 
     assertThat(tree.writeAmplification()).isLessThan(5);
@@ -82,7 +82,7 @@ class StrategyTest {
   /** At rest there is an end to compactions, also if a corrupted file is in the way of some. */
   @ParameterizedTest
   @ValueSource(strings = {"leveled", "tiered"})
-  void idleCompactionsComeToAnEnd(String name) {
+  void idleCompactionsTerminate(String name) {
     for (int keys = KEYS / 8; keys <= 4 * KEYS; keys *= 2) {
       SimulatedTree tree = overwrite(strategy(name), keys, 2 * KEYS);
       List<FileMetadata> files = tree.version().files();
@@ -208,7 +208,7 @@ class StrategyTest {
   }
 
   @Test
-  void leavesFilesAloneThatAreBusy() {
+  void skipsBusyFiles() {
     Version version =
         version(0, file(1, "a", "z"), file(2, "a", "z"), file(3, "a", "z"), file(4, "a", "z"));
 
@@ -220,7 +220,7 @@ class StrategyTest {
 
   /** As below a corrupted table, which stays busy: the next portions go down from there. */
   @Test
-  void leveledMergesLevel0AboveWhatIsBusy() {
+  void leveledMergesLevel0AboveBusyFiles() {
     VersionEdit.Builder edit = VersionEdit.builder().added(3, file(1, "a", "z"));
     for (int number = 2; number < 2 + 2 * SHAPE.runs(); number++) {
       edit.added(0, file(number, "a", "z"));
@@ -239,7 +239,7 @@ class StrategyTest {
    * indefinitely.
    */
   @Test
-  void filesThatDeleteAreNotJustMovedToTheLastLevel() {
+  void filesWithTombstonesAreNotTriviallyMovedToTheLastLevel() {
     FileMetadata deletes = SomeFiles.file(1, 1, file(1, "a", "b").keys(), 100, 0);
     Leveled leveled = new Leveled(SHAPE);
 
@@ -254,7 +254,7 @@ class StrategyTest {
   }
 
   @Test
-  void rejectsSizesThatMakeNoSense() {
+  void rejectsInvalidSizes() {
     assertThatThrownBy(() -> new TreeShape(1, 1, 2, 1)).hasMessage("runs=1, must be at least 2");
     assertThatThrownBy(() -> new TreeShape(2, 0, 2, 1)).hasMessageContaining("baseBytes=0");
     assertThatThrownBy(() -> new TreeShape(2, 1, 1, 1)).hasMessageContaining("ratio=1");

@@ -28,7 +28,7 @@ class WriteLimiterTest {
   }
 
   @Test
-  void savesNothingUpDuringAPause() {
+  void accumulatesNoCreditWhileIdle() {
     WriteLimiter limiter = new WriteLimiter(1000, () -> now, this::sleep);
     now += 100 * SECOND;
 
@@ -49,7 +49,7 @@ class WriteLimiterTest {
   }
 
   @Test
-  void rejectsARateOfNothing() {
+  void rejectsAZeroRate() {
     assertThatThrownBy(() -> new WriteLimiter(0, () -> now, this::sleep))
         .hasMessageContaining("bytesPerSecond=0");
   }

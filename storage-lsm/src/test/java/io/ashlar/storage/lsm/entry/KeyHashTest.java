@@ -33,7 +33,7 @@ class KeyHashTest {
   }
 
   @Test
-  void tellsNeighboursApartInEitherHalf() {
+  void adjacentKeysDifferInBothHalvesOfTheHash() {
     Set<Long> all = new HashSet<>();
     Set<Integer> upper = new HashSet<>();
     Set<Integer> lower = new HashSet<>();

@@ -14,7 +14,7 @@ class TrailerTest {
   }
 
   @Test
-  void putsASeekBeforeAllThatItMaySeeAndAfterTheRest() {
+  void seekTrailerSortsBetweenInvisibleAndVisibleVersions() {
     long seek = Trailer.seek(7);
 
     assertThat(Long.compareUnsigned(seek, Trailer.of(7, Trailer.DELETE_RANGE))).isPositive();
@@ -22,7 +22,7 @@ class TrailerTest {
   }
 
   @Test
-  void letsGoOfAFoundValue() {
+  void foundEntryReleasesItsValue() {
     FoundEntry found = new FoundEntry();
     found.set(Trailer.of(1, Trailer.PUT), new byte[] {1, 2, 3}, 1, 2);
     assertThat(found.length()).isEqualTo(2);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ChunkPoolTest {
   @Test
-  void givesWhatItWasGiven() {
+  void reusesReturnedChunks() {
     ChunkPool pool = new ChunkPool(1 << 20);
     byte[] bytes = pool.takeBytes();
     long[] words = pool.takeWords();
@@ -34,7 +34,7 @@ class ChunkPoolTest {
 
   /** Red when what writes of another kind have left stays alongside all that is in use now. */
   @Test
-  void letsAChunkGoForEachThatHasToBeMade() {
+  void dropsAPooledChunkForEachNewAllocation() {
     ChunkPool pool = new ChunkPool(1 << 20);
     pool.give(new long[ChunkPool.CHUNK_BYTES / Long.BYTES]);
     pool.give(new long[ChunkPool.CHUNK_BYTES / Long.BYTES]);

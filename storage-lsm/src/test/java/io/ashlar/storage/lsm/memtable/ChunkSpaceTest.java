@@ -17,7 +17,7 @@ class ChunkSpaceTest {
   private final ChunkSpace space = new ChunkSpace(4, (number, length) -> lengths.add(length));
 
   @Test
-  void beginsAChunkWhenTheLastOneHasNoRoom() {
+  void addsAChunkWhenTheLastOneIsFull() {
     assertThat(space.used()).isZero();
     assertThat(space.reserve(10)).isEqualTo(0);
     assertThat(space.reserve(6)).isEqualTo(10);
@@ -29,7 +29,7 @@ class ChunkSpaceTest {
   }
 
   @Test
-  void goesOnInASharedChunkBehindOneForASinglePurpose() {
+  void continuesInASharedChunkAfterADedicatedChunk() {
     assertThat(space.reserve(10)).isEqualTo(0);
     assertThat(space.reserveChunk(1000)).isEqualTo(16);
     assertThat(space.reserve(2)).isEqualTo(10);
@@ -39,7 +39,7 @@ class ChunkSpaceTest {
   }
 
   @Test
-  void saysWhenThereAreNoAddressesLeft() {
+  void failsWhenAddressesAreExhausted() {
     ChunkSpace small = new ChunkSpace(30, (number, length) -> {});
     for (int i = 0; i < 4; i++) {
       small.reserve(1 << 30);
@@ -53,7 +53,7 @@ class ChunkSpaceTest {
 
   /** Red when {@code addAfter} adds a chunk without looking whether another thread has. */
   @Test
-  void givesNoPlaceToTwoThreads() throws InterruptedException, ExecutionException {
+  void concurrentAllocationsNeverOverlap() throws InterruptedException, ExecutionException {
     int threads = 4;
     int ranges = 20_000;
     ExecutorService executor = Executors.newFixedThreadPool(threads);

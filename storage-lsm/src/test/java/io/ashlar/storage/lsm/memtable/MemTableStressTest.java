@@ -43,7 +43,7 @@ class MemTableStressTest {
    * links a tower without comparing again after a failed compare-and-set.
    */
   @Seeds(2)
-  void findsAndWalksWhatWasAddedWhileOthersAdd(SeededRandom random)
+  void lookupsAndScansSeeAddedEntriesDuringConcurrentWrites(SeededRandom random)
       throws InterruptedException, ExecutionException {
     MemTable table = new MemTable(ORDER, new ChunkPool(0));
     AtomicIntegerArray added = new AtomicIntegerArray(WRITERS);

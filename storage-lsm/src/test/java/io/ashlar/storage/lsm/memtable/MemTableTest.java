@@ -46,7 +46,7 @@ class MemTableTest {
   }
 
   @Test
-  void walksKeysInOrderAndVersionsFromNewToOld() {
+  void scansKeysInOrderAndVersionsNewestFirst() {
     put(table, "b", 1, "1");
     put(table, "a", 2, "2");
     put(table, "b", 3, "3");
@@ -57,7 +57,7 @@ class MemTableTest {
   }
 
   @Test
-  void turnsAroundAtAnyEntry() {
+  void cursorCanReverseAtAnyEntry() {
     put(table, "a", 1, "1");
     put(table, "b", 2, "2");
     put(table, "b", 3, "3");
@@ -74,7 +74,7 @@ class MemTableTest {
   }
 
   @Test
-  void standsNowhereInAnEmptyTable() {
+  void cursorIsInvalidInAnEmptyTable() {
     Cursor cursor = table.cursor();
     assertThat(at(cursor)).isEqualTo("nowhere");
 
@@ -87,7 +87,7 @@ class MemTableTest {
   }
 
   @Test
-  void meetsWhatIsAddedAheadOfACursor() {
+  void cursorSeesEntriesAddedAheadOfIt() {
     put(table, "a", 1, "1");
     put(table, "c", 2, "2");
     Cursor cursor = table.cursor();
@@ -112,7 +112,7 @@ class MemTableTest {
 
   /** A pitfall. Red when heads or links are compared as signed numbers. */
   @Test
-  void signedByteComparisonDoesNotPutHighBytesFirst() {
+  void comparesBytesAsUnsigned() {
     byte[] keys = {(byte) 0xFF, 0x7F, (byte) 0x80, 0x00};
     for (int i = 0; i < keys.length; i++) {
       table.add(Trailer.of(i, Trailer.PUT), keys, i, 1, 0, 0);
@@ -151,7 +151,7 @@ class MemTableTest {
   }
 
   @Test
-  void rejectsWritersAfterItsOwnerAndReadersAfterTheLastOfThem() {
+  void rejectsWritesAfterRetirementAndReadsAfterTheLastRelease() {
     put(table, "a", 1, "1");
     assertThat(table.acquire()).isTrue();
     table.retire();
@@ -192,7 +192,7 @@ class MemTableTest {
 
   /** Red when a filter is never smaller than a chunk: such a table would be full from the start. */
   @Test
-  void leavesTheRoomOfASmallTableToItsEntries() {
+  void smallTableKeepsMostOfItsMemoryForEntries() {
     long size = 64 << 10;
     MemTable small = new MemTable(KeyComparator.bytewise(), ChunkPool.forMemTables(1, size));
 
@@ -227,7 +227,7 @@ class MemTableTest {
   }
 
   @Test
-  void asksAComparatorForBothOrderAndEquality() {
+  void usesTheComparatorForOrderAndEquality() {
     MemTable reversed = new MemTable(new ReverseOrder(), pool);
     put(reversed, "a", 1, "1");
     put(reversed, "b", 2, "2");

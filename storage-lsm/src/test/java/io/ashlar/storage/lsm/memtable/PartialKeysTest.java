@@ -38,7 +38,7 @@ class PartialKeysTest {
   }
 
   @Test
-  void areExpectedToBeginAsMostKeysOfTheLastTableDid() {
+  void predictsThePrefixFromThePreviousMemTable() {
     ChunkPool pool = new ChunkPool(0);
     MemTable first = new MemTable(ORDER, pool);
     for (int i = 0; i < 1_000; i++) {

@@ -56,7 +56,7 @@ class ReaderCountTest {
    * same for all, or stripes lie side by side.
    */
   @Test
-  void oneContendedRefcountOnTheReadPathIsSpreadOverCacheLines() throws InterruptedException {
+  void spreadsReaderCountsOverCacheLines() throws InterruptedException {
     Set<Integer> stripes = new HashSet<>();
     for (int i = 0; i < 4 * Stripes.COUNT; i++) {
       inAnotherThread(() -> stripes.add(Stripes.current()));

@@ -55,7 +55,7 @@ public class SkipListLincheckTest {
   }
 
   @Test
-  void explainsEveryInterleavingTriedBySomeSequentialOrder() {
+  void isLinearizable() {
     new ModelCheckingOptions()
         .iterations(Tier.select(2, 5, 100))
         .invocationsPerIteration(Tier.select(10, 50, 2_000))

@@ -47,7 +47,7 @@ class SortedBatchTest {
   }
 
   @Test
-  void needsNoReaderToBeCounted() {
+  void needsNoReferenceCounting() {
     SortedBatch batch = builder.build();
     assertThat(batch.isEmpty()).isTrue();
 

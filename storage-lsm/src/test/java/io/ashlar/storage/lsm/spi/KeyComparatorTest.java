@@ -11,7 +11,7 @@ class KeyComparatorTest {
   private final KeyComparator order = KeyComparator.bytewise();
 
   @Seeds(3)
-  void hasHeadsThatNeverContradictIt(SeededRandom random) {
+  void headsAreConsistentWithTheKeyOrder(SeededRandom random) {
     for (int i = 0; i < 1_000; i++) {
       byte[] a = new byte[random.nextInt(12)];
       byte[] b = new byte[random.nextInt(12)];
@@ -50,7 +50,7 @@ class KeyComparatorTest {
   }
 
   @Test
-  void hasANameThatStoresRemember() {
+  void hasAStableName() {
     assertThat(order.name()).isEqualTo("ashlar.bytewise.v1");
     assertThat(order).hasToString("ashlar.bytewise.v1");
   }

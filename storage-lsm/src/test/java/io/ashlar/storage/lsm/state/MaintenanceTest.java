@@ -68,7 +68,7 @@ class MaintenanceTest {
   }
 
   @Test
-  void doesTheUrgentWorkFirstAndAllOfIt() {
+  void finishesAllUrgentWorkFirst() {
     urgent.left = 2;
     later.left = 2;
     maintenance.wake();
@@ -80,7 +80,7 @@ class MaintenanceTest {
   }
 
   @Test
-  void givesTheExecutorATaskForEachKindAtMost() {
+  void submitsAtMostOneTaskPerKind() {
     urgent.left = 1;
     for (int i = 0; i < 10; i++) {
       maintenance.wake();
@@ -131,7 +131,7 @@ class MaintenanceTest {
   }
 
   @Test
-  void stopsForGoodWhenAJobFails() {
+  void stopsPermanentlyWhenAJobFails() {
     urgent.left = 2;
     urgent.action =
         () -> {
@@ -163,7 +163,7 @@ class MaintenanceTest {
   }
 
   @Test
-  void takesACancelledJobForNoFailureWhenItWasStopped() {
+  void cancellationAfterStopIsNotAFailure() {
     urgent.left = 1;
     urgent.action =
         () -> {
@@ -193,7 +193,7 @@ class MaintenanceTest {
   }
 
   @Test
-  void givesUpWaitingInTime() {
+  void waitingTimesOut() {
     assertThat(maintenance.await(() -> false, 1)).isFalse();
     assertThat(maintenance.await(() -> true, 0)).isTrue();
   }

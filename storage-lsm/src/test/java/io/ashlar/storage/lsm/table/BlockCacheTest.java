@@ -40,7 +40,7 @@ class BlockCacheTest {
   }
 
   @Test
-  void keepsTheFirstWhenTwoReadTheSameBlock() {
+  void keepsTheFirstCopyOfABlockThatIsLoadedTwice() {
     BlockCache cache = new BlockCache(1 << 20);
     CachedBlocks file = cache.open(1);
     Block first = block(10);
@@ -53,7 +53,7 @@ class BlockCacheTest {
   }
 
   @Test
-  void keepsNothingThatIsLargerThanItself() {
+  void doesNotCacheABlockLargerThanItsCapacity() {
     BlockCache cache = new BlockCache(1000);
     CachedBlocks file = cache.open(1);
 
@@ -65,7 +65,7 @@ class BlockCacheTest {
 
   /** Half of the blocks are used again and again; then a scan reads ten times the capacity once. */
   @Test
-  void keepsWhatIsInUseWhileAScanPasses() {
+  void scanDoesNotEvictHotBlocks() {
     BlockCache cache = new BlockCache(100L * block(500).memoryBytes());
     CachedBlocks used = cache.open(50);
     CachedBlocks scanned = cache.open(1000);
@@ -151,7 +151,7 @@ class BlockCacheTest {
    * still open.
    */
   @Test
-  void neverTakesABlockForThatOfAnotherFileOfTheSameName() throws Exception {
+  void doesNotConfuseBlocksOfFilesWithTheSameName() throws Exception {
     BlockCache cache = new BlockCache(1 << 20);
     Path path = directory.resolve("000007.table");
     TableOptions options = SampleTable.options();

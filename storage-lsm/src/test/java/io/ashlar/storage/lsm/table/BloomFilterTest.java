@@ -16,13 +16,13 @@ class BloomFilterTest {
   private static final int ABSENT = 1_000_000;
 
   @Test
-  void letsAtMostOnePercentThroughAtTenBitsAKey() {
+  void falsePositiveRateIsAtMostOnePercentAtTenBitsPerKey() {
     assertThat(falsePositives(10, BloomFilterTest::number)).isLessThanOrEqualTo(0.0100);
     assertThat(falsePositives(10, i -> ("user:" + i).getBytes(UTF_8))).isLessThanOrEqualTo(0.0100);
   }
 
   @Test
-  void letsFewerThroughTheMoreBitsItHas() {
+  void moreBitsReduceFalsePositives() {
     double at6 = falsePositives(6, BloomFilterTest::number);
     double at10 = falsePositives(10, BloomFilterTest::number);
     double at16 = falsePositives(16, BloomFilterTest::number);
@@ -52,7 +52,7 @@ class BloomFilterTest {
   }
 
   @Seeds(10)
-  void findsEveryKeyOfAnyNumberOfThem(SeededRandom random) {
+  void hasNoFalseNegativesAtAnySize(SeededRandom random) {
     long[] hashes = random.longs(random.nextInt(1, 3000)).toArray();
     BloomFilter.Builder builder = new BloomFilter.Builder();
     for (long hash : hashes) {
@@ -69,7 +69,7 @@ class BloomFilterTest {
   }
 
   @Test
-  void rejectsHalfALine() {
+  void rejectsAPartialCacheLine() {
     assertThatExceptionOfType(CorruptionException.class)
         .isThrownBy(() -> BloomFilter.read(new ByteSource(new byte[] {6, 0, 0, 0}, 0, 4)))
         .withMessage("filter of 3 bytes, probes=6");

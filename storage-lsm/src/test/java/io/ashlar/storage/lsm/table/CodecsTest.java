@@ -22,7 +22,7 @@ class CodecsTest {
       List.of(Codecs.none(), Codecs.lz4(), Codecs.zstd(3));
 
   @Test
-  void unpackWhatTheyPacked() {
+  void codecsRoundTrip() {
     byte[] source = "to be or not to be or not to be or not to be".getBytes(UTF_8);
     for (CompressionCodec codec : ALL) {
       byte[] packed = new byte[2 + codec.maxCompressedLength(source.length)];
@@ -44,7 +44,7 @@ class CodecsTest {
   }
 
   @Test
-  void areFoundByTheirNumbers() {
+  void findsCodecsById() {
     for (CompressionCodec codec : ALL) {
       assertThat(Codecs.of(codec.id(), Codecs.none())).hasSameClassAs(codec);
     }
@@ -53,7 +53,7 @@ class CodecsTest {
   }
 
   @Test
-  void knowOnlyLevelsThatZstdHas() {
+  void rejectsInvalidZstdLevels() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codecs.zstd(23))
         .withMessage("level=23, must be 1 to 22");

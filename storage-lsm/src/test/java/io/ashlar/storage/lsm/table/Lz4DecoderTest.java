@@ -22,7 +22,7 @@ class Lz4DecoderTest {
   private static final int MARGIN = 9;
 
   @Seeds(10)
-  void unpacksWhatAnyCompressorHasPacked(SeededRandom random) {
+  void decompressesTheOutputOfEveryCompressor(SeededRandom random) {
     for (int i = 0; i < CASES / 10; i++) {
       byte[] source = Lz4Texts.next(random);
       byte[] packed =
@@ -38,7 +38,7 @@ class Lz4DecoderTest {
    * itself (distance 0), which the format forbids.
    */
   @Seeds(10)
-  void neverUnpacksCorruptionToOtherBytesThanTheReference(SeededRandom random) {
+  void corruptInputIsRejectedOrDecodedLikeTheReference(SeededRandom random) {
     for (int i = 0; i < CASES; i++) {
       byte[] source = Lz4Texts.next(random);
       byte[] packed = REFERENCE.fastCompressor().compress(source);
@@ -54,7 +54,7 @@ class Lz4DecoderTest {
   }
 
   @Test
-  void rejectsNothingAtAll() {
+  void rejectsEmptyInput() {
     assertThatExceptionOfType(CorruptionException.class)
         .isThrownBy(() -> Lz4Decoder.decode(new byte[0], 0, 0, new byte[4], 0, 4));
   }

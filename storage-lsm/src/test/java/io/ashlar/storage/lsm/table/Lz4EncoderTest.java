@@ -21,7 +21,7 @@ class Lz4EncoderTest {
   private final Lz4Encoder encoder = new Lz4Encoder();
 
   @Test
-  void packsWhatRepeats() {
+  void compressesRepetitiveData() {
     byte[] source = "to be or not to be, ".repeat(50).getBytes(UTF_8);
 
     byte[] packed = pack(source, 0, source.length);
@@ -46,7 +46,7 @@ class Lz4EncoderTest {
   }
 
   @Seeds(10)
-  void packsAsCloseAsTheReferenceWithinATenth(SeededRandom random) {
+  void compressedSizeIsWithinTenPercentOfTheReference(SeededRandom random) {
     int own = 0;
     int reference = 0;
     for (int i = 0; i < 100; i++) {
@@ -60,7 +60,7 @@ class Lz4EncoderTest {
 
   /** A distance has two bytes. Red when a match may lie further away. */
   @Test
-  void leavesWhatIsTooFarAwayAlone() {
+  void ignoresMatchesBeyondTheMaximumDistance() {
     byte[] phrase = "the quick brown fox jumps over the lazy dog".getBytes(UTF_8);
     byte[] source = Arrays.copyOf(phrase, 70_000 + phrase.length);
     System.arraycopy(phrase, 0, source, 70_000, phrase.length);
@@ -70,7 +70,7 @@ class Lz4EncoderTest {
 
   /** Places are numbered again after 2 GiB. Red without the clearing of the table there. */
   @Test
-  void neverMatchesABlockPackedLongBefore() {
+  void neverMatchesDataFromAnEarlierBlock() {
     byte[] large = "abcdefgh".repeat(1 << 17).getBytes(UTF_8);
     byte[] target = new byte[Lz4Encoder.maxEncodedLength(large.length)];
     byte[] small = "abcdefghijklmnopqrstuvwxyz, abcdefghijklmnopqrstuvwxyz".getBytes(UTF_8);

@@ -2,7 +2,7 @@ package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.lsm.spi.KeyComparator;
 
-/** A user's order, in which neighbours need not begin alike: by the last byte first. */
+/** A user's order, in which neighbors need not begin alike: by the last byte first. */
 enum ReverseOrder implements KeyComparator {
   INSTANCE;
 

@@ -92,7 +92,7 @@ class TableCorruptionTest {
   }
 
   @Test
-  void noticesACutFile() throws IOException {
+  void detectsATruncatedFile() throws IOException {
     byte[] intact = Files.readAllBytes(path);
     for (int length = 0; length < intact.length; length++) {
       Files.write(path, Arrays.copyOf(intact, length));
@@ -107,7 +107,7 @@ class TableCorruptionTest {
    * leaves out the position.
    */
   @Test
-  void noticesABlockInThePlaceOfAnother() throws IOException {
+  void detectsAMisplacedBlock() throws IOException {
     entries.clear();
     for (int i = 0; i < 40; i++) {
       entries.add(put(String.format("key%03d", i), 1, "0123456789"));
@@ -136,7 +136,7 @@ class TableCorruptionTest {
    * does not compare the ids.
    */
   @Test
-  void noticesAnotherTablesFileUnderItsName() {
+  void detectsAFileReplacedByAnotherTable() {
     assertThatExceptionOfType(CorruptionException.class)
         .isThrownBy(() -> SampleTable.open(path, OPTIONS.withUniqueId(0xABCEL)))
         .withMessageContaining("uniqueId=abcd, expected abce");
@@ -155,7 +155,7 @@ class TableCorruptionTest {
   }
 
   @Test
-  void rejectsALaterFormatByItsNumber() throws IOException {
+  void rejectsANewerFormatVersion() throws IOException {
     byte[] file = Files.readAllBytes(path);
     int footer = file.length - TableLayout.FOOTER_BYTES;
     int version = file.length - 16;
@@ -172,7 +172,7 @@ class TableCorruptionTest {
   }
 
   @Test
-  void readsBlocksOfAUsersCodecOnlyWithIt() {
+  void requiresTheCustomCodecThatWroteTheBlocks() {
     CompressionCodec codec = new ZeroTailCodec();
     Path other = directory.resolve("other");
     byte[] zeros = new byte[200];

@@ -46,7 +46,7 @@ class TableSalvageTest {
   }
 
   @Test
-  void savesEverythingOfAnIntactTable() {
+  void recoversAllEntriesOfAnIntactTable() {
     TableSalvage salvage = salvage(OPTIONS.withUniqueId(0));
 
     assertThat(salvage).isEqualTo(new TableSalvage(100, 1, 0));
@@ -72,7 +72,7 @@ class TableSalvageTest {
   }
 
   @Test
-  void savesWhatIsLeftOfAFileThatWasCut() throws IOException {
+  void recoversTheRemainderOfATruncatedFile() throws IOException {
     byte[] intact = Files.readAllBytes(corrupted);
     Files.write(corrupted, Arrays.copyOf(intact, intact.length / 2));
 
@@ -82,7 +82,7 @@ class TableSalvageTest {
   }
 
   @Test
-  void needsToKnowWhichFileItIs() throws IOException {
+  void requiresTheFileId() throws IOException {
     Files.write(corrupted, new byte[200]);
 
     assertThatExceptionOfType(CorruptionException.class)
@@ -92,7 +92,7 @@ class TableSalvageTest {
 
   /** A bad sector is no reason to give the rest up. */
   @Test
-  void savesWhatADiskStillGives() {
+  void recoversReadableBlocksDespiteIoErrors() {
     CrashFileSystem disk = CrashFileSystem.create();
     Path file = disk.getPath("/corrupted");
     for (int i = 100; i < 1000; i++) {

@@ -71,7 +71,7 @@ class TableTest {
   }
 
   @Test
-  void walksBothWays() {
+  void iteratesInBothDirections() {
     Path path = directory.resolve("table");
     SampleEntry a = put("a", 1, "1");
     SampleEntry b = put("b", 2, "2");
@@ -118,7 +118,7 @@ class TableTest {
    * always. Red when {@code TableWriter} hashes more than the user's key.
    */
   @Test
-  void asksTheFilterForTheUsersKeyWhateverItsSequenceNumber() {
+  void filterIgnoresSequenceNumbers() {
     Path path = directory.resolve("table");
     SampleTable.write(path, OPTIONS, List.of(put("a", 7, ""), put("a", 3, ""), put("b", 5, "")));
 
@@ -131,7 +131,7 @@ class TableTest {
 
   /** Pitfall: a filter that says no must not hide the file's deletions of ranges. */
   @Test
-  void tellsDeletionsOfRangesWhateverTheFilterSays() {
+  void returnsRangeTombstonesRegardlessOfTheFilter() {
     Path path = directory.resolve("table");
     RangeTombstone range = new RangeTombstone(bytes("b"), bytes("x"), 8);
 
@@ -155,7 +155,7 @@ class TableTest {
   }
 
   @Test
-  void sumsUpWhatItHolds() throws Exception {
+  void propertiesSummarizeTheContent() throws Exception {
     Path path = directory.resolve("table");
     SampleEntry deletion = new SampleEntry(bytes("b"), Trailer.of(4, Trailer.DELETE), new byte[0]);
 
@@ -191,7 +191,7 @@ class TableTest {
   }
 
   @Test
-  void mayHoldNothing() {
+  void supportsAnEmptyTable() {
     Path path = directory.resolve("table");
     SampleTable.write(path, OPTIONS, List.of());
 
@@ -227,7 +227,7 @@ class TableTest {
 
   /** Cut on the estimate, files must come out near their target. */
   @Test
-  void estimatesHowLongTheFileWillBe() {
+  void estimatesTheFileSize() {
     List<SampleEntry> entries = new ArrayList<>();
     for (int i = 0; i < 20_000; i++) {
       entries.add(put(String.format("%08d", i), i, "value"));
@@ -258,7 +258,7 @@ class TableTest {
   }
 
   @Test
-  void isOfNoUseAfterItsEnd() {
+  void rejectsUseAfterFinishOrClose() {
     Path path = directory.resolve("table");
     try (AppendableFile file = AppendableFile.create(path)) {
       TableWriter writer = new TableWriter(file, OPTIONS, new TableBuffers());

@@ -33,7 +33,7 @@ class DeadRangesTest {
   }
 
   @Test
-  void leadsReadersPastARange() {
+  void readersSkipARecordedRange() {
     find("b", "m", 5);
 
     assertThat(around("b", 5)).isEqualTo("b-m");

@@ -207,7 +207,7 @@ class ManifestTest {
   }
 
   @Test
-  void failsForGoodWhenAnFsyncHasFailed() {
+  void failsPermanentlyAfterAFailedFsync() {
     Manifest manifest = Manifest.create(directory, Entry.ORDER, null);
     FileMetadata file = table(directory, manifest);
     disk.injectAt(1, FileFault.ioError(), OperationKind.FORCE);
@@ -222,7 +222,7 @@ class ManifestTest {
   }
 
   @Test
-  void rejectsAnEditThatDoesNotFitAndGoesOn() {
+  void staysUsableAfterRejectingAnInconsistentEdit() {
     try (Manifest manifest = Manifest.create(directory, Entry.ORDER, null)) {
       assertThatThrownBy(() -> manifest.commit(VersionEdit.builder().removed(1, 1).build()))
           .isInstanceOf(IllegalStateException.class);
@@ -234,7 +234,7 @@ class ManifestTest {
   }
 
   @Test
-  void leavesNothingOpenWhenItCannotBegin() {
+  void failedCreationCanBeRetried() {
     disk.inject(FileFault.noSpace(), OperationKind.WRITE);
 
     assertThatThrownBy(() -> Manifest.create(directory, Entry.ORDER, null))
@@ -245,7 +245,7 @@ class ManifestTest {
   }
 
   @Test
-  void changesNothingWhereItOnlyReads() {
+  void readOnlyAccessChangesNoFiles() {
     FileMetadata file;
     try (Manifest manifest = Manifest.create(directory, Entry.ORDER, null)) {
       file = table(directory, manifest);
@@ -263,7 +263,7 @@ class ManifestTest {
   }
 
   @Test
-  void isClosedOnce() {
+  void closeIsIdempotent() {
     Manifest manifest = Manifest.create(directory, Entry.ORDER, null);
     manifest.close();
     manifest.close();
@@ -333,7 +333,7 @@ class ManifestTest {
 
   /** Red when the new CURRENT file is created only after the old manifest was closed. */
   @Test
-  void goesOnIfTheNextCurrentFileCannotBeCreated() {
+  void staysUsableIfTheNextCurrentFileCannotBeCreated() {
     String longKey = "z".repeat(60_000);
     try (Manifest manifest = Manifest.create(directory, Entry.ORDER, null)) {
       List<Long> first = directory.numbers(FileKind.MANIFEST);

@@ -27,7 +27,7 @@ class MergingCursorTest {
   }
 
   @Test
-  void showsSeveralSourcesAsOne() {
+  void mergesSeveralSources() {
     Cursor newer = new ListCursor(List.of(put("a", 7, "new"), put("c", 6, "")));
     Cursor older = new ListCursor(List.of(put("a", 1, "old"), put("b", 2, "")));
 
@@ -38,7 +38,7 @@ class MergingCursorTest {
   }
 
   @Test
-  void isNowhereWithoutSources() {
+  void isInvalidWithoutSources() {
     Cursor merged = new MergingCursor(Entry.ORDER, List.of());
 
     assertThat(all(merged)).isEmpty();
@@ -105,7 +105,7 @@ class MergingCursorTest {
 
   /** Red when what was written meanwhile is taken for what lies before. */
   @Test
-  void seeksBeforeAKeyThoughOthersWriteBehindIt() {
+  void seeksBackwardCorrectlyDuringConcurrentWrites() {
     List<Entry> before = List.of(put("b", 1, ""), put("e", 2, ""));
     List<Entry> after = List.of(put("b", 1, ""), put("d", 3, ""), put("e", 2, ""), put("h", 4, ""));
     MergingCursor merged = new MergingCursor(Entry.ORDER, List.of(new Growing(before, after)));
@@ -117,7 +117,7 @@ class MergingCursorTest {
   }
 
   @Test
-  void passesADeletedRangeWithoutReadingWhatIsUnderIt() {
+  void skipsADeletedRangeWithoutReadingItsEntries() {
     List<Entry> many = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
       many.add(put("k%04d".formatted(i), i, ""));
@@ -206,7 +206,7 @@ class MergingCursorTest {
   }
 
   @Seeds(200)
-  void hidesWhatRangesDeleteForItsReader(SeededRandom random) {
+  void hidesEntriesCoveredByVisibleRangeTombstones(SeededRandom random) {
     List<Source> sources = sources(random);
     long snapshot = random.nextInt(2) == 0 ? Trailer.MAX_SEQUENCE : random.nextInt(600);
     RangeTombstones deleted =

@@ -108,7 +108,7 @@ class RangeTombstonesTest {
   }
 
   @Seeds(50)
-  void growsAsIfItHadAllFromTheBeginning(SeededRandom random) {
+  void incrementalConstructionMatchesBulkConstruction(SeededRandom random) {
     List<RangeTombstone> all = new ArrayList<>();
     RangeTombstones grown = RangeTombstones.of(Entry.ORDER, List.of());
     for (int i = 0; i < 20; i++) {
@@ -130,7 +130,7 @@ class RangeTombstonesTest {
    * when all deletions over a key are kept for it.
    */
   @Test
-  void deletionsThatCoverEachOtherTakeNoRoom() {
+  void nestedTombstonesNeedNoExtraSpace() {
     List<RangeTombstone> all = new ArrayList<>();
     for (int i = 0; i < 50_000; i++) {
       all.add(deleteRange("k00000", String.format("k%05d", i + 1), i));

@@ -51,7 +51,7 @@ class VersionEditTest {
           + "000000016d";
 
   @Test
-  void isReadAsItWasWritten() {
+  void encodingRoundTrips() {
     VersionEdit read = VersionEdit.decode(EVERYTHING.encode());
 
     assertThat(read).usingRecursiveComparison().isEqualTo(EVERYTHING);
@@ -61,12 +61,12 @@ class VersionEditTest {
   }
 
   @Test
-  void keepsItsBytes() {
+  void encodingIsStable() {
     assertThat(HexFormat.of().formatHex(EVERYTHING.encode())).isEqualTo(VERSION_2);
   }
 
   @Test
-  void rejectsWhatANewerStoreWrote() {
+  void rejectsANewerFormat() {
     assertThatThrownBy(() -> VersionEdit.decode(new byte[] {3}))
         .isInstanceOf(StorageException.class)
         .hasMessageContaining("version 3");
@@ -76,7 +76,7 @@ class VersionEditTest {
   }
 
   @Test
-  void rejectsWhatEndsEarly() {
+  void rejectsATruncatedEdit() {
     byte[] bytes = EVERYTHING.encode();
 
     for (int length = bytes.length - 1; length > bytes.length - 85; length--) {

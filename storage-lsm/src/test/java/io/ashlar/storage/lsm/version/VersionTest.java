@@ -82,7 +82,7 @@ class VersionTest {
   }
 
   @Test
-  void rejectsToRemoveWhatIsNotThere() {
+  void rejectsRemovalOfAnUnknownFile() {
     VersionEdit edit = VersionEdit.builder().removed(2, 7).build();
 
     assertThatThrownBy(() -> EMPTY.apply(edit)).hasMessage("files [7] are not in level 2");
@@ -108,7 +108,7 @@ class VersionTest {
 
   /** Heads are equal for long common beginnings, and for all keys where the order knows none. */
   @Seeds(20)
-  void findsTheOneFileThatMayKnowAKey(SeededRandom random) {
+  void findsTheOnlyFileThatMayContainAKey(SeededRandom random) {
     KeyComparator order = random.nextInt(2) == 0 ? Entry.ORDER : new Headless();
     String beginning = random.nextInt(2) == 0 ? "" : "common-beginning-";
     List<FileMetadata> files = new ArrayList<>();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Draws the levels of a tree as an SVG image that follows the reader's light or dark colour scheme.
+ * Draws the levels of a tree as an SVG image that follows the reader's light or dark color scheme.
  * Each level has a bar. Its width is proportional to the square root of the level's size, because
  * levels differ by factors of ten.
  */

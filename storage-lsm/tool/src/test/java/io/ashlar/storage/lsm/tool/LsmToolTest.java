@@ -174,7 +174,7 @@ class LsmToolTest {
   }
 
   @Test
-  void savesWhatIsIntactOfACorruptedStore() throws IOException {
+  void recoversIntactDataFromACorruptedStore() throws IOException {
     Files.write(table(), new byte[0]);
     Path saved = temporary.resolve("saved");
 
@@ -189,7 +189,7 @@ class LsmToolTest {
   }
 
   @Test
-  void saysWhatIsWrongWithItsArguments() {
+  void reportsInvalidArguments() {
     assertThat(run(2)).contains("which command?");
     assertThat(run(2, "verify", directory.toString(), "--comparator", "java.lang.String"))
         .contains("java.lang.String is no KeyComparator");
@@ -210,7 +210,7 @@ class LsmToolTest {
 
   /** Red when the tool knows our own codecs only: such a store could not be repaired. */
   @Test
-  void readsWhatAUsersCodecHasPacked() {
+  void readsTablesCompressedWithACustomCodec() {
     Path packed = temporary.resolve("packed");
     try (LsmStore store =
         LsmStore.open(packed, LsmOptions.builder().compression(new DeflateCodec()).build())) {

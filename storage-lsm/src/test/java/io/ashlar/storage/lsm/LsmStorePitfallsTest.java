@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mistakes that stores of this kind have made, each with the test that would have found it. */
-class LsmStoreTrapsTest {
+class LsmStorePitfallsTest {
   private static final byte[] KEY = {1};
   private static final byte[] OLD = {10};
   private static final byte[] NEW = {20};
@@ -89,7 +89,7 @@ class LsmStoreTrapsTest {
 
   /** LevelDB's issue 200: after prev, next showed an entry that was written after the iterator. */
   @Test
-  void anIteratorThatTurnsAroundShowsNoNewerVersion() {
+  void reversingAnIteratorDoesNotExposeNewerVersions() {
     store.put(new byte[] {1}, OLD);
     store.put(new byte[] {2}, OLD);
     store.put(new byte[] {3}, OLD);
@@ -171,7 +171,7 @@ class LsmStoreTrapsTest {
   }
 
   @Test
-  void anEndedValueDoesNotBringTheOneBeforeBack() {
+  void anExpiredValueDoesNotResurrectThePreviousValue() {
     store.put(KEY, OLD);
     store.flush();
     store.write(new WriteBatch().put(KEY, NEW, Instant.ofEpochMilli(2000)));
@@ -186,7 +186,7 @@ class LsmStoreTrapsTest {
   }
 
   @Test
-  void anEndedValueStaysEndedWhenTheClockGoesBack() {
+  void anExpiredValueStaysExpiredWhenTheClockGoesBack() {
     store.write(new WriteBatch().put(KEY, NEW, Instant.ofEpochMilli(2000)));
     now = 2000;
     assertThat(store.get(KEY)).isNull();
@@ -200,7 +200,7 @@ class LsmStoreTrapsTest {
    * A filter knows only of the keys in a table, not of what the table's deletions of ranges cover.
    */
   @Test
-  void aDeletedRangeCountsWhereTheFilterSaysNo() {
+  void aRangeTombstoneAppliesEvenIfTheFilterExcludesTheKey() {
     store.put(KEY, OLD);
     store.compactMajor();
     store.put(new byte[] {0}, NEW);
@@ -212,7 +212,7 @@ class LsmStoreTrapsTest {
   }
 
   @Test
-  void memoryIsNotUsedAgainUnderAReader() {
+  void memoryIsNotRecycledWhileAReaderUsesIt() {
     store.put(KEY, OLD);
     try (LsmIterator iterator = store.iterator()) {
       iterator.seekToFirst();
@@ -484,7 +484,7 @@ class LsmStoreTrapsTest {
   }
 
   @Test
-  void aCheckpointThatFailsLeavesNothingAndCanBeMadeAgain() {
+  void aFailedCheckpointLeavesNoFilesAndCanBeRetried() {
     store.put(KEY, OLD);
     store.flush();
     store.put(key(7), NEW);

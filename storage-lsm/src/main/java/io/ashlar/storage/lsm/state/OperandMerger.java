@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Folds the merge operands that a reader has found into a value. */
-public final class Merging {
-  private Merging() {}
+public final class OperandMerger {
+  private OperandMerger() {}
 
   /**
    * Folds operands.

@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.within;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class WritePaceTest {
+class WriteThrottleTest {
   private static final int MEGABYTE = 1 << 20;
   private static final int MILLISECOND = 1_000_000;
 
   private long now = 1_000_000_000;
-  private final WritePace pace = new WritePace(() -> now, nanos -> now += nanos);
+  private final WriteThrottle pace = new WriteThrottle(() -> now, nanos -> now += nanos);
 
   /** Makes a byte of background work cost a nanosecond. */
   private void learnTheCost() {
@@ -24,7 +24,7 @@ class WritePaceTest {
     pace.await(MILLISECOND, StallPolicy.block()); // Takes what is left of the time before.
   }
 
-  private void flush(WritePace told) {
+  private void flush(WriteThrottle told) {
     told.begin();
     now += MEGABYTE;
     told.flushed(MEGABYTE);
@@ -57,7 +57,7 @@ class WritePaceTest {
   }
 
   @Test
-  void lendsWritersTheSpeedOfBackgroundWorkAtHalfPressure() {
+  void throttlesWritersToTheBackgroundRateAtHalfPressure() {
     learnTheCost();
     pace.press(0.5);
 
@@ -65,7 +65,7 @@ class WritePaceTest {
   }
 
   @Test
-  void slowsDownWithoutASteep() {
+  void delayGrowsSmoothlyWithPressure() {
     learnTheCost();
     long last = 0;
     for (double pressure = 0.05; pressure < 1.2; pressure += 0.05) {
@@ -79,7 +79,7 @@ class WritePaceTest {
   }
 
   @Test
-  void savesShortWaitsUp() {
+  void accumulatesShortDelays() {
     learnTheCost();
     pace.press(0.5);
     long begin = now;
@@ -98,9 +98,9 @@ class WritePaceTest {
   /** Red when what was reserved under pressure stays reserved when that is gone. */
   @Test
   void stallsNoWriterLongerThanThePressureLasts() {
-    WritePace[] self = new WritePace[1];
+    WriteThrottle[] self = new WriteThrottle[1];
     self[0] =
-        new WritePace(
+        new WriteThrottle(
             () -> now,
             nanos -> {
               now += nanos;
@@ -118,8 +118,8 @@ class WritePaceTest {
   }
 
   @Test
-  void givesBackWhatASleeperOverslept() {
-    WritePace late = new WritePace(() -> now, nanos -> now += nanos + 60_000);
+  void compensatesForOversleeping() {
+    WriteThrottle late = new WriteThrottle(() -> now, nanos -> now += nanos + 60_000);
     for (int i = 0; i < 100; i++) {
       flush(late);
     }
@@ -155,7 +155,7 @@ class WritePaceTest {
    * it.
    */
   @Test
-  void hardlyCountsWhatWasCompactedWhileIdle() {
+  void idleCompactionsBarelyAffectTheCostEstimate() {
     learnTheCost();
     pace.begin();
     now += 1000L * MEGABYTE;
@@ -167,7 +167,7 @@ class WritePaceTest {
   }
 
   @Test
-  void turnsAWriteAwayThatWouldWaitTooLong() {
+  void rejectsAWriteThatWouldWaitTooLong() {
     learnTheCost();
     pace.press(0.5);
     StallPolicy policy = StallPolicy.maxWait(Duration.ofNanos(MEGABYTE / 2));

@@ -6,14 +6,14 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.stream.LongStream;
 
-class AddedKeysTest {
+class MemTableFilterTest {
   private static final int KEYS = 60_000;
 
   private final ChunkPool pool = new ChunkPool(1 << 20);
 
   @Seeds(3)
-  void knowsEveryKeyAddedAndFewOthers(SeededRandom random) {
-    AddedKeys keys = new AddedKeys(pool, KEYS);
+  void hasNoFalseNegativesAndFewFalsePositives(SeededRandom random) {
+    MemTableFilter keys = new MemTableFilter(pool, KEYS);
     long[] added = random.longs(KEYS).toArray();
     for (long hash : added) {
       keys.add(hash);
@@ -26,7 +26,7 @@ class AddedKeysTest {
   @Seeds(3)
   void tellsKeysApartInASmallTable(SeededRandom random) {
     int size = 64 << 10;
-    AddedKeys keys = new AddedKeys(ChunkPool.forMemTables(1, size), KEYS);
+    MemTableFilter keys = new MemTableFilter(ChunkPool.forMemTables(1, size), KEYS);
     long[] added = random.longs(size / 64).toArray();
     for (long hash : added) {
       keys.add(hash);
@@ -39,21 +39,21 @@ class AddedKeysTest {
 
   /** Red when a recycled chunk is not cleared. */
   @Seeds(1)
-  void startsEmptyInMemoryUsedBefore(SeededRandom random) {
-    AddedKeys first = new AddedKeys(pool, 0);
+  void startsEmptyInRecycledMemory(SeededRandom random) {
+    MemTableFilter first = new MemTableFilter(pool, 0);
     long[] added = random.longs(1000).toArray();
     for (long hash : added) {
       first.add(hash);
     }
     first.recycle();
 
-    assertThat(LongStream.of(added).anyMatch(new AddedKeys(pool, 0)::mayContain)).isFalse();
+    assertThat(LongStream.of(added).anyMatch(new MemTableFilter(pool, 0)::mayContain)).isFalse();
   }
 
   @Seeds(1)
   void isLargeEnoughForAsManyKeysAsTheLastTableHad(SeededRandom random) {
     pool.expectKeys(10 * KEYS);
-    AddedKeys keys = new AddedKeys(pool, pool.expectedKeys());
+    MemTableFilter keys = new MemTableFilter(pool, pool.expectedKeys());
     random.longs(10 * KEYS).forEach(keys::add);
 
     assertThat(random.longs(KEYS).filter(keys::mayContain).count()).isLessThan(KEYS / 50);

@@ -3,7 +3,7 @@ package io.ashlar.storage.lsm.state;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts how effective the Bloom filters are. Each lookup counts locally first. Thread-safe. */
-public final class FilterUse {
+public final class FilterStats {
   private final LongAdder spared = new LongAdder();
   private final LongAdder readInVain = new LongAdder();
 

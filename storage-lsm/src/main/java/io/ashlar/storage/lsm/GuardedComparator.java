@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A comparator may throw an exception for keys for which it was not designed. Such a key must
  * not reach the log, because the store could then never be opened again.
  */
-record UserOrder(KeyComparator order) implements KeyComparator {
+record GuardedComparator(KeyComparator order) implements KeyComparator {
   /**
    * Returns the default comparator unchanged, because it has neither problem, and wraps any other.
    */
   static KeyComparator of(KeyComparator order) {
-    return order.equals(KeyComparator.bytewise()) ? order : new UserOrder(order);
+    return order.equals(KeyComparator.bytewise()) ? order : new GuardedComparator(order);
   }
 
   @Override

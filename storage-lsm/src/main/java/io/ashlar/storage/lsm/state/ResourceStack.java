@@ -8,7 +8,7 @@ import java.util.Deque;
  * opening it fails half-way. If one component fails to close, the others are closed nevertheless.
  * Not thread-safe.
  */
-public final class OpenParts implements AutoCloseable {
+public final class ResourceStack implements AutoCloseable {
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
   /** Adds a component and returns it. */

@@ -21,7 +21,7 @@ import java.util.Arrays;
  * before the entry is linked. A reader to which the write was published therefore sees the bit as
  * well.
  */
-final class AddedKeys {
+final class MemTableFilter {
   private static final VarHandle WORD = MethodHandles.arrayElementVarHandle(long[].class);
   private static final int CHUNK_WORDS = ChunkPool.CHUNK_BYTES / Long.BYTES;
   private static final int KEYS_A_WORD = 4;
@@ -34,7 +34,7 @@ final class AddedKeys {
    */
   private final long[][] chunks;
 
-  AddedKeys(ChunkPool pool, long expectedKeys) {
+  MemTableFilter(ChunkPool pool, long expectedKeys) {
     this.pool = pool;
     long most = pool.mostFilterBytes();
     if (most < ChunkPool.CHUNK_BYTES) {

@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Nothing is allocated. A slot is reused only after its write was published: {@link #ticket}
  * waits for that.
  */
-public final class Publication {
+public final class SequencePublisher {
   private static final int SLOTS = 1024;
   private static final int SPINS = 50;
   private static final int YIELDS = 200;
@@ -33,7 +33,8 @@ public final class Publication {
 
   static {
     try {
-      VISIBLE = MethodHandles.lookup().findVarHandle(Publication.class, "visible", long.class);
+      VISIBLE =
+          MethodHandles.lookup().findVarHandle(SequencePublisher.class, "visible", long.class);
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
@@ -57,7 +58,7 @@ public final class Publication {
   /** Guarded by the commit lock. */
   private long nextTicket;
 
-  public Publication(long visible, Health health) {
+  public SequencePublisher(long visible, Health health) {
     this.visible = visible;
     this.health = health;
   }

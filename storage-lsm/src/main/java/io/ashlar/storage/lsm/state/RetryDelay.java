@@ -9,12 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pause after a flush or a compaction has failed with a transient error: the disk is full, or
- * there are too few file descriptors or too little memory at the moment. The work has changed
- * nothing then, and is repeated after the pause. Thread-safe.
+ * Delays the retry of a flush or compaction that failed with a transient error, such as a full disk
+ * or a shortage of file descriptors or memory. Retrying is safe because the failed attempt changed
+ * nothing. Thread-safe.
  */
-final class Pause {
-  private static final Logger LOG = LoggerFactory.getLogger(Pause.class);
+final class RetryDelay {
+  private static final Logger LOG = LoggerFactory.getLogger(RetryDelay.class);
 
   private record FailedAttempt(StorageException error, long atNanos) {}
 
@@ -33,7 +33,7 @@ final class Pause {
    * @param nanos the length of the pause
    * @param reserve freed if the disk is full. There is no pause then
    */
-  Pause(String work, long nanos, LongSupplier nanoTime, DiskReserve reserve) {
+  RetryDelay(String work, long nanos, LongSupplier nanoTime, DiskReserve reserve) {
     this.work = work;
     this.nanos = nanos;
     this.nanoTime = nanoTime;

@@ -5,18 +5,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects that are needed for the duration of a call and then reused, so that steady work allocates
- * nothing. Any number of threads can take and give objects concurrently, without a lock.
+ * A pool of objects that are borrowed for the duration of a call, so that the store allocates
+ * nothing in the steady state. Any number of threads can take and return objects concurrently,
+ * without a lock.
  *
- * <p>There is a fixed number of places, each of which holds one object. A thread first looks at a
- * place of its own. Its object is usually still in the processor's cache, and other threads rarely
- * write there. Only if its place is empty, or taken, does the thread look at the others. There are
- * therefore never more objects than threads that needed one at the same time, even if each task has
- * a virtual thread of its own.
+ * <p>The pool has a fixed number of slots, each of which holds one object. A thread first tries its
+ * own slot. That slot's object is usually still in the processor's cache, and other threads rarely
+ * write there. The thread tries the other slots only if its own is empty when it takes an object,
+ * or occupied when it returns one. There are therefore never more objects than threads that needed
+ * one at the same time, even if each task has a virtual thread of its own.
  *
  * @param <T> the type of the objects, each of which is used by one thread at a time
  */
-public final class Spares<T> {
+public final class ObjectPool<T> {
   /** A power of two, several times the number of cores, so that threads rarely collide. */
   private static final int COUNT =
       Integer.highestOneBit(Math.min(64, 8 * Runtime.getRuntime().availableProcessors()));
@@ -28,7 +29,7 @@ public final class Spares<T> {
       new AtomicReferenceArray<>((COUNT + 1) * SPACING);
 
   /** Creates an empty set. */
-  public Spares() {}
+  public ObjectPool() {}
 
   /**
    * Takes an object, which the caller owns until it gives the object back.

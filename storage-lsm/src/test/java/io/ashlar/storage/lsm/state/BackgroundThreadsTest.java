@@ -7,12 +7,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class OwnThreadsTest {
+class BackgroundThreadsTest {
   /** Red when one failure ends all further runs: an idle store would never be merged again. */
   @Test
-  void repeatsATaskThatHasFailed() throws InterruptedException {
+  void repeatingTaskRunsAgainAfterAFailure() throws InterruptedException {
     CountDownLatch runs = new CountDownLatch(3);
-    try (OwnThreads threads = new OwnThreads("test", 1, TimeUnit.SECONDS.toNanos(30))) {
+    try (BackgroundThreads threads =
+        new BackgroundThreads("test", 1, TimeUnit.SECONDS.toNanos(30))) {
       threads.repeat(
           () -> {
             runs.countDown();

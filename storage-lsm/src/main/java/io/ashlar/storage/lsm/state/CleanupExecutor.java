@@ -11,7 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * not close files. After the store has been closed there may be no background thread, and the last
  * reader does it.
  */
-public final class Disposal implements Executor, AutoCloseable {
+public final class CleanupExecutor implements Executor, AutoCloseable {
   private final Executor executor;
   private final Queue<Runnable> pending = new ConcurrentLinkedQueue<>();
 
@@ -20,7 +20,7 @@ public final class Disposal implements Executor, AutoCloseable {
 
   private volatile boolean closed;
 
-  public Disposal(Executor executor) {
+  public CleanupExecutor(Executor executor) {
     this.executor = executor;
   }
 

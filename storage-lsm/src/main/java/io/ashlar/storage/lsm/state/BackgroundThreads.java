@@ -10,14 +10,14 @@ import org.slf4j.LoggerFactory;
  * The threads of a store that was opened without an executor: one for flushes, several for
  * compactions, and one for short tasks. They are daemon threads.
  */
-public final class OwnThreads implements Executor, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(OwnThreads.class);
+public final class BackgroundThreads implements Executor, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BackgroundThreads.class);
   private static final int FOR_FLUSHES_AND_SHORT_TASKS = 2;
 
   private final ScheduledThreadPoolExecutor threads;
   private final long longestWaitNanos;
 
-  public OwnThreads(Object name, int compactionThreads, long longestWaitNanos) {
+  public BackgroundThreads(Object name, int compactionThreads, long longestWaitNanos) {
     this.longestWaitNanos = longestWaitNanos;
     threads =
         new ScheduledThreadPoolExecutor(

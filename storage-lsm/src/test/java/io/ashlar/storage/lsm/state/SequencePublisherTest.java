@@ -13,12 +13,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class PublicationTest {
+class SequencePublisherTest {
   private final Health health = new Health("test");
-  private final Publication publication = new Publication(0, health);
+  private final SequencePublisher publication = new SequencePublisher(0, health);
 
   @Test
-  void showsAWriteOnlyAfterAllBeforeIt() throws Exception {
+  void publishesWritesInSequenceOrder() throws Exception {
     long first = publication.ticket(10);
     long second = publication.ticket(20);
 
@@ -32,7 +32,7 @@ class PublicationTest {
   }
 
   @Test
-  void failsTheWritersBehindOneThatDied() {
+  void failsWritersQueuedBehindAFailedWriter() {
     publication.ticket(10); // Its writer never publishes.
     long second = publication.ticket(20);
     health.fail("a writer died", new IllegalStateException("out of memory"));
@@ -46,7 +46,7 @@ class PublicationTest {
   /** Guards the comparison in {@code raise}: two threads may come there in the wrong order. */
   @Test
   @Tag("jdk")
-  void neverGoesBackNorShowsWhatIsNotApplied() throws Exception {
+  void visibleSequenceIsMonotonicAndCoversOnlyAppliedWrites() throws Exception {
     int writes = 40_000;
     AtomicLongArray applied = new AtomicLongArray(writes + 1);
     ReentrantLock lock = new ReentrantLock();

@@ -13,17 +13,17 @@ import java.util.function.LongSupplier;
  * in nanoseconds. Let <i>p</i> be the pressure: the amount of work that is waiting, relative to its
  * limit, from 0 to 1. Then each byte delays its writer by <i>c p / (1 - p)</i>. Without pressure
  * there is no delay. At a pressure of one half, bytes arrive exactly as fast as background work can
- * process them. A store with faster writers settles there. Towards 1 the delay grows without bound,
- * so the limit is approached but never reached. RocksDB instead switches between full speed, a
- * fixed lower rate and a complete stop.
+ * process them. If writers could go faster than that, the pressure settles at one half. Towards 1
+ * the delay grows without bound, so the limit is approached but never reached. RocksDB instead
+ * switches between full speed, a fixed lower rate and a complete stop.
  *
- * <p><b>The pace.</b> All writers share one timeline. Each writer reserves an interval as long as
- * its bytes take, and waits until the interval has passed. Short waits are accumulated, because a
- * thread that sleeps for less than a tenth of a millisecond oversleeps. When the pressure falls,
- * the reserved intervals shrink as well, so that a large batch does not delay others long after the
- * reason for the delay has gone.
+ * <p><b>The pace.</b> All writers share one timeline. Each writer reserves an interval in
+ * proportion to the size of its write, and waits until the interval has passed. Short waits are
+ * accumulated, because a thread that sleeps for less than a tenth of a millisecond oversleeps. When
+ * the pressure falls, the reserved intervals shrink as well, so that a large batch does not delay
+ * others long after the reason for the delay has gone.
  */
-final class WritePace {
+final class WriteThrottle {
   /** Shorter waits are added to those of later writes. */
   private static final long GRAIN_NANOS = 100_000;
 
@@ -82,7 +82,7 @@ final class WritePace {
    */
   private volatile double delayNanos;
 
-  WritePace(LongSupplier nanoTime, LongConsumer sleeper) {
+  WriteThrottle(LongSupplier nanoTime, LongConsumer sleeper) {
     this.nanoTime = nanoTime;
     this.sleeper = sleeper;
     countedUntil = nanoTime.getAsLong();

@@ -5,7 +5,7 @@ import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 
 /** Collects statistics while a table is written. Not thread-safe. */
-final class TableTally {
+final class TablePropertiesCollector {
   private static final byte[] NOTHING = {};
 
   private final KeyComparator order;
@@ -24,7 +24,7 @@ final class TableTally {
   private long keyBytes;
   private long valueBytes;
 
-  TableTally(KeyComparator order) {
+  TablePropertiesCollector(KeyComparator order) {
     this.order = order;
   }
 

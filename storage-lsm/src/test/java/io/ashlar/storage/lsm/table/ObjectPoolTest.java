@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class SparesTest {
-  private final Spares<Object> spares = new Spares<>();
+class ObjectPoolTest {
+  private final ObjectPool<Object> spares = new ObjectPool<>();
 
   @Test
-  void givesWhatWasGivenBackAndNothingTwice() {
+  void handsOutEachReturnedObjectOnce() {
     Object object = new Object();
     assertThat(spares.take()).isNull();
 
@@ -34,7 +34,7 @@ class SparesTest {
   }
 
   @Test
-  void rejectsWhatItHasNoPlaceForAndGivesAllOthersBack() {
+  void rejectsObjectsBeyondItsCapacityAndKeepsTheRest() {
     List<Object> kept = new ArrayList<>();
     Object object = new Object();
     while (spares.give(object)) {
