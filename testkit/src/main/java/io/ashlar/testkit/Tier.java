@@ -11,11 +11,11 @@ import java.util.Locale;
  * }</pre>
  */
 public enum Tier {
-  /** Every kind of test in its shortest useful form. The default. */
+  /** Runs every kind of test with the fewest useful iterations. This is the default. */
   QUICK,
-  /** The counts of continuous integration. */
+  /** Runs more iterations, for continuous integration. */
   CI,
-  /** Long runs: every seed and every crash point. */
+  /** Runs the most seeds and crash points, for long soak tests. */
   SOAK;
 
   /**

@@ -1,4 +1,4 @@
-/** Instruments that make "it never loses data" something one can check. */
+/** Tools for testing that software does not lose data. */
 @NullMarked
 package io.ashlar.testkit;
 

@@ -8,9 +8,9 @@ import org.junit.platform.launcher.LauncherSessionListener;
 /**
  * Configures Awaitility for every module; JUnit finds this class as a service.
  *
- * <p>The limit of a wait only ends a test that has already failed, so it is long enough for a busy
- * machine. Conditions are checked immediately and then often, because Awaitility's own defaults add
- * at least 100 ms to each of many hundred waits.
+ * <p>The timeout only ends a test that has already failed, so it is long enough for a busy machine.
+ * Conditions are checked immediately and then often, because Awaitility's own defaults add at least
+ * 100 ms to each of many hundred waits.
  */
 public final class AwaitDefaults implements LauncherSessionListener {
   /** Creates the listener. */

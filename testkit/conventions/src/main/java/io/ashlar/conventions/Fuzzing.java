@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Runs a fuzz target: a public class with a method {@code public static void
- * fuzzerTestOneInput(byte[])} that throws if an input breaks a promise.
+ * fuzzerTestOneInput(byte[])} that throws if an input reveals a bug.
  */
 public final class Fuzzing {
   private static final int DEFAULT_SECONDS = 600;
@@ -21,9 +21,10 @@ public final class Fuzzing {
   private Fuzzing() {}
 
   /**
-   * Passes each sample to a target, and then copies with a few random bytes. This needs no fuzzer.
+   * Passes each sample to a target, followed by copies in which a few bytes are changed at random.
+   * This needs no fuzzer.
    *
-   * @param target throws if an input breaks a promise
+   * @param target throws if an input reveals a bug
    * @param samples valid inputs, and inputs that have failed in the past
    * @param random chooses the changes
    * @param count the number of changed copies

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * The assertion that the links of a Markdown file lead somewhere.
+ * Checks that a Markdown file has no broken links.
  *
  * <pre>{@code
  * @Test
@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
  * }
  * }</pre>
  *
- * <p>A link to a file needs that file. An anchor needs a heading in the Markdown file to which it
- * belongs, under the name that GitHub gives it. Links to other sites are not followed.
+ * <p>Each linked file must exist, and each anchor must match the anchor that GitHub generates for a
+ * heading in that file. Links to other sites are not followed.
  */
 public final class MarkdownLinks {
   private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");

@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The assertion that every Java block of a Markdown file is a marked region of a test source.
+ * Checks that every Java block of a Markdown file is a marked region of a test source.
  *
  * <p>A region begins at a line holding only {@code // snippet: name} and ends at the next line
  * holding only {@code // end}; a name is unique among the sources searched. A block is a fence
  * whose info string begins with the word {@code java}. Both are compared without their common
- * indentation, trailing blanks, and blank lines at either end; all else counts. What is not Java
- * that compiles (a shell command, a signature taken out of its class) wants another info string,
- * such as {@code text}.
+ * indentation, trailing blanks, and blank lines at either end; everything else must match. For text
+ * that is not compilable Java, such as a shell command or an isolated signature, use another info
+ * string, such as {@code text}.
  *
  * <pre>{@code
  * @Test
@@ -42,9 +42,9 @@ public final class MarkdownSnippets {
    *
    * @param markdown the Markdown file, such as {@code README.md}
    * @param sources a Java file, or a directory whose {@code .java} files are all searched
-   * @throws AssertionError if a block equals no region (the message shows the block and the region
-   *     most like it), if the file has no Java block at all, or if the markers are not well formed:
-   *     a region without end, two of one name
+   * @throws AssertionError if a block equals no region (the message shows the block and the most
+   *     similar region), if the file has no Java block at all, or if the markers are malformed, for
+   *     example because a region has no end or two regions share a name
    * @throws UncheckedIOException if a file cannot be read
    */
   public static void assertTested(String markdown, String sources) {
@@ -63,8 +63,8 @@ public final class MarkdownSnippets {
   }
 
   /**
-   * The directory of the module under test: the system property {@code basedir}, which Maven's test
-   * runner sets, or else the working directory.
+   * Returns the directory of the module under test: the system property {@code basedir}, which
+   * Maven's test runner sets, or else the working directory.
    *
    * @return the directory, absolute
    */

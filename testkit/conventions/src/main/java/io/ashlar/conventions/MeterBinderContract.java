@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life cycle of meters, which is the same for every binder: the object that was bound last owns
- * a name. Replacing the meters of an open object logs one warning, and closing an object removes
- * only its own meters.
+ * Tests the meter life cycle that all binders share. If several objects have the same name, the
+ * meters report the one that was bound last. Replacing the meters of an open object logs one
+ * warning, and closing an object removes only its own meters.
  */
 public abstract class MeterBinderContract {
   private final MeterRegistry registry = new SimpleMeterRegistry();

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fails a test class in which a buffer of Netty was not released.
+ * Fails a test class in which a Netty buffer was not released.
  *
- * <p>The build sets leak detection to paranoid: every buffer is followed. Netty reports a leak in
+ * <p>The build sets leak detection to paranoid: every buffer is tracked. Netty reports a leak in
  * the log when it allocates the next buffer after a garbage collection.
  */
 public final class NettyLeaks implements BeforeAllCallback, AfterAllCallback {

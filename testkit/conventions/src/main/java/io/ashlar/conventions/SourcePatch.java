@@ -23,19 +23,19 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /**
- * A mistake made on purpose: one place of a module's source, and what stands there instead.
+ * A deliberate bug, defined as a text replacement in one source file.
  *
  * <p>The changed class is compiled in memory and loaded alongside the correct one, so that
  * production code needs no switches for its tests.
  *
  * @param root the root package of the module
- * @param file the main or test source file below the root package, without its ending
+ * @param file the main or test source file below the root package, without its extension
  * @param original a string that occurs once in the file
- * @param replacement the mistake
+ * @param replacement the faulty code that replaces {@code original}
  */
 public record SourcePatch(String root, String file, String original, String replacement) {
   /**
-   * Loads a class of the module or its tests, together with this mistake.
+   * Loads a class of the module or its tests, with this patch applied.
    *
    * @param name relative to the root package
    * @return a class of a new class loader, which shares only the classes of other modules

@@ -10,11 +10,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The assertion that every row of a Markdown file's tables names tests that exist.
+ * Checks that every row of a Markdown file's tables names tests that exist.
  *
- * <p>For a page that lists what can go wrong next to the tests that keep it from happening. A test
- * is named by its class, which ends in {@code Test}, and its method: {@code
- * `QueueTest.keepsOrder`}.
+ * <p>Use it for a page that lists failure modes next to the tests that cover them. A test is named
+ * by its class, which ends in {@code Test}, and its method: {@code `QueueTest.keepsOrder`}.
  *
  * <pre>{@code
  * @Test

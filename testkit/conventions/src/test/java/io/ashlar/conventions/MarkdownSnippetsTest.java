@@ -90,7 +90,7 @@ class MarkdownSnippetsTest {
   }
 
   @Test
-  void saysSoWhenNoRegionIsLikeTheBlock() throws IOException {
+  void reportsWhenNoRegionResemblesTheBlock() throws IOException {
     Files.writeString(readme, "```java\nlong unknown;\n```\n");
 
     assertThatThrownBy(this::check)
@@ -125,7 +125,7 @@ class MarkdownSnippetsTest {
 
   /** Red when the check for an empty list of blocks is left out. */
   @Test
-  void rejectsADocumentWithoutJavaBecauseItsTestWouldSayNothing() throws IOException {
+  void rejectsADocumentWithoutJavaBlocks() throws IOException {
     Files.writeString(readme, "# Words only\n");
 
     assertThatThrownBy(this::check)

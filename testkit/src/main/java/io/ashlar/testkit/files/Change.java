@@ -59,7 +59,7 @@ sealed interface Change {
     }
   }
 
-  /** A file cut to {@code size} bytes. */
+  /** A file truncated to {@code size} bytes. */
   record Truncate(long sequence, long size) implements OfFile {
     @Override
     public long sizeAfter(long before) {
@@ -77,12 +77,13 @@ sealed interface Change {
     }
   }
 
-  /** A place for an inode: a name in a directory. */
+  /** The location of a directory entry: a name in a directory. */
   record Slot(long directory, String name) {}
 
   /**
-   * A name that came, went or moved. A creation or link has only {@code added}, a deletion only
-   * {@code removed}, a rename both: it is one change, so no crash leaves half of it.
+   * A directory entry that was added, removed or renamed. A creation or link has only {@code
+   * added}, a deletion only {@code removed}, a rename both: it is one change, so no crash leaves
+   * half of it.
    *
    * @param inode the inode the name stands for
    * @param ofDirectory whether that inode is a directory

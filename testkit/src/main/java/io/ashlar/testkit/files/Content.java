@@ -4,14 +4,15 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The bytes of one file as pages that are copied only when a page shared with an image is written.
+ * The content of one file, stored as copy-on-write pages that can be shared with crash images.
  *
  * <p>A page belongs to the content that made it, shown by the {@code owner} token it carries.
  * Taking an {@link Image} hands out the tree of pages and changes the token: from then on every
  * page belongs to neither side, and the first write to one copies it. So an image costs O(1), and
- * the first write to a page after it 1 KiB. Pages never written are absent and read as zeros.
+ * the first write to each page afterwards copies 1 KiB. Pages never written are absent and read as
+ * zeros.
  *
- * <p>Bytes of the last page behind the end of the file are always zero. Not thread-safe.
+ * <p>Bytes of the last page past the end of the file are always zero. Not thread-safe.
  */
 final class Content {
   static final int PAGE_BYTES = 1024;

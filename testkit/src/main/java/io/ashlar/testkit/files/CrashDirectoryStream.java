@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** The names a directory had when it was opened, in no order of theirs. Not thread-safe. */
+/**
+ * An unsorted listing of the entries that a directory had when the stream was opened. Not
+ * thread-safe.
+ */
 final class CrashDirectoryStream implements DirectoryStream<Path> {
   private final Iterator<Path> entries;
   private final DirectoryStream.Filter<? super Path> filter;

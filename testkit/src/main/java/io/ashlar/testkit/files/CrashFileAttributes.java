@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The attributes of a file or directory at one moment. There is one time, of the last modification;
- * the two others equal it.
+ * The attributes of a file or directory at one moment. The creation time and the last access time
+ * always equal the modification time.
  */
 record CrashFileAttributes(long inode, boolean isDirectory, long size, FileTime lastModifiedTime)
     implements BasicFileAttributes {

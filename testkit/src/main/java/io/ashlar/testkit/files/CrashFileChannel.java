@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A channel on a file, or on a directory for the sake of {@link #force}.
+ * A channel for a file, or for a directory that is opened only to call {@link #force}.
  *
  * <p>Every operation runs between {@code begin()} and {@code end()} of {@link
  * java.nio.channels.spi.AbstractInterruptibleChannel}, so that interrupts and asynchronous closing

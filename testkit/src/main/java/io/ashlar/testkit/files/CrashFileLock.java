@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileLock;
 
-/** A lock on a range of a file. It ends with its channel, and no crash carries it over. */
+/**
+ * A lock on a range of a file. It is released when its channel is closed, and does not survive a
+ * crash.
+ */
 final class CrashFileLock extends FileLock {
   private final CrashFileChannel channel;
   private volatile boolean released;

@@ -31,15 +31,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file system in memory that knows what a power loss would leave of it.
+ * An in-memory file system that simulates what a crash or power loss leaves on disk.
  *
  * <p>It is a full {@code java.nio.file} file system: code that takes a {@link Path} and opens
- * {@link FileChannel}s runs on it unchanged. Besides what the running program sees, it holds what
- * has been made durable by {@link FileChannel#force} - for the bytes of a file on any channel of
- * that file, for the names in a directory on a channel of that directory, opened for reading.
- * {@link #crash} gives the file system as it would be found after a crash at this moment, as a file
- * system of its own. The running one is not disturbed, so that a test may take such an image at
- * every operation of a single run:
+ * {@link FileChannel}s runs on it unchanged. It tracks both the state that the running program sees
+ * and the state that is durable. To make a file's content durable, call {@link FileChannel#force}
+ * on any channel of that file. To make directory entries durable, open the directory for reading
+ * and force that channel.
+ *
+ * <p>{@link #crash} returns a <em>crash image</em>: a separate file system in the state that a
+ * crash at this moment could leave behind. The original is not affected, so a test can take an
+ * image at every operation of a single run:
  *
  * <pre>{@code
  * CrashFileSystem disk = CrashFileSystem.create();
@@ -54,13 +56,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>How it works</h2>
  *
- * <p>A file is an inode with a tree of 4 KiB pages; a directory is an inode with a sorted tree of
+ * <p>A file is an inode with a tree of 1 KiB pages; a directory is an inode with a sorted tree of
  * names. Both trees are persistent: changing one copies a path and shares the rest. The disk has
  * two states of each inode - what is <em>seen</em> and what is <em>stored</em> - and, for each, the
  * list of unsynced changes that lead from one to the other. {@code force} makes the seen tree the
- * stored one (a reference), and clears the list. An image takes the stored state of the whole disk,
- * itself one persistent tree, and applies those unsynced changes that the {@link CrashPolicy}
- * spares. So
+ * stored one by copying a reference, and clears the list. An image takes the stored state of the
+ * whole disk, itself one persistent tree, and applies those unsynced changes that the {@link
+ * CrashPolicy} lets survive. As a result:
  *
  * <ul>
  *   <li>a write costs its bytes, and a page copy the first time after a {@code force} or image;
@@ -68,26 +70,26 @@ import org.jspecify.annotations.Nullable;
  *   <li>an image costs O(unsynced bytes), and memory only for what is written after it.
  * </ul>
  *
- * <p>Data that are never synced stay on the lists: a program that writes much and never fsyncs
- * should call {@link #sync()} now and then, as a kernel would by itself. The class {@code
- * PowerLoss} and {@code docs/design.md} describe what a crash spares, and which papers the model
- * follows.
+ * <p>Unsynced changes accumulate in memory. If a program writes a lot and never fsyncs, call {@link
+ * #sync()} periodically to simulate the kernel's background writeback. The class {@code PowerLoss}
+ * and {@code docs/design.md} describe what survives a crash, and which papers the model follows.
  *
- * <h2>What it is not</h2>
+ * <h2>Limitations</h2>
  *
  * <p>It maps memory only with {@link Builder#mapping}. It has no symbolic links, permissions,
- * owners or watch services, and so takes {@code a/../b} for {@code b} without looking at {@code a},
- * which Unix wants to be a directory. Locks exclude each other within this file system, as they do
+ * owners or watch services. Unlike Unix, it resolves {@code a/../b} to {@code b} without checking
+ * that {@code a} is a directory. Locks exclude each other within this file system, as they do
  * within one JVM.
  *
- * <p>Directories list their names in the order of a hash, as on ext4. It is the same in every run,
- * and a program that relies on sorted names fails here as it would there.
+ * <p>Directories list their entries in hash order, as on ext4. It is the same in every run, and a
+ * program that relies on sorted names fails here as it would there.
  *
  * <h2>Determinism and threads</h2>
  *
- * <p>One workload and one seed give the same images on every JVM: nothing depends on the iteration
- * order of hash tables, on the clock or on threads of its own. Thread-safe by one lock around each
- * operation, which is also held while listeners and predicates run: to them time stands still.
+ * <p>The same workload and seed give the same images on every JVM: nothing depends on the iteration
+ * order of hash tables, on the clock or on threads of its own. This class is thread-safe. A single
+ * lock guards each operation and is also held while listeners and predicates run, so the file
+ * system cannot change during a callback.
  */
 public final class CrashFileSystem extends FileSystem {
   private final CrashFileSystemProvider provider = new CrashFileSystemProvider(this);
@@ -100,7 +102,7 @@ public final class CrashFileSystem extends FileSystem {
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Disk disk;
-  private final Announcer announcer;
+  private final OperationInterceptor interceptor;
   private final List<MappedRegion> mappings = new ArrayList<>();
   private final Set<CrashFileChannel> channels = new LinkedHashSet<>();
   private Disk.@Nullable WriteInFlight inFlight;
@@ -112,7 +114,7 @@ public final class CrashFileSystem extends FileSystem {
     this.allowsMapping = allowsMapping;
     this.time = time;
     this.sleeper = sleeper;
-    this.announcer = new Announcer(lock, sleeper);
+    this.interceptor = new OperationInterceptor(lock, sleeper);
   }
 
   /**
@@ -130,7 +132,7 @@ public final class CrashFileSystem extends FileSystem {
     return new Builder();
   }
 
-  /** Options of a {@link CrashFileSystem}. Not thread-safe. */
+  /** Builds a {@link CrashFileSystem}. Not thread-safe. */
   public static final class Builder {
     private InstantSource time = InstantSource.fixed(Instant.EPOCH);
     private LongConsumer sleeper = CrashFileSystem::sleep;
@@ -139,10 +141,10 @@ public final class CrashFileSystem extends FileSystem {
     private Builder() {}
 
     /**
-     * Sets where modification times come from.
+     * Sets the clock that supplies modification times.
      *
-     * @param instantSource the clock; by default it stands still at the epoch, so that nothing
-     *     depends on when a test runs
+     * @param instantSource the clock; by default it is fixed at the epoch, so that nothing depends
+     *     on when a test runs
      * @return this builder
      */
     public Builder time(InstantSource instantSource) {
@@ -151,12 +153,12 @@ public final class CrashFileSystem extends FileSystem {
     }
 
     /**
-     * Sets how to wait when an operation meets {@link FileFault#delay}.
+     * Sets the function that waits when a {@link FileFault#delay} is injected.
      *
-     * @param nanosConsumer takes the nanoseconds to wait, in the calling thread, without any lock
-     *     held; by default the thread sleeps. A test with a clock of its own may set that forward
-     *     and return. An event of a simulation cannot wait; its disks take time by {@code
-     *     Simulation.Builder.diskTime}
+     * @param nanosConsumer receives the delay in nanoseconds, on the calling thread and without any
+     *     lock held. By default the thread sleeps. A test with a fake clock can advance that clock
+     *     instead. Simulated code must not sleep, so use {@code Simulation.Builder.diskTime} in a
+     *     simulation
      * @return this builder
      */
     public Builder sleeper(LongConsumer nanosConsumer) {
@@ -168,10 +170,10 @@ public final class CrashFileSystem extends FileSystem {
      * Allows {@link FileChannel#map} for reading and writing existing bytes. Without this option it
      * throws an {@link UnsupportedOperationException}.
      *
-     * <p>A store into the memory survives a kill, and is durable after {@link FileChannel#force},
-     * as on Linux. The buffer's own {@code force} has no effect here. Stores are not operations, so
-     * listeners and faults do not see them. Each operation and each image compares all mapped
-     * memory, so keep the regions small, and do not let them overlap.
+     * <p>A write to mapped memory survives a kill, and is durable after {@link FileChannel#force},
+     * as on Linux. The buffer's own {@code force} has no effect here. Such writes do not count as
+     * file operations, so listeners and faults do not see them. Each operation and each image
+     * compares all mapped memory, so keep the regions small, and do not let them overlap.
      *
      * @return this builder
      */
@@ -181,7 +183,7 @@ public final class CrashFileSystem extends FileSystem {
     }
 
     /**
-     * Makes the file system.
+     * Builds the file system.
      *
      * @return a new empty file system
      */
@@ -202,20 +204,22 @@ public final class CrashFileSystem extends FileSystem {
   // Crashes
 
   /**
-   * Returns the file system as found after a crash now.
+   * Returns a crash image: the file system as it could be found after a crash at this moment. This
+   * takes time proportional to the unsynced changes.
    *
-   * <p>The image is a file system of its own: neither sees what is done to the other. It has no
-   * open channels, no locks, no listeners, no faults, and counts from zero. It may be taken by any
-   * thread at any time, even by a listener, of a closed file system too, and crashed in its turn.
-   * Within a listener it is the state before the announced operation.
+   * <p>The image is independent of this file system, and can itself be crashed. It has no open
+   * channels, locks, listeners or injected faults, and its operation counts start at zero. Any
+   * thread may call this method at any time, even after this file system is closed. If a listener
+   * calls it, the image shows the state before the pending operation, except that {@link
+   * CrashPolicy#PROCESS_KILL} may apply part of a pending write.
    *
-   * @param policy what of the unsynced state survives
+   * @param policy determines which unsynced changes survive
    * @param random decides where the policy leaves a choice; only its {@code nextLong()} is used
-   * @return the image; O(unsynced changes)
+   * @return the image
    */
   public CrashFileSystem crash(CrashPolicy policy, RandomGenerator random) {
     Objects.requireNonNull(policy, "policy");
-    Chance chance = new Chance(Objects.requireNonNull(random, "random"));
+    RandomChoices chance = new RandomChoices(Objects.requireNonNull(random, "random"));
     lock.lock();
     try {
       collectMappedStores();
@@ -229,7 +233,10 @@ public final class CrashFileSystem extends FileSystem {
     }
   }
 
-  /** Makes every byte and every name durable, as {@code sync(2)} does. Not an operation. */
+  /**
+   * Makes all file contents and directory entries durable, as {@code sync(2)} does. This call is
+   * not counted as an operation or reported to listeners.
+   */
   public void sync() {
     lock.lock();
     try {
@@ -241,18 +248,18 @@ public final class CrashFileSystem extends FileSystem {
   }
 
   /**
-   * Makes the disk decay: one stored bit is wrong from now on.
+   * Simulates bit rot by permanently flipping one stored bit.
    *
-   * <p>The bit is sampled from all bytes of all files, each with the same chance. Reads and images
-   * show it. Where an unsynced write covers the byte, reads show the written byte, and a {@code
-   * force} stores that one. Not an operation. {@link FileFault#bitFlip} makes a single read return
-   * a wrong bit.
+   * <p>The bit is chosen uniformly from all stored bytes of all files, and both reads and crash
+   * images see the corruption. If an unsynced write covers the byte, reads still return the written
+   * value, and the next {@code force} repairs it. This call is not counted as an operation. To
+   * corrupt only a single read, use {@link FileFault#bitFlip}.
    *
-   * @param random decides which; only its {@code nextLong()} is used
-   * @return whether there was a stored byte at all
+   * @param random chooses the bit; only its {@code nextLong()} is used
+   * @return false if there is no stored byte to corrupt
    */
   public boolean decay(RandomGenerator random) {
-    Chance chance = new Chance(Objects.requireNonNull(random, "random"));
+    RandomChoices chance = new RandomChoices(Objects.requireNonNull(random, "random"));
     lock.lock();
     try {
       return disk.decay(chance);
@@ -266,9 +273,9 @@ public final class CrashFileSystem extends FileSystem {
   /**
    * Calls a listener before each operation takes effect.
    *
-   * <p>A listener may take images, read the counters, inject faults and throw: the operation then
-   * throws the same exception and does nothing. It must not operate on this file system. Listeners
-   * are called in the order they were added, while no other operation can run.
+   * <p>A listener may take images, read the counters, and inject faults. If it throws, the
+   * operation throws the same exception and does nothing. A listener must not operate on this file
+   * system. Listeners are called in the order they were added, while no other operation can run.
    *
    * @param listener called for every operation from now on
    */
@@ -276,35 +283,35 @@ public final class CrashFileSystem extends FileSystem {
     Objects.requireNonNull(listener, "listener");
     lock.lock();
     try {
-      announcer.tell(listener);
+      interceptor.tell(listener);
     } finally {
       lock.unlock();
     }
   }
 
   /**
-   * Makes every matching operation suffer a fault, until {@link #clearFaults()}.
+   * Injects a fault into every matching operation, until {@link #clearFaults()} is called.
    *
-   * @param fault what happens
-   * @param when to which operations; an {@link OperationKind} is such a predicate
+   * @param fault the fault to inject
+   * @param when selects the operations; you can pass an {@link OperationKind}
    */
   public void inject(FileFault fault, Predicate<? super FileOperation> when) {
     Objects.requireNonNull(fault, "fault");
     Objects.requireNonNull(when, "when");
     lock.lock();
     try {
-      announcer.faults().add(fault, when);
+      interceptor.faults().add(fault, when);
     } finally {
       lock.unlock();
     }
   }
 
   /**
-   * Makes one matching operation suffer a fault.
+   * Injects a fault into the n-th matching operation only.
    *
-   * @param nth which one of those that match from now on, at least 1
-   * @param fault what happens
-   * @param when which operations are counted; an {@link OperationKind} is such a predicate
+   * @param nth the number of the operation, where 1 is the next one that matches
+   * @param fault the fault to inject
+   * @param when selects the operations; you can pass an {@link OperationKind}
    */
   public void injectAt(long nth, FileFault fault, Predicate<? super FileOperation> when) {
     if (nth < 1) {
@@ -314,17 +321,17 @@ public final class CrashFileSystem extends FileSystem {
     Objects.requireNonNull(when, "when");
     lock.lock();
     try {
-      announcer.faults().addOnce(nth, fault, when);
+      interceptor.faults().addOnce(nth, fault, when);
     } finally {
       lock.unlock();
     }
   }
 
-  /** Forgets all injected faults. */
+  /** Removes all injected faults. */
   public void clearFaults() {
     lock.lock();
     try {
-      announcer.faults().clear();
+      interceptor.faults().clear();
     } finally {
       lock.unlock();
     }
@@ -338,7 +345,7 @@ public final class CrashFileSystem extends FileSystem {
   public long operationCount() {
     lock.lock();
     try {
-      return announcer.count();
+      return interceptor.count();
     } finally {
       lock.unlock();
     }
@@ -353,7 +360,7 @@ public final class CrashFileSystem extends FileSystem {
   public long operationCount(OperationKind kind) {
     lock.lock();
     try {
-      return announcer.count(kind);
+      return interceptor.count(kind);
     } finally {
       lock.unlock();
     }
@@ -425,11 +432,11 @@ public final class CrashFileSystem extends FileSystem {
     channels.remove(channel);
   }
 
-  /** Announces an operation; see {@link Announcer#announce}. The lock must be held. */
+  /** Announces an operation; see {@link OperationInterceptor#announce}. The lock must be held. */
   FaultPlan.Outcome announce(
       OperationKind kind, String path, @Nullable String target, long position, long length) {
     collectMappedStores();
-    return announcer.announce(kind, path, target, position, length);
+    return interceptor.announce(kind, path, target, position, length);
   }
 
   /** Announces a write, which a killed process may leave half done. */
@@ -482,7 +489,7 @@ public final class CrashFileSystem extends FileSystem {
 
   /**
    * Closes this file system and every channel opened on it, as a killed process would: nothing is
-   * synced. Images taken of it live on, and more can be taken.
+   * synced. Existing crash images remain usable, and more can be taken.
    */
   @Override
   public void close() throws IOException {

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The operations on paths of one {@link CrashFileSystem}. Each file system has a provider of its
- * own, so that the JDK copies between two of them through streams and moves nothing across.
+ * own, so that the JDK copies between two of them through streams and never attempts a rename from
+ * one to the other.
  */
 final class CrashFileSystemProvider extends FileSystemProvider {
   /** Of the bytes of a name in UTF-8, as on ext4, XFS and APFS. */
@@ -49,12 +50,12 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     this.fileSystem = fileSystem;
   }
 
-  /** Something to be found out or made under the file system's lock. */
+  /** An action that runs under the file system's lock and returns a result. */
   private interface Query<T> {
     T run(Disk disk) throws IOException;
   }
 
-  /** Something to be done under the file system's lock. */
+  /** An action that runs under the file system's lock. */
   private interface Action {
     void run(Disk disk) throws IOException;
   }
@@ -124,7 +125,7 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     return new NoSuchFileException(path.toString());
   }
 
-  /** A place for a name: a directory that exists, and a name that may. */
+  /** An existing directory, and a name that may or may not exist in it. */
   private record Place(CrashPath path, Inode.OfDirectory parent, String name) {}
 
   private Place place(CrashPath path) throws FileSystemException {

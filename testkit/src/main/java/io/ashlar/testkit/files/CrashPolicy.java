@@ -1,13 +1,12 @@
 package io.ashlar.testkit.files;
 
 /**
- * The part of the unsynced state that survives a crash.
+ * Determines which unsynced changes survive a crash.
  *
- * <p>Synced state survives every policy. "Unsynced" is what no successful {@code force} has
- * covered: written bytes and changed sizes of a file (until {@code force} on any channel of that
- * file), names created, renamed or deleted (until {@code force} on a channel of their directory).
- * Names that depend on a lost change - of the same name, file or directory, of the directory they
- * are in, or one that was to empty the directory they remove - are lost with it.
+ * <p>Synced state survives every policy. Changes to a file's content or size are unsynced until
+ * {@code force} succeeds on any channel of that file. Creations, renames and deletions are unsynced
+ * until {@code force} succeeds on their directory. If a directory change is lost, so are the later
+ * changes that depend on it. For example, if the creation of a file is lost, so is its rename.
  *
  * <p>{@link #LOSE_UNSYNCED}, {@link #GROWTH_LOST} and {@link #ENTRIES_LOST} draw no random numbers.
  */
@@ -15,7 +14,9 @@ public enum CrashPolicy {
   /** Power loss: all unsynced data are lost. Every program must survive at least this. */
   LOSE_UNSYNCED,
 
-  /** Power loss: each unsynced write, cut or change of names survives or not, by a fair coin. */
+  /**
+   * Power loss: each unsynced write, truncation or directory change survives with probability 1/2.
+   */
   RANDOM_SUBSET,
 
   /**
@@ -25,15 +26,16 @@ public enum CrashPolicy {
   PREFIX,
 
   /**
-   * Power loss: each aligned 512-byte sector of each unsynced write survives or not, by a fair
-   * coin. Within a sector nothing tears: it holds what it held at some moment since the last {@code
-   * force}, except for bytes that a failed {@code force} has dropped.
+   * Power loss: each aligned 512-byte sector of each unsynced write survives with probability 1/2.
+   * A single sector is never torn: it has the content that it had at some moment since the last
+   * {@code force}, except for bytes that a failed {@code force} has dropped.
    */
   TORN_SECTORS,
 
   /**
-   * Power loss: a random run of changes was still waiting while all that followed them had already
-   * reached the disk. Finds a {@code force} missing between a record and what refers to it.
+   * Power loss: a random run of consecutive changes is lost, while all later changes reach the
+   * disk. This detects a missing {@code force} between writing a record and writing a reference to
+   * it.
    */
   REORDERED,
 
@@ -43,14 +45,14 @@ public enum CrashPolicy {
    */
   GROWTH_LOST,
 
-  /** Power loss: every written byte survives, no unsynced change of names does. */
+  /** Power loss: all written bytes survive, but all unsynced directory changes are lost. */
   ENTRIES_LOST,
 
   /**
-   * The process is killed and the machine lives: all that was written stays readable, and stays
-   * unsynced, so that a power loss after the restart may still take it. Locks and open files are
-   * gone. A crash taken by an operation listener that is being told of a write may find any number
-   * of its first bytes written.
+   * The process is killed, but the machine keeps running. All written data stays readable but
+   * unsynced, so a later power loss can still destroy it. Locks are released and open files are
+   * closed. If a listener takes the image during a write, any prefix of that write may have been
+   * applied.
    */
   PROCESS_KILL
 }

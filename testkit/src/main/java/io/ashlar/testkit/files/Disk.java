@@ -13,30 +13,32 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk behind a page cache: what the system sees, what is stored, and the changes between.
+ * Models a disk with a page cache: the visible state, the durable state, and the unsynced changes
+ * between them.
  *
- * <p>{@link Inode}s hold what the running system sees, the {@link Platter} what is stored. An inode
- * for which the two differ is <em>unsettled</em>; the unsettled ones are kept in a map of their
- * own, so that an image of the disk costs as much as changed since the last {@code force}, whatever
- * the size of the disk. An inode is forgotten when no name, handle or unsynced change mentions it.
+ * <p>{@link Inode}s hold what the running system sees, the {@link DurableState} what is stored. An
+ * inode for which the two differ is <em>unsettled</em>; the unsettled ones are kept in a map of
+ * their own, so that the cost of a crash image depends only on the changes since the last {@code
+ * force}, whatever the size of the disk. An inode is forgotten when no name, handle or unsynced
+ * change mentions it.
  *
  * <p>Not thread-safe: the file system's lock guards it.
  */
 final class Disk {
   static final long ROOT = 1;
 
-  private final Platter platter;
+  private final DurableState durableState;
   private final Map<Long, Inode> inodes = new HashMap<>();
   private final SortedMap<Long, Inode> unsettled = new TreeMap<>();
   private long lastInode;
   private long lastSequence;
 
   Disk() {
-    this(Platter.formatted(), ROOT);
+    this(DurableState.formatted(), ROOT);
   }
 
-  private Disk(Platter platter, long lastInode) {
-    this.platter = platter;
+  private Disk(DurableState durableState, long lastInode) {
+    this.durableState = durableState;
     this.lastInode = lastInode;
   }
 
@@ -56,7 +58,7 @@ final class Disk {
   }
 
   private @Nullable Inode load(long number) {
-    Stored stored = platter.get(number);
+    Stored stored = durableState.get(number);
     Inode inode = null;
     if (stored instanceof Stored.OfFile file) {
       inode = new Inode.OfFile(number, file.image(), file.links(), file.modified());
@@ -184,12 +186,13 @@ final class Disk {
 
   /** Makes a file's bytes durable, and with {@code metadata} its growth against any policy. */
   void force(Inode.OfFile file, boolean metadata) {
-    Stored.OfFile before = platter.file(file.number);
+    Stored.OfFile before = durableState.file(file.number);
     boolean grows = metadata && before.forcedSize() < before.image().size();
     if ((!file.unsynced.isEmpty() || grows || file.touched) && isReachable(file)) {
       Content.Image image = file.diverged ? replayed(before, file) : file.content.image();
       long forcedSize = metadata ? image.size() : Math.min(before.forcedSize(), image.size());
-      platter.put(file.number, new Stored.OfFile(image, forcedSize, before.links(), file.modified));
+      durableState.put(
+          file.number, new Stored.OfFile(image, forcedSize, before.links(), file.modified));
     }
     file.unsynced = new ArrayList<>();
     file.touched = false;
@@ -204,9 +207,9 @@ final class Disk {
 
   /** Makes the names of a directory durable, and when it was modified. */
   void force(Inode.OfDirectory directory) {
-    Stored.OfDirectory before = platter.directory(directory.number);
+    Stored.OfDirectory before = durableState.directory(directory.number);
     if (!before.modified().equals(directory.modified) && isReachable(directory)) {
-      platter.put(directory.number, before.withModified(directory.modified));
+      durableState.put(directory.number, before.withModified(directory.modified));
     }
     directory.touched = false;
     commitThrough(directory, Long.MAX_VALUE);
@@ -259,7 +262,7 @@ final class Disk {
 
   /** Stores that a directory was made, if that is not durable yet, and those it is within. */
   private void commitMaking(long number) {
-    if (platter.links(number) > 0) {
+    if (durableState.links(number) > 0) {
       return;
     }
     for (Inode inode : List.copyOf(unsettled.values())) {
@@ -280,7 +283,7 @@ final class Disk {
   }
 
   private void commit(Change.Entry change) {
-    long displaced = platter.apply(change);
+    long displaced = durableState.apply(change);
     unpin(change);
     if (displaced != 0) {
       review(displaced);
@@ -346,14 +349,14 @@ final class Disk {
   }
 
   private boolean isReachable(Inode inode) {
-    return inode.links > 0 || inode.pins > 0 || platter.links(inode.number) > 0;
+    return inode.links > 0 || inode.pins > 0 || durableState.links(inode.number) > 0;
   }
 
   /** Forgets an inode nothing leads to, or that it was unsettled if it no longer is. */
   private void review(long number) {
     Inode inode = inodes.get(number);
     if (inode == null) {
-      if (platter.get(number) != null && platter.links(number) == 0) {
+      if (durableState.get(number) != null && durableState.links(number) == 0) {
         free(number);
       }
     } else if (!isReachable(inode)) {
@@ -372,7 +375,7 @@ final class Disk {
   }
 
   private void free(long number) {
-    for (long child : platter.remove(number)) {
+    for (long child : durableState.remove(number)) {
       review(child);
     }
   }
@@ -383,7 +386,7 @@ final class Disk {
     }
     if (inode instanceof Inode.OfFile file) {
       return file.unsynced.isEmpty()
-          && platter.file(file.number).forcedSize() == file.content.size();
+          && durableState.file(file.number).forcedSize() == file.content.size();
     }
     return ((Inode.OfDirectory) inode).unsynced.isEmpty();
   }
@@ -391,8 +394,8 @@ final class Disk {
   // Decay
 
   /** Turns one bit of a stored byte, each of them with the same chance; false if there is none. */
-  boolean decay(Chance chance) {
-    SortedMap<Long, Stored.OfFile> files = platter.files();
+  boolean decay(RandomChoices chance) {
+    SortedMap<Long, Stored.OfFile> files = durableState.files();
     long bytes = files.values().stream().mapToLong(file -> file.image().size()).sum();
     if (bytes == 0) {
       return false;
@@ -412,8 +415,8 @@ final class Disk {
   private void decay(long number, Stored.OfFile stored, long position, int bit) {
     Content content = new Content(stored.image());
     content.flip(position, bit);
-    platter.put(number, stored.withImage(content.image()));
-    // What differs from the platter is in memory, where nothing decays.
+    durableState.put(number, stored.withImage(content.image()));
+    // What differs from the durable state is in memory, where nothing decays.
     if (inodes.get(number) instanceof Inode.OfFile file
         && !file.diverged
         && file.unsynced.stream().noneMatch(change -> change.covers(position))) {
@@ -424,9 +427,9 @@ final class Disk {
   // Images
 
   /** The disk after the machine lost power now. */
-  Disk powerLoss(CrashPolicy policy, Chance chance) {
+  Disk powerLoss(CrashPolicy policy, RandomChoices chance) {
     return new Disk(
-        PowerLoss.after(platter, List.copyOf(unsettled.values()), policy, chance), lastInode);
+        PowerLoss.after(durableState, List.copyOf(unsettled.values()), policy, chance), lastInode);
   }
 
   /**
@@ -434,8 +437,8 @@ final class Disk {
    *
    * @param torn the write that was in progress, or null
    */
-  Disk processKill(@Nullable WriteInFlight torn, Chance chance, Instant now) {
-    Disk copy = new Disk(platter.copy(), lastInode);
+  Disk processKill(@Nullable WriteInFlight torn, RandomChoices chance, Instant now) {
+    Disk copy = new Disk(durableState.copy(), lastInode);
     copy.lastSequence = lastSequence;
     for (Inode inode : unsettled.values()) {
       if (isReachable(inode)) {

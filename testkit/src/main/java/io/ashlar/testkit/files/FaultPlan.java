@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The faults a file system is to suffer. Guarded by the file system's lock. */
+/** The faults to inject into a file system. Guarded by the file system's lock. */
 final class FaultPlan {
   private final List<Rule> rules = new ArrayList<>();
 
@@ -63,7 +63,7 @@ final class FaultPlan {
     return outcome;
   }
 
-  /** The sum of the faults that meet in one operation. */
+  /** The combined effect of all faults that apply to one operation. */
   record Outcome(
       String failure, long delayNanos, int transferLimit, long flippedBit, boolean interrupts) {
     static final Outcome NORMAL = new Outcome("", 0, Integer.MAX_VALUE, -1, false);

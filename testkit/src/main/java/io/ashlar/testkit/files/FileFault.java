@@ -4,10 +4,11 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * A way for an operation to go wrong; immutable. See {@link CrashFileSystem#inject}.
+ * An immutable fault that can be injected into a file operation. See {@link
+ * CrashFileSystem#inject}.
  *
- * <p>Several faults may meet in one operation: delays add up, the smallest transfer counts, and the
- * first error is thrown.
+ * <p>If several faults apply to one operation, their delays add up, the smallest transfer limit
+ * wins, and the first error is thrown.
  */
 public final class FileFault {
   static final String OUT_OF_MEMORY = "Java heap space (injected)";
@@ -28,27 +29,29 @@ public final class FileFault {
   }
 
   /**
-   * {@return EIO: the operation throws an {@link java.io.IOException} and does nothing} A {@code
-   * force} that fails so drops the bytes and names it should have made durable: reads go on showing
-   * them, the next {@code force} succeeds, and a power loss takes them all the same. A file that
-   * was cut short remains so: the next {@code force} makes the cut durable.
+   * {@return an I/O error (EIO), which makes the operation throw an {@link java.io.IOException}
+   * without taking effect} If a {@code force} fails this way, the writes and directory changes that
+   * it should have made durable never reach the disk. Reads still return them and the next {@code
+   * force} succeeds, but they are gone after a power loss. A truncation is the exception: the next
+   * {@code force} makes it durable.
    */
   public static FileFault ioError() {
     return new FileFault("Input/output error", 0, Integer.MAX_VALUE, -1, false);
   }
 
   /**
-   * {@return ENOSPC: like {@link #ioError()}, because the disk is full} A real disk mostly takes a
-   * part of the write first; {@link #shortTransfer} on the operation before says that.
+   * {@return a disk-full error (ENOSPC), which otherwise behaves like {@link #ioError()}} A real
+   * disk usually accepts part of the write first. To simulate that, inject {@link #shortTransfer}
+   * into the preceding write.
    */
   public static FileFault noSpace() {
     return new FileFault("No space left on device", 0, Integer.MAX_VALUE, -1, false);
   }
 
   /**
-   * {@return an {@link OutOfMemoryError}, which a {@code catch} of exceptions does not see} A write
-   * takes effect before the error is thrown, as if the caller's next allocation had failed. Any
-   * other operation does nothing.
+   * {@return an {@link OutOfMemoryError}, which bypasses {@code catch (Exception e)}} A write takes
+   * effect before the error is thrown, as if the caller's next allocation had failed. Any other
+   * operation does nothing.
    */
   public static FileFault outOfMemory() {
     return new FileFault(OUT_OF_MEMORY, 0, Integer.MAX_VALUE, -1, false);
@@ -66,7 +69,7 @@ public final class FileFault {
   /**
    * {@return a read or write of fewer bytes than requested}
    *
-   * @param bytes the most that are transferred, at least 1
+   * @param bytes the maximum number of bytes to transfer, at least 1
    */
   public static FileFault shortTransfer(int bytes) {
     if (bytes < 1) {
@@ -78,7 +81,7 @@ public final class FileFault {
   /**
    * {@return a read with one wrong bit; the file itself stays as it is}
    *
-   * @param bit which bit of those read, at least 0, taken modulo their number
+   * @param bit the index of the bit to flip, at least 0, modulo the number of bits read
    */
   public static FileFault bitFlip(long bit) {
     if (bit < 0) {
@@ -89,7 +92,7 @@ public final class FileFault {
 
   /**
    * {@return a delay, such as a slow {@code force}} The file system's sleeper waits (see {@link
-   * CrashFileSystem.Builder#sleeper}); other threads go on meanwhile.
+   * CrashFileSystem.Builder#sleeper}); other threads continue meanwhile.
    *
    * @param duration how long, at least 0
    */
@@ -102,7 +105,7 @@ public final class FileFault {
 
   /**
    * {@return an interrupt of the calling thread in the middle of the operation} As the contract of
-   * {@link java.nio.channels.InterruptibleChannel} wants it, the channel is closed, the thread's
+   * {@link java.nio.channels.InterruptibleChannel} requires, the channel is closed, the thread's
    * interrupt status set, and {@link java.nio.channels.ClosedByInterruptException} thrown. An
    * operation without a channel only sets the status.
    */
@@ -110,7 +113,7 @@ public final class FileFault {
     return new FileFault("", 0, Integer.MAX_VALUE, -1, true);
   }
 
-  /** Returns the fault in a few words. */
+  /** Returns a short description of the fault. */
   @Override
   public String toString() {
     if (!reason.isEmpty()) {

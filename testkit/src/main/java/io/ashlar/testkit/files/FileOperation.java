@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
  * An operation a file system is about to carry out.
  *
  * @param index the number of this operation on its file system, counted from 1
- * @param kind what is done
- * @param path the absolute path it is done to; for a channel the path it was opened by
+ * @param kind the kind of operation
+ * @param path the absolute path of the file. For a channel, this is the path that it was opened
+ *     with
  * @param target the new absolute path of a {@link OperationKind#RENAME} or {@link
  *     OperationKind#LINK}, null for all others
  * @param position the first byte read, written or locked, or the new size of a {@link

@@ -24,8 +24,8 @@ abstract sealed class Inode {
   int pins;
 
   /**
-   * Whether a failed {@code force} dropped changes: what one reads then differs from the platter
-   * permanently in ways that no list of changes tells.
+   * Whether a failed {@code force} dropped changes: what one reads then differs from the durable
+   * state permanently in ways that no list of changes tells.
    */
   boolean diverged;
 

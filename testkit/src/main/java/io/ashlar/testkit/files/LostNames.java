@@ -4,14 +4,15 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The changes of names that a crash has undone so far, in the order they were made, and what cannot
- * have happened without them. It keeps the tree a tree, so that no durable file is without a name:
+ * Tracks the directory changes that a crash has lost, and determines which later changes depend on
+ * them and must be lost too. These rules keep the directory tree consistent:
  *
  * <ul>
- *   <li>a change of a name, file or directory needs every earlier change of it;
- *   <li>a name in a new directory needs the directory;
- *   <li>to remove or replace a directory needs it empty, and so every name that had left it;
- *   <li>directories change their parents in order, or two might end up within each other.
+ *   <li>A change depends on every earlier change to the same name, file or directory.
+ *   <li>An entry in a new directory depends on the creation of that directory.
+ *   <li>Removing or replacing a directory depends on every change that emptied it.
+ *   <li>Directory moves take effect in order, because otherwise two directories could end up inside
+ *       each other.
  * </ul>
  */
 final class LostNames {

@@ -17,7 +17,7 @@ public enum OperationKind implements Predicate<FileOperation> {
   READ,
   /** Bytes are written to a channel. */
   WRITE,
-  /** A file is cut. */
+  /** A file is truncated. */
   TRUNCATE,
   /** A file or directory is made durable. */
   FORCE,
@@ -27,11 +27,11 @@ public enum OperationKind implements Predicate<FileOperation> {
   CREATE_DIRECTORY,
   /** The names in a directory are read. */
   LIST,
-  /** A name is removed. */
+  /** A file or directory is deleted. */
   DELETE,
-  /** A name is changed. */
+  /** A file or directory is renamed or moved. */
   RENAME,
-  /** A second name is given to a file. */
+  /** A hard link is created. */
   LINK;
 
   /** Returns whether {@code operation} is of this kind. */

@@ -8,66 +8,70 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The model of losing power: from the platter before and the changes since, the platter after.
+ * Computes the durable state after a power loss from the previous durable state and the unsynced
+ * changes.
  *
- * <h2>Why a model of its own</h2>
+ * <h2>Why a model is needed</h2>
  *
- * <p>POSIX promises nothing of what was not synced, and file systems use that freedom differently.
+ * <p>POSIX promises nothing about unsynced data, and file systems use that freedom differently.
  * Pillai et al. ("All File Systems Are Not Created Equal", OSDI 2014) describe each file system by
- * the <em>atomicity</em> and the <em>ordering</em> it keeps among the small steps of which system
- * calls consist - data written, size changed, name added - and find that applications break where
- * they assume more than the weakest one keeps. Here the steps are the same; a {@link CrashPolicy}
- * says which of them reached the disk.
+ * the <em>atomicity</em> and the <em>ordering</em> that it guarantees for the steps that make up a
+ * system call - data written, size changed, name added - and find that applications break where
+ * they assume more than the weakest file system guarantees. Here the steps are the same; a {@link
+ * CrashPolicy} says which of them reached the disk.
  *
  * <h2>The steps</h2>
  *
  * <ul>
  *   <li><b>Sectors.</b> Writes go to pages in memory, and a disk writes whole sectors. So a sector
  *       on disk is always a <em>version</em> of that sector in memory: if a write reached it, so
- *       did every earlier write of the same sector. A crash chooses, for each sector, how far it
- *       got. (Only a failed {@code force} breaks this: later writes meet the old bytes there.)
+ *       did every earlier write of the same sector. A crash chooses, for each sector, which version
+ *       survives. (Only a failed {@code force} breaks this: later writes are then applied on top of
+ *       the old bytes.)
  *   <li><b>Sizes.</b> The size of a file lives in its inode, which is written as a whole. A crash
- *       chooses one version of it, at least as new as the newest write that survived. Sectors
- *       behind the end are invisible, and sectors within it that were never written read as zeros:
- *       the well-known file of the right length full of zeros after power loss. A cut ({@code
- *       truncate}) is a version of the size: lost, it gives back the bytes it cut.
- *   <li><b>Names.</b> A change of names is atomic - a rename over a file shows the old or the new
+ *       chooses one version of it, at least as new as the newest write that survived. Sectors past
+ *       the end of the file are invisible, and sectors within it that were never written read as
+ *       zeros: the well-known file of the right length full of zeros after power loss. A truncation
+ *       is also a version of the size. If it is lost, the truncated bytes reappear.
+ *   <li><b>Names.</b> A directory change is atomic - a rename over a file shows the old or the new
  *       one, whole - and independent of every other, except that it is lost together with an
- *       earlier change it needs ({@link LostNames}): a file is not renamed that was never created,
- *       a directory not removed from which a name has not gone.
+ *       earlier change it needs ({@link LostNames}): a file cannot be renamed unless it was
+ *       created, and a directory cannot be removed unless it was emptied.
  * </ul>
  *
- * <p>Between the three nothing is ordered: a name may be there before its file's bytes are, and
- * bytes may be there without a name to reach them, in which case they are freed.
+ * <p>These three kinds of steps are not ordered relative to each other. A directory entry may
+ * survive without the file's content. The content may also survive without a directory entry, in
+ * which case it is freed.
  *
- * <h2>Where the model is stricter than a disk one may own</h2>
+ * <h2>Where the model is stricter than common file systems</h2>
  *
  * <p>{@code force} on a new file does not store its name (POSIX leaves that to the directory's
- * {@code fsync}; ext4 happens to do it). {@link CrashPolicy#GROWTH_LOST} takes {@code fdatasync} at
- * its weakest: ext3 and ext4 once did not cover growth by it, which MariaDB's developers found by
- * pulling the plug and reported on the linux-ext4 list; f2fs had the same fault later. After a
- * failed {@code force} the dirty pages are clean and their content is lost to the disk, though
- * reads show it; a cut of the file is a matter of the inode and waits for the next {@code force}
- * (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020; PostgreSQL's
+ * {@code fsync}; ext4 happens to do it). {@link CrashPolicy#GROWTH_LOST} assumes the weakest {@code
+ * fdatasync}: on ext3 and ext4 it once failed to persist file growth, which MariaDB's developers
+ * found by pulling the plug and reported on the linux-ext4 list; f2fs had the same fault later.
+ * After a failed {@code force} the dirty pages are marked clean and never reach the disk, although
+ * reads still return them. A truncation belongs to the inode and is persisted by the next {@code
+ * force} (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020; PostgreSQL's
  * "fsyncgate" of 2018).
  *
- * <p>Where it is kinder: a sector is never garbage, a synced one decays only when told to, and a
- * rename between two directories is one transaction of both, as in a journalling file system.
+ * <p>In other ways the model is more forgiving than real hardware: a sector never contains garbage,
+ * a synced sector is corrupted only on request, and a rename between two directories is atomic, as
+ * in a journalling file system.
  */
 final class PowerLoss {
-  private final Platter platter;
+  private final DurableState durableState;
   private final Survivors survivors;
   private final CrashPolicy policy;
 
-  private PowerLoss(Platter platter, Survivors survivors, CrashPolicy policy) {
-    this.platter = platter;
+  private PowerLoss(DurableState durableState, Survivors survivors, CrashPolicy policy) {
+    this.durableState = durableState;
     this.survivors = survivors;
     this.policy = policy;
   }
 
-  /** Returns the platter after a power loss, given the inodes that differ from it. */
-  static Platter after(
-      Platter before, Collection<Inode> unsettled, CrashPolicy policy, Chance chance) {
+  /** Returns the durable state after a power loss, given the inodes that differ from it. */
+  static DurableState after(
+      DurableState before, Collection<Inode> unsettled, CrashPolicy policy, RandomChoices chance) {
     List<Change> changes = inOrder(unsettled);
     PowerLoss loss = new PowerLoss(before.copy(), Survivors.draw(policy, changes, chance), policy);
     for (Inode inode : unsettled) {
@@ -76,8 +80,8 @@ final class PowerLoss {
       }
     }
     loss.restoreNames(changes);
-    unsettled.forEach(inode -> loss.platter.reclaim(inode.number));
-    return loss.platter;
+    unsettled.forEach(inode -> loss.durableState.reclaim(inode.number));
+    return loss.durableState;
   }
 
   private static List<Change> inOrder(Collection<Inode> unsettled) {
@@ -103,15 +107,15 @@ final class PowerLoss {
     List<Long> displaced = new ArrayList<>();
     for (Change change : changes) {
       if (change instanceof Change.Entry entry && survivors.contains(entry)) {
-        displaced.add(platter.apply(entry));
+        displaced.add(durableState.apply(entry));
       }
     }
-    displaced.forEach(platter::reclaim);
+    displaced.forEach(durableState::reclaim);
   }
 
   /** Whatever size the crash leaves a file is its durable one: the next crash cannot take it. */
   private void restore(Inode.OfFile file) {
-    Stored.OfFile before = platter.file(file.number);
+    Stored.OfFile before = durableState.file(file.number);
     boolean mayBeFound = before.links() > 0 || file.pins > 0;
     boolean hasGrown = before.forcedSize() < before.image().size();
     if (mayBeFound && (!file.unsynced.isEmpty() || hasGrown)) {
@@ -120,7 +124,7 @@ final class PowerLoss {
         content.resize(before.forcedSize());
       }
       Content.Image image = content.image();
-      platter.put(
+      durableState.put(
           file.number, new Stored.OfFile(image, image.size(), before.links(), file.modified));
     }
   }

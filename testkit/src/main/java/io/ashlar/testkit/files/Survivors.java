@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One draw of which unsynced changes a power loss spares.
+ * A random selection of the unsynced changes that survive a power loss.
  *
- * <p>The same policy, changes and random numbers give the same draw on every JVM: changes are asked
- * in the order they were made, and the sets here are only ever queried for membership.
+ * <p>The same policy, changes and random numbers give the same selection on every JVM: changes are
+ * visited in the order they were made, and the sets here are only ever queried for membership.
  */
 final class Survivors {
   private final CrashPolicy policy;
-  private final Chance chance;
+  private final RandomChoices chance;
 
   /** Sequence numbers of the changes that are lost whole. */
   private final Set<Long> lost = new HashSet<>();
@@ -20,13 +20,13 @@ final class Survivors {
   private long cutSequence;
   private long cutSector;
 
-  private Survivors(CrashPolicy policy, Chance chance) {
+  private Survivors(CrashPolicy policy, RandomChoices chance) {
     this.policy = policy;
     this.chance = chance;
   }
 
   /** Draws for {@code changes}, which must be in the order they were made. */
-  static Survivors draw(CrashPolicy policy, List<Change> changes, Chance chance) {
+  static Survivors draw(CrashPolicy policy, List<Change> changes, RandomChoices chance) {
     Survivors survivors = new Survivors(policy, chance);
     switch (policy) {
       case LOSE_UNSYNCED -> survivors.lose(changes);

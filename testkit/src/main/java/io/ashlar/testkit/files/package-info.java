@@ -1,11 +1,12 @@
 /**
- * A file system in memory that models power loss, failing disks and killed processes.
+ * An in-memory file system that models power loss, failing disks and killed processes.
  *
- * <p>Programs that promise durability are tested here by crashing them everywhere: {@link
- * io.ashlar.testkit.files.CrashFileSystem} runs the program once and gives, at any of its
- * operations, the disk a crash would leave, under a {@link io.ashlar.testkit.files.CrashPolicy} of
- * one's choice. {@link io.ashlar.testkit.files.FileFault}s make single operations fail, fall short,
- * lie or hang. Start with {@code PowerLossExampleTest}.
+ * <p>To test that a program is durable, run it once on a {@link
+ * io.ashlar.testkit.files.CrashFileSystem}, take a crash image at each file operation, and check
+ * that the program recovers from every image. A {@link io.ashlar.testkit.files.CrashPolicy}
+ * determines which unsynced changes survive. A {@link io.ashlar.testkit.files.FileFault} makes an
+ * individual operation fail, transfer too few bytes, return corrupted data or stall. Start with
+ * {@code PowerLossExampleTest}.
  */
 @NullMarked
 package io.ashlar.testkit.files;

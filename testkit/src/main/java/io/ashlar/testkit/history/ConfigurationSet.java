@@ -3,23 +3,23 @@ package io.ashlar.testkit.history;
 import java.util.Arrays;
 
 /**
- * The configurations a search has been in, so that it is in none twice.
+ * Remembers the configurations that a search has visited, so that it explores each only once.
  *
- * <p>A configuration is the set of operations that have taken effect, and the state they led to. Of
- * the operations with a response the set is nearly always "all up to one but a few", since an
- * operation can be left out only while it is in progress: it is kept as the index of the last one
- * that took effect and the indices left out before it, at most one for each client. Its size
- * depends on the concurrency of a history and not on its length, where a plain bitset would make
- * the memory of a long history quadratic. Operations of unknown outcome, which may be left out
- * indefinitely, are kept as a bitset of those used.
+ * <p>A configuration is the set of operations that have taken effect, and the state they led to. An
+ * operation with a response can be left out only while it is in progress, so the set is a prefix of
+ * the history with a few gaps. It is stored as the index of the last one that took effect and the
+ * indices left out before it, at most one for each client. Its size depends on the concurrency of a
+ * history and not on its length, where a plain bitset would make the memory of a long history
+ * quadratic. Operations of unknown outcome, which may be left out indefinitely, are kept as a
+ * bitset of those used.
  *
- * <p>Using fewer unknown operations to reach the same place leaves more for later, and one is never
- * obliged to use any. So a configuration is covered not only by an equal one but by each that
- * agrees in all else and used a subset of its unknown operations.
+ * <p>Unknown operations are optional, so reaching a state with fewer of them leaves more choices
+ * for later. A configuration is therefore also covered by any visited configuration that is
+ * otherwise equal and used a subset of its unknown operations.
  *
- * <p>Entries lie behind one another in one array, chained from a hash table of their heads; nothing
- * is allocated for one. A set that has reached its limit of memory forgets nothing and takes no
- * more: the search stays right and may repeat itself.
+ * <p>Entries are packed into one array and chained from a hash table, so adding one allocates no
+ * object. At its memory limit, the set stops accepting new entries. The search then remains
+ * correct, but may repeat work.
  */
 final class ConfigurationSet {
   // An entry: its hash; the offset of the next of its chain and the number of left-out operations;

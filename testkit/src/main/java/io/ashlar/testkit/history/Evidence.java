@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The evidence that a refuted search gives: the longest prefix it could explain, the operation that
- * had to come next by its return, and why none of those that might have come does.
+ * Explains a failed search. It records the longest linearizable prefix, the operation that had to
+ * take effect next because it returned first, and why each candidate for the next position does not
+ * fit.
  *
  * <p>Moves are numbered as in {@link Search}. Immutable.
  */

@@ -9,10 +9,10 @@ import java.util.List;
  * <p>Immutable. Usually created by a {@link HistoryRecorder}, or from a file if the operations were
  * recorded elsewhere.
  *
- * @param operations the operations, given in any order, held by time of invocation
+ * @param operations the operations, in any order; they are sorted by invocation time
  * @param timed whether their times are nanoseconds of a clock, and not mere sequence numbers
- * @param <I> what a caller asks for
- * @param <O> what a caller is told
+ * @param <I> the input type
+ * @param <O> the output type
  */
 public record History<I, O>(List<Operation<I, O>> operations, boolean timed) {
 

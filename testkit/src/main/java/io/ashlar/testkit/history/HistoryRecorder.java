@@ -14,26 +14,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A recorder of the operations of concurrent clients and their responses.
+ * Records the operations of concurrent clients and their responses.
  *
  * <p>Call {@link #invoke} before an operation starts, and {@link Call#ok}, {@link Call#fail} or
- * {@link Call#unknown} after it has ended. Each takes a number from one counter, so the recorder
- * orders two operations only if one really ended before the other began: a thread that is slow to
- * record makes operations look concurrent that were not, which can hide a violation but never
- * invents one. A call that is still open when the {@link #history()} is taken counts as unknown.
+ * {@link Call#unknown} after it has ended. Each call takes a number from a shared counter, so the
+ * recorder orders two operations only if one really ended before the other began: a thread that is
+ * slow to record makes operations look concurrent that were not, which can hide a violation but
+ * never invents one. A call that is still open when the {@link #history()} is taken counts as
+ * unknown.
  *
  * <p><b>Failed or unknown?</b> {@code fail} promises that the operation has no effect, now or
- * later: a request rejected before it was sent, a transaction aborted. A time-out, a lost
- * connection or a crash of the other side promises nothing, so it is {@code unknown}; recording it
- * as failed makes a correct system look broken. An operation that took place and returned "no",
- * such as a compare-and-set that found another value, is {@code ok} with that result: it has seen
+ * later, as with an unsent request or an aborted transaction. A timeout, a lost connection or a
+ * crash of the server gives no such guarantee, so it is {@code unknown}; recording it as failed
+ * makes a correct system look broken. An operation that took place and returned "no", such as a
+ * compare-and-set that found another value, is {@code ok} with that result, because it has observed
  * the state.
  *
- * <p>Thread-safe and lock-free; as useful from a single-threaded simulation. An operation costs two
- * increments of a shared counter and about 100 bytes.
+ * <p>This class is thread-safe and lock-free, and also works in a single-threaded simulation. An
+ * operation costs two increments of a shared counter and about 100 bytes.
  *
- * @param <I> what a caller asks for
- * @param <O> what a caller is told
+ * @param <I> the input type
+ * @param <O> the output type
  */
 public final class HistoryRecorder<I, O> {
   private final LongSupplier time;
@@ -42,10 +43,10 @@ public final class HistoryRecorder<I, O> {
   private final Queue<Call<I, O>> calls = new ConcurrentLinkedQueue<>();
 
   /**
-   * Creates a recorder of an empty history.
+   * Creates a recorder with an empty history.
    *
    * <p>Within a scenario of a {@code SimulationCheck} it records the virtual time of the
-   * simulation, elsewhere only the order.
+   * simulation. Elsewhere it records only the order of events.
    */
   public HistoryRecorder() {
     this(RunClock.current());
@@ -57,7 +58,8 @@ public final class HistoryRecorder<I, O> {
   }
 
   /**
-   * Creates a recorder that records the times of a clock, so that a violation has a time.
+   * Creates a recorder that timestamps each event, so that a report can say when a violation
+   * occurred.
    *
    * @param nanoTime nanoseconds of a clock that is shared by all clients
    * @param <I> an input of the object
@@ -68,7 +70,10 @@ public final class HistoryRecorder<I, O> {
     return new HistoryRecorder<>(Objects.requireNonNull(nanoTime, "nanoTime"));
   }
 
-  /** Times of a clock; events at one instant keep their order by a nanosecond each. */
+  /**
+   * Supplies timestamps from a clock. Simultaneous events are placed one nanosecond apart to
+   * preserve their order.
+   */
   private static final class Clocked implements LongSupplier {
     private final LongSupplier clock;
     private long latest = Long.MIN_VALUE;
@@ -90,8 +95,8 @@ public final class HistoryRecorder<I, O> {
 
   /**
    * {@return the number of a process that has no operation yet; 0 for the first call, then 1, 2,
-   * ...} A client whose operation ended unknown continues as a new process, because the operation
-   * may still be in progress.
+   * ...} A client whose operation has an unknown outcome continues as a new process, because the
+   * operation may still be in progress.
    */
   public int newProcess() {
     return processes.getAndIncrement();
@@ -100,9 +105,9 @@ public final class HistoryRecorder<I, O> {
   /**
    * Records that an operation is about to start.
    *
-   * @param process the logical client; a process whose operation ended unknown should not be used
-   *     again, as its operation may still be in progress
-   * @param input what it asks for
+   * @param process the logical client; a process whose operation has an unknown outcome should not
+   *     be used again, as its operation may still be in progress
+   * @param input the operation and its arguments
    * @return the open call, to be completed once
    */
   public Call<I, O> invoke(int process, I input) {
@@ -116,8 +121,8 @@ public final class HistoryRecorder<I, O> {
    * throws.
    *
    * @param process the logical client
-   * @param input what it asks for
-   * @param operation does it, and returns what the caller is told
+   * @param input the operation and its arguments
+   * @param operation performs the operation and returns its result
    * @return what the operation returned
    */
   public O call(int process, I input, Supplier<? extends O> operation) {
@@ -151,8 +156,8 @@ public final class HistoryRecorder<I, O> {
   /**
    * An operation in progress, to be completed once, by any thread.
    *
-   * @param <I> what a caller asks for
-   * @param <O> what a caller is told
+   * @param <I> the input type
+   * @param <O> the output type
    */
   public static final class Call<I, O> {
     private final LongSupplier time;
@@ -171,9 +176,9 @@ public final class HistoryRecorder<I, O> {
     /**
      * Records that the operation took effect and returned.
      *
-     * @param output what the caller was told; an operation that returns nothing needs a value for
-     *     that, such as {@link Reply#done()}
-     * @throws IllegalStateException if the call is complete
+     * @param output the result that the client received; an operation that returns nothing needs a
+     *     value for that, such as {@link Reply#done()}
+     * @throws IllegalStateException if the call has already been completed
      */
     public void ok(O output) {
       Objects.requireNonNull(
@@ -188,7 +193,7 @@ public final class HistoryRecorder<I, O> {
     /**
      * Records that the operation certainly has no effect, now or later.
      *
-     * @throws IllegalStateException if the call is complete
+     * @throws IllegalStateException if the call has already been completed
      */
     public void fail() {
       complete(Operation.failed(process, input, invoked, returned()));
@@ -197,7 +202,7 @@ public final class HistoryRecorder<I, O> {
     /**
      * Records that the outcome of the operation is unknown.
      *
-     * @throws IllegalStateException if the call is complete
+     * @throws IllegalStateException if the call has already been completed
      */
     public void unknown() {
       complete(Operation.unknown(process, input, invoked));

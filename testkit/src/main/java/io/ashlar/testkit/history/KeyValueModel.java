@@ -7,11 +7,12 @@ import java.util.function.Function;
 /**
  * The specification of a map of strings with get, put, append, delete and compare-and-set,
  * partitioned by key. Every key begins as the empty string, which also stands for no value. A get
- * replies with the value, a compare-and-set is done or rejected, the others are done.
+ * returns {@link Reply#value(Object)}, a failed compare-and-set returns {@link Reply#rejected}, and
+ * all other operations return {@link Reply#done}.
  *
- * <p>Appends make histories that are easy to judge, because a value shows which appends came before
- * it and in which order; the checker uses that. A value grows with each append, though, and the
- * checker keeps every value it has seen, up to a bound: spread a long history over many keys.
+ * <p>Appends make histories easy to check, because a value shows which appends came before it and
+ * in which order; the checker uses that. A value grows with each append, though, and the checker
+ * keeps every value it has seen, up to a bound: spread a long history over many keys.
  *
  * <p>{@link #ofSeveralKeys} specifies the same map if an operation may concern several keys.
  */
@@ -27,7 +28,8 @@ public final class KeyValueModel implements Model<String, KeyValueModel.Input, R
    * list of their replies.
    *
    * @param group returns the group of a key, a value with {@code equals}; keys that one operation
-   *     uses together must be in one group. Groups are checked separately: the more, the faster
+   *     uses together must be in one group. Groups are checked separately, so smaller groups make
+   *     the check faster
    */
   public static Model<Map<String, String>, List<Input>, List<Reply<String>>> ofSeveralKeys(
       Function<String, Object> group) {

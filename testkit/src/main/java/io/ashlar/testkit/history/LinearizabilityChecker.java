@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decision procedure for linearizability: can a recorded history be explained by its operations
- * taking effect one at a time, each at an instant between its invocation and its return (Herlihy
- * and Wing 1990)?
+ * Checks whether a recorded history is linearizable. A history is linearizable if its results can
+ * be explained by the operations taking effect one at a time, each at some instant between its
+ * invocation and its return (Herlihy and Wing 1990).
  *
  * <pre>{@code
  * LinearizabilityChecker.ofDefaults(new KeyValueModel()).assertLinearizable(recorder.history());
@@ -28,28 +28,30 @@ import org.jspecify.annotations.Nullable;
  * <h2>The search</h2>
  *
  * Deciding this is NP-complete (Gibbons and Korach 1997), yet quick in practice, since few
- * operations overlap at any time. Wing and Gong (1993) search depth-first: what may come next is
- * each operation invoked before the first return among those left; try one that the model agrees
- * with, go on with the rest, and come back for another if that fails. Lowe (2017) adds the memory
- * that makes it practical: the set of operations that have taken effect together with the state
- * they led to is all that the future depends on, so no such configuration is searched twice. On top
- * of theirs, this search makes use of the model being deterministic:
+ * operations overlap at any time. Wing and Gong (1993) use a depth-first search. The candidates for
+ * the next position are the remaining operations that were invoked before any remaining operation
+ * returned. The search picks a candidate whose result the model accepts, continues with the rest,
+ * and backtracks if that fails. Lowe (2017) makes this practical by memoization. The rest of the
+ * search depends only on the <em>configuration</em>, which is the set of operations that have taken
+ * effect together with the resulting state, so no configuration is explored twice. This checker
+ * adds several optimizations for deterministic models:
  *
  * <ul>
  *   <li><b>A read that fits is taken immediately.</b> A {@linkplain Model#isRead read} that may
- *       come next and fits can be moved to this place in any order that has it later. There is no
- *       decision in it, so it is not tried both ways.
+ *       come next and fits can be moved to this place in any order that has it later. The search
+ *       therefore never has to backtrack over it.
  *   <li><b>Operations of unknown outcome</b> may come anywhere after their invocation and need not
- *       come at all; a search is done when all operations with a response are explained. They are
- *       tried last, in chains, the shortest first; of several with equal inputs only the first is;
- *       and a configuration is skipped if the same place has been reached with fewer of them. Each
- *       such operation doubles what is possible, and these rules keep most of that away.
- *   <li><b>A state that contradicts a later response</b> ends an order immediately, if the model
- *       knows it ({@link Model#mayLeadTo}). An outage leaves many appends of unknown outcome, and
- *       the next read says which of them took effect.
- *   <li><b>Memory follows concurrency, not length</b>: a configuration is stored as the few
- *       operations left out and hashed incrementally, and the search uses no recursion, so a
- *       history of 100,000 operations on one object is no different from many short ones.
+ *       come at all; a search is done when all operations with a response are explained. Each of
+ *       these operations doubles the search space, so the checker prunes them in three ways. It
+ *       tries them last, shortest sequences first. Of several with equal inputs, it tries only the
+ *       first. It also skips a configuration that it has already reached with fewer of them.
+ *   <li><b>A state that contradicts a later response</b> makes the search backtrack immediately, if
+ *       the model can detect the contradiction ({@link Model#mayLeadTo}). An outage leaves many
+ *       appends of unknown outcome, and the next read says which of them took effect.
+ *   <li><b>The size of a configuration depends on concurrency, not on history length</b>: a
+ *       configuration is stored as the few operations left out and hashed incrementally, and the
+ *       search uses no recursion, so a history of 100,000 operations on one object is no different
+ *       from many short ones.
  * </ul>
  *
  * <p>Partitions ({@link Model#partition}) are checked one by one, smallest first, so that a
@@ -57,18 +59,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>The verdict</h2>
  *
- * A {@linkplain Verdict.Linearizable linearizable} history comes with an order that explains it, a
- * {@linkplain Verdict.Violation violation} with the longest explicable prefix and what stops it. A
- * search that would take too long is stopped by a budget of steps, which is the same on every
- * machine, or by a time limit, one that would take too much memory by bounds on the states of a
- * partition, and then the verdict is {@linkplain Verdict.Unknown unknown}. That is not a pass:
- * {@link #assertLinearizable} fails on it.
+ * A {@linkplain Verdict.Linearizable linearizable} history comes with an order that explains it. A
+ * {@linkplain Verdict.Violation violation} comes with the longest linearizable prefix and the
+ * reason why it cannot be extended. The search is limited by a step budget, which is the same on
+ * every machine, by a time limit, and by the memory for each partition's states. If it reaches a
+ * limit, the verdict is {@linkplain Verdict.Unknown unknown}. That is not a pass: {@link
+ * #assertLinearizable} fails on it.
  *
  * <h2>References</h2>
  *
  * <ol>
  *   <li>M. Herlihy, J. Wing. Linearizability: a correctness condition for concurrent objects. ACM
- *       TOPLAS 12(3), 1990. There, too: locality, by which partitions are checked apart.
+ *       TOPLAS 12(3), 1990. This paper also proves locality, which allows partitions to be checked
+ *       separately.
  *   <li>J. Wing, C. Gong. Testing and verifying concurrent objects. Journal of Parallel and
  *       Distributed Computing 17, 1993.
  *   <li>P. Gibbons, E. Korach. Testing shared memories. SIAM Journal on Computing 26(4), 1997.
@@ -77,12 +80,12 @@ import org.jspecify.annotations.Nullable;
  *       29(4), 2017.
  * </ol>
  *
- * <p>The tools Knossos (K. Kingsbury) and Porcupine (A. Athalye) have shown what such a checker is
- * worth in testing distributed systems.
+ * <p>The tools Knossos (K. Kingsbury) and Porcupine (A. Athalye) have shown the value of such a
+ * checker in testing distributed systems.
  *
- * @param <S> a state of the model
- * @param <I> what a caller asks for
- * @param <O> what a caller is told
+ * @param <S> the state type of the model
+ * @param <I> the input type
+ * @param <O> the output type
  */
 public final class LinearizabilityChecker<S, I, O> {
   private static final long EVIDENCE_STEPS = 200_000;
@@ -105,9 +108,9 @@ public final class LinearizabilityChecker<S, I, O> {
    * {@return a checker with the default budget, which writes no pictures}
    *
    * @param model the specification
-   * @param <S> a state of the model
-   * @param <I> what a caller asks for
-   * @param <O> what a caller is told
+   * @param <S> the state type of the model
+   * @param <I> the input type
+   * @param <O> the output type
    */
   public static <S, I, O> LinearizabilityChecker<S, I, O> ofDefaults(Model<S, I, O> model) {
     return builder(model).build();
@@ -117,9 +120,9 @@ public final class LinearizabilityChecker<S, I, O> {
    * {@return a builder of a checker, with the default options}
    *
    * @param model the specification
-   * @param <S> a state of the model
-   * @param <I> what a caller asks for
-   * @param <O> what a caller is told
+   * @param <S> the state type of the model
+   * @param <I> the input type
+   * @param <O> the output type
    */
   public static <S, I, O> Builder<S, I, O> builder(Model<S, I, O> model) {
     return new Builder<>(model);
@@ -182,16 +185,17 @@ public final class LinearizabilityChecker<S, I, O> {
   }
 
   /**
-   * Asserts that a history is linearizable, and that it shows anything.
+   * Asserts that a history is linearizable and contains at least one completed operation.
    *
-   * <p>If no operation completed, some order always explains the history: a test whose server is
-   * down would pass. So that is a failure, too. In a scenario of a {@code SimulationCheck} only an
-   * empty history is, because faults may leave a single run without responses; there the sweep
-   * fails if no run has any.
+   * <p>A history without completed operations is trivially linearizable, so without the second
+   * check, a test would pass while its server was down. Inside a {@code SimulationCheck} scenario,
+   * the history only has to be non-empty, because faults may prevent all responses in a single run.
+   * The sweep fails instead if no run has a response.
    *
    * @param history the history
-   * @throws AssertionError if it is not, or if the budget was spent before that was known; the
-   *     message holds the evidence and, if pictures are wanted, where the picture is
+   * @throws AssertionError if the history fails either check, or if the search reaches a limit
+   *     before it has a result. The message contains the evidence, and the location of the picture
+   *     if one was written
    * @throws UncheckedIOException if the picture cannot be written
    */
   public void assertLinearizable(History<I, O> history) {
@@ -229,11 +233,11 @@ public final class LinearizabilityChecker<S, I, O> {
   }
 
   /**
-   * The options of a checker. Not thread-safe.
+   * Builds a {@link LinearizabilityChecker}. Not thread-safe.
    *
-   * @param <S> a state of the model
-   * @param <I> what a caller asks for
-   * @param <O> what a caller is told
+   * @param <S> the state type of the model
+   * @param <I> the input type
+   * @param <O> the output type
    */
   public static final class Builder<S, I, O> {
     private final Model<S, I, O> model;
@@ -248,7 +252,7 @@ public final class LinearizabilityChecker<S, I, O> {
 
     /**
      * Sets how many steps (see {@link Verdict#steps}) a check may take; default 20,000,000, which
-     * is some seconds.
+     * takes a few seconds.
      *
      * @param steps at least 1
      * @return this builder
@@ -262,9 +266,9 @@ public final class LinearizabilityChecker<S, I, O> {
     }
 
     /**
-     * Sets how long a check may take; default 30 s. Looked at every thousand steps.
+     * Sets how long a check may take; default 30 s. The clock is checked every thousand steps.
      *
-     * @param limit above zero; may be as long as you like
+     * @param limit any positive duration
      * @return this builder
      */
     public Builder<S, I, O> timeLimit(Duration limit) {
@@ -290,7 +294,7 @@ public final class LinearizabilityChecker<S, I, O> {
      * Sets the folder in which {@link #assertLinearizable} writes a {@linkplain ViolationPicture
      * picture} of a violation, such as {@code target/violations}; by default it writes none.
      *
-     * @param directory made if it does not exist
+     * @param directory created if it does not exist
      * @return this builder
      */
     public Builder<S, I, O> picturesIn(Path directory) {

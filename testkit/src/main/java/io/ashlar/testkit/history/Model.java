@@ -6,19 +6,19 @@ import org.jspecify.annotations.Nullable;
  * The sequential specification of an object: what each operation does and returns when operations
  * come one at a time.
  *
- * <p>A model is a deterministic machine. In a given state an input either cannot take place (a lock
- * is taken and its caller waits), or leads to one next state and returns one output. An object that
- * may choose among several behaviours is modelled by a state that is the set of the states it may
- * be in.
+ * <p>A model is a deterministic state machine. In a given state an input either cannot take place
+ * (for example, acquiring a lock that is held), or leads to one next state and returns one output.
+ * An object that may choose among several behaviors is modeled by a state that is the set of the
+ * states it may be in.
  *
- * <p>States, and outputs, are values: immutable, compared by {@code equals} and hashed by {@code
- * hashCode}, because the checker remembers the states it has been in. Inputs must have {@code
+ * <p>States and outputs must be values: immutable, compared by {@code equals} and hashed by {@code
+ * hashCode}, because the checker remembers the states it has visited. Inputs must have {@code
  * equals} and {@code hashCode} too; a good {@code toString} of all three makes a violation
- * readable. Implementations are stateless and so thread-safe.
+ * readable. Implementations must be stateless and therefore thread-safe.
  *
  * @param <S> a state of the object
- * @param <I> what a caller asks for: the operation with its arguments
- * @param <O> what a caller is told
+ * @param <I> the input type: the operation with its arguments
+ * @param <O> the output type
  */
 public interface Model<S, I, O> {
 
@@ -30,7 +30,7 @@ public interface Model<S, I, O> {
   S initialState();
 
   /**
-   * Returns the state after an input has taken place, whatever its caller was told.
+   * Returns the state after an input has taken place, regardless of its output.
    *
    * @param state the state before
    * @param input the operation
@@ -48,15 +48,14 @@ public interface Model<S, I, O> {
   O output(S state, I input);
 
   /**
-   * {@return whether an operation with this output is a mere read: in every state in which it can
-   * take place and have this output, it leaves the state as it is} A read is, and so is a
-   * compare-and-set that was rejected. A write is not, even where it happens to write the value
-   * that is there.
+   * {@return whether an operation with this output is read-only} Such an operation leaves the state
+   * unchanged in every state in which it can produce this output. Reads and rejected
+   * compare-and-sets are read-only. A write is not, even if it happens to write the current value.
    *
-   * <p>This saves the checker decisions; the default, false, is always right.
+   * <p>This is an optimization that reduces backtracking. The default, false, is always safe.
    *
    * @param input the operation
-   * @param output what its caller was told
+   * @param output the result that the client received
    */
   default boolean isRead(I input, O output) {
     return false;
@@ -68,8 +67,8 @@ public interface Model<S, I, O> {
    *
    * <p>This lets the checker abandon an order as soon as its state contradicts a later response.
    * Ten appends of unknown outcome can be ordered in millions of ways, but a value that was read
-   * shows which of them took effect, and in which order: a state that is no beginning of it cannot
-   * lead to it. The default, true, is always right.
+   * shows which of them took effect, and in which order: a state that is not a prefix of that value
+   * cannot lead to it. The default, true, is always safe.
    *
    * @param state a state
    * @param output the response of a later {@linkplain #isRead read}
@@ -80,12 +79,12 @@ public interface Model<S, I, O> {
   }
 
   /**
-   * Returns whether the state after an operation still shows the state before, as after an append
+   * Returns whether the state after an operation depends on the previous state, as after an append
    * or a read. A write that replaces the state does not build on it: every response is possible
    * after it.
    *
    * @param input an operation
-   * @return whether {@link #mayLeadTo} is to be asked although this operation may come in between;
+   * @return whether {@link #mayLeadTo} remains valid even if this operation may come in between;
    *     false by default
    */
   default boolean buildsOnState(I input) {
@@ -97,8 +96,9 @@ public interface Model<S, I, O> {
    * what it shares with its inputs and with other states.
    *
    * <p>The checker keeps every state it has seen. A model whose states grow with the history, such
-   * as a list appended to, says so here; then a history too long for the memory ends in the verdict
-   * {@linkplain Verdict.Unknown unknown} instead of an {@link OutOfMemoryError}. The default is 0.
+   * as an append-only list, should override this method. Then a history too long for the memory
+   * ends in the verdict {@linkplain Verdict.Unknown unknown} instead of an {@link
+   * OutOfMemoryError}. The default is 0.
    *
    * @param state a state
    * @return an estimate in bytes, at least 0
@@ -112,9 +112,9 @@ public interface Model<S, I, O> {
    *
    * <p>Operations of different partitions have separate states, each beginning with {@link
    * #initialState()}, and are checked separately: a history of independent objects is linearizable
-   * exactly if the history of each is (locality, Herlihy and Wing 1990; Horn and Kroening 2015 use
-   * it to split one map by its keys). It decides whether a long history is checked in milliseconds
-   * or not at all, so a model of a map overrides it. The default is one partition.
+   * if and only if the history of each is (locality, Herlihy and Wing 1990; Horn and Kroening 2015
+   * use it to split one map by its keys). Partitioning can reduce an infeasible check to
+   * milliseconds, so a model of a map should override this method. The default is one partition.
    *
    * @param input an operation
    * @return the partition, a value with {@code equals} and {@code hashCode}

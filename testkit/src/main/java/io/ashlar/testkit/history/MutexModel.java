@@ -5,10 +5,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The specification of one non-reentrant lock with named owners.
  *
- * <p>A lock takes place only while the lock is free, because its caller waits until then; a
- * try-lock is done or rejected immediately; an unlock is done if its owner holds the lock, else
- * rejected. The state is the holder, or {@link #FREE}. This is no model of a lock that expires:
- * only its fencing tokens distinguish that from a broken one.
+ * <p>{@link Lock} blocks, so it can take effect only while the lock is free. {@link TryLock}
+ * succeeds or is rejected immediately. {@link Unlock} succeeds if the caller holds the lock, and is
+ * rejected otherwise. The state is the holder, or {@link #FREE}. Do not use this model for a lock
+ * that expires. Such a lock can appear to have two holders, and relies on fencing tokens for
+ * safety.
  */
 public final class MutexModel implements Model<String, MutexModel.Input, Reply<String>> {
   /** The state of a free lock. No owner has this name. */
@@ -63,15 +64,15 @@ public final class MutexModel implements Model<String, MutexModel.Input, Reply<S
   }
 
   /**
-   * Takes the lock, waiting for it.
+   * Acquires the lock, waiting until it is free.
    *
-   * @param owner the client that asks
+   * @param owner the name of the calling client, not empty
    */
   public record Lock(String owner) implements Input {
     /**
      * Checks the name.
      *
-     * @param owner the client that asks
+     * @param owner the name of the calling client, not empty
      * @throws IllegalArgumentException if the name is empty
      */
     public Lock {
@@ -97,13 +98,13 @@ public final class MutexModel implements Model<String, MutexModel.Input, Reply<S
   /**
    * Acquires the lock if it is free.
    *
-   * @param owner the client that asks
+   * @param owner the name of the calling client, not empty
    */
   public record TryLock(String owner) implements Input {
     /**
      * Checks the name.
      *
-     * @param owner the client that asks
+     * @param owner the name of the calling client, not empty
      * @throws IllegalArgumentException if the name is empty
      */
     public TryLock {
@@ -127,15 +128,15 @@ public final class MutexModel implements Model<String, MutexModel.Input, Reply<S
   }
 
   /**
-   * Gives the lock back.
+   * Releases the lock.
    *
-   * @param owner the client that asks
+   * @param owner the name of the calling client, not empty
    */
   public record Unlock(String owner) implements Input {
     /**
      * Checks the name.
      *
-     * @param owner the client that asks
+     * @param owner the name of the calling client, not empty
      * @throws IllegalArgumentException if the name is empty
      */
     public Unlock {

@@ -1,6 +1,6 @@
 package io.ashlar.testkit.history;
 
-/** The failure of a history that no sequential order explains. */
+/** Thrown when a history is not linearizable. */
 public final class NotLinearizableError extends AssertionError {
   private static final long serialVersionUID = 1L;
 
@@ -16,7 +16,7 @@ public final class NotLinearizableError extends AssertionError {
   }
 
   /**
-   * Returns when the first operation that no order explains had returned.
+   * Returns the time at which the first operation that cannot be linearized returned.
    *
    * @return nanoseconds of the clock that the history was recorded with; -1 if there was none
    */

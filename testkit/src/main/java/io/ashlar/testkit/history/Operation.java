@@ -6,20 +6,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * One operation of a history: its client, its input, its outcome and its times.
  *
- * <p>Times are positions on any one line that never runs backwards: a {@link HistoryRecorder}'s
- * sequence numbers, or nanoseconds of one clock. Two operations are ordered in real time only if
- * one returned strictly before the other was invoked; at equal times they overlap.
+ * <p>Times can come from any single monotonic source: a {@link HistoryRecorder}'s sequence numbers,
+ * or nanoseconds of one clock. Two operations are ordered in real time only if one returned
+ * strictly before the other was invoked; at equal times they overlap.
  *
- * @param process the logical client, which has one operation at a time; chooses the lane in a
+ * @param process the logical client, which has one operation at a time. It selects the lane in a
  *     picture and has no other meaning
- * @param input what was requested
- * @param outcome what came of it
- * @param output what the caller was told; null unless the outcome is {@link Outcome#OK}
+ * @param input the operation and its arguments
+ * @param outcome whether the operation took effect
+ * @param output the result that the client received; null unless the outcome is {@link Outcome#OK}
  * @param invoked when it began
  * @param returned when it ended, at or after {@code invoked}; {@link #NEVER} if the outcome is
  *     {@link Outcome#UNKNOWN}
- * @param <I> what a caller asks for
- * @param <O> what a caller is told
+ * @param <I> the input type
+ * @param <O> the output type
  */
 public record Operation<I, O>(
     int process, I input, Outcome outcome, @Nullable O output, long invoked, long returned) {
@@ -41,9 +41,9 @@ public record Operation<I, O>(
    * Checks that the outcome, the output and the times agree.
    *
    * @param process the logical client
-   * @param input what was requested
-   * @param outcome what came of it
-   * @param output what the caller was told
+   * @param input the operation and its arguments
+   * @param outcome whether the operation took effect
+   * @param output the result that the client received
    * @param invoked when it began
    * @param returned when it ended
    * @throws IllegalArgumentException if they do not
@@ -68,12 +68,12 @@ public record Operation<I, O>(
    * {@return an operation that took effect}
    *
    * @param process the logical client
-   * @param input what was requested
-   * @param output what the caller was told
+   * @param input the operation and its arguments
+   * @param output the result that the client received
    * @param invoked when it began
    * @param returned when it ended
-   * @param <I> what a caller asks for
-   * @param <O> what a caller is told
+   * @param <I> the input type
+   * @param <O> the output type
    */
   public static <I, O> Operation<I, O> ok(
       int process, I input, O output, long invoked, long returned) {
@@ -84,11 +84,11 @@ public record Operation<I, O>(
    * {@return an operation that certainly never took effect}
    *
    * @param process the logical client
-   * @param input what was requested
+   * @param input the operation and its arguments
    * @param invoked when it began
    * @param returned when it ended
-   * @param <I> what a caller asks for
-   * @param <O> what a caller is told
+   * @param <I> the input type
+   * @param <O> the output type
    */
   public static <I, O> Operation<I, O> failed(int process, I input, long invoked, long returned) {
     return new Operation<>(process, input, Outcome.FAILED, null, invoked, returned);
@@ -98,10 +98,10 @@ public record Operation<I, O>(
    * {@return an operation that may have taken effect, may do so later, or never will}
    *
    * @param process the logical client
-   * @param input what was requested
+   * @param input the operation and its arguments
    * @param invoked when it began
-   * @param <I> what a caller asks for
-   * @param <O> what a caller is told
+   * @param <I> the input type
+   * @param <O> the output type
    */
   public static <I, O> Operation<I, O> unknown(int process, I input, long invoked) {
     return new Operation<>(process, input, Outcome.UNKNOWN, null, invoked, NEVER);

@@ -3,17 +3,18 @@ package io.ashlar.testkit.history;
 import java.util.Objects;
 
 /**
- * The specification of one register with read, write and compare-and-set; without the last, of a
- * plain register. A read replies with the value, a write is done, a compare-and-set is done or
- * rejected.
+ * The specification of a register with read, write and compare-and-set. A read returns {@link
+ * Reply#value(Object)}, a failed compare-and-set returns {@link Reply#rejected}, and all other
+ * operations return {@link Reply#done}.
  *
- * @param <V> the type of value, compared by {@code equals}; absence is a value of the user's choice
+ * @param <V> the type of value, compared by {@code equals}; choose a sentinel value to represent an
+ *     empty register
  */
 public final class RegisterModel<V> implements Model<V, RegisterModel.Input<V>, Reply<V>> {
   private final V initial;
 
   /**
-   * Makes the specification.
+   * Creates the specification.
    *
    * @param initial the value before the first write
    */
@@ -63,7 +64,7 @@ public final class RegisterModel<V> implements Model<V, RegisterModel.Input<V>, 
   }
 
   /**
-   * Asks for the value.
+   * Reads the value.
    *
    * @param <V> the type of value
    */

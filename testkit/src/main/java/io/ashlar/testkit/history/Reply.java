@@ -4,8 +4,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The output of the operations of the models here: a value, done, or rejected. Immutable, compared
- * by value.
+ * The output of an operation in the built-in models: a value, done, or rejected. Immutable,
+ * compared by value.
  *
  * @param <V> the type of value
  */
@@ -24,7 +24,8 @@ public final class Reply<V> {
   /**
    * {@return the reply of a read}
    *
-   * @param value what was read; the models here take the empty string for no value
+   * @param value the value that was read; {@link KeyValueModel} uses the empty string for a missing
+   *     value
    * @param <V> the type of value
    */
   public static <V> Reply<V> value(V value) {
@@ -55,7 +56,7 @@ public final class Reply<V> {
   }
 
   /**
-   * {@return the reply of an operation that has a condition}
+   * {@return {@link #done} if the condition held, and {@link #rejected} otherwise}
    *
    * @param held whether the condition held
    * @param <V> the type of value

@@ -11,12 +11,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for a sequential order of one partition's operations; the essay is in {@link
- * LinearizabilityChecker}. Not thread-safe, used once.
+ * The search for a sequential order of one partition's operations; the algorithm is explained in
+ * {@link LinearizabilityChecker}. Not thread-safe, used once.
  *
  * <p>Operations with a response ("completed") and operations of unknown outcome ("unknown") are
- * numbered apart, each by time of invocation. A move, one operation taking effect, is written as
- * the number of a completed operation or the complement of an unknown one's.
+ * numbered separately, each by time of invocation. A move, one operation taking effect, is written
+ * as the number of a completed operation or the complement of an unknown one's.
  */
 final class Search<S, I, O> {
   /** How a search ended. */
@@ -529,8 +529,8 @@ final class Search<S, I, O> {
   /**
    * The chains of unknown operations that may come next in one configuration, shortest first.
    *
-   * <p>Going breadth-first matters: whatever a longer chain reaches that a part of it reaches too
-   * is covered by then. Of unknown writes to a register, say, only chains of one are left.
+   * <p>In breadth-first order, a long chain can be pruned if a subset of it has already reached the
+   * same state. For example, unknown writes to a register produce only chains of length one.
    */
   private final class Chains {
     private final int base = state;
@@ -614,7 +614,10 @@ final class Search<S, I, O> {
     }
   }
 
-  /** A chain: a shorter one and an operation more, the state it leads to, and all it has used. */
+  /**
+   * A chain that extends a shorter one by one operation, with its resulting state and the
+   * operations that it has used.
+   */
   private static final class Chain {
     final @Nullable Chain shorter;
     final int length;

@@ -2,9 +2,7 @@ package io.ashlar.testkit.history;
 
 import java.util.Locale;
 
-/**
- * A {@link TimelineLayout} as an SVG element, coloured by the style sheet of the page around it.
- */
+/** A {@link TimelineLayout} as an SVG element, colored by the style sheet of the page around it. */
 final class TimelineDrawing {
   private static final int TOP = 30;
   private static final int LABEL_MARGIN = 10;

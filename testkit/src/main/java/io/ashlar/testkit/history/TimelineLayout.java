@@ -13,14 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which operations of a violation a picture shows, and where: pure geometry, in pixels.
  *
- * <p>Only the order of events has a meaning, so the distance between two is whatever makes the
- * operations' labels fit.
+ * <p>Only the order of events matters, so they are spaced to make the operations' labels fit.
  *
  * @param bars the operations
  * @param points where the explained ones took effect, in that order
  * @param lanes the label of each lane
  * @param deadline the place by which one more operation had to take effect
- * @param width of the whole
+ * @param width the total width
  * @param omitted how many operations are not shown
  */
 record TimelineLayout(

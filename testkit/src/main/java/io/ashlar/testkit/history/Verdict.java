@@ -5,21 +5,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link LinearizabilityChecker} found out about a history, with the evidence. Immutable.
+ * The result of checking a history with a {@link LinearizabilityChecker}, with the evidence.
+ * Immutable.
  *
- * @param <S> a state of the model
- * @param <I> what a caller asks for
- * @param <O> what a caller is told
+ * @param <S> the state type of the model
+ * @param <I> the input type
+ * @param <O> the output type
  */
 public sealed interface Verdict<S, I, O> {
 
-  /** The three verdicts there are. */
+  /** The possible results of a check. */
   enum Kind {
     /** Some sequential order explains the history. */
     LINEARIZABLE,
     /** No sequential order explains it. */
     VIOLATION,
-    /** The search was stopped by its budget before it knew. Nothing has been shown. */
+    /** The search reached a limit, so the history may or may not be linearizable. */
     UNKNOWN
   }
 
@@ -37,12 +38,12 @@ public sealed interface Verdict<S, I, O> {
   /**
    * A sequential order explains the history.
    *
-   * @param orders for each partition such an order: all its operations that are known to have taken
-   *     effect, and those of unknown outcome that had to
-   * @param steps the cost
-   * @param <S> a state of the model
-   * @param <I> what a caller asks for
-   * @param <O> what a caller is told
+   * @param orders a valid order for each partition. It contains all completed operations, and those
+   *     operations of unknown outcome that are needed to explain them
+   * @param steps the number of search steps
+   * @param <S> the state type of the model
+   * @param <I> the input type
+   * @param <O> the output type
    */
   record Linearizable<S, I, O>(Map<Object, List<Operation<I, O>>> orders, long steps)
       implements Verdict<S, I, O> {
@@ -62,15 +63,15 @@ public sealed interface Verdict<S, I, O> {
    *
    * @param partition the partition
    * @param initialState the state before its first operation
-   * @param operations its operations but the failed ones, by time of invocation
+   * @param operations its operations except the failed ones, by time of invocation
    * @param prefix the longest order found that explains some of them and breaks no real-time order
-   * @param deadline the first operation to return that the prefix leaves out: it must have taken
-   *     effect by then
+   * @param deadline the operation that returns earliest among those missing from the prefix. It
+   *     would have had to take effect before it returned
    * @param candidates the operations that may come next after the prefix, and why each does not fit
-   * @param steps the cost
-   * @param <S> a state of the model
-   * @param <I> what a caller asks for
-   * @param <O> what a caller is told
+   * @param steps the number of search steps
+   * @param <S> the state type of the model
+   * @param <I> the input type
+   * @param <O> the output type
    */
   record Violation<S, I, O>(
       Object partition,
@@ -94,7 +95,7 @@ public sealed interface Verdict<S, I, O> {
       return prefix.isEmpty() ? initialState : prefix.get(prefix.size() - 1).state();
     }
 
-    /** Returns the story of the violation in a few lines. */
+    /** Returns a short explanation of the violation. */
     @Override
     public String toString() {
       StringBuilder story = new StringBuilder("not linearizable: ");
@@ -128,14 +129,14 @@ public sealed interface Verdict<S, I, O> {
   }
 
   /**
-   * The search was stopped before it knew. This is not a pass.
+   * The search reached a limit before it had a result. This is not a pass.
    *
-   * @param undecided the partitions nothing is known of
+   * @param undecided the partitions without a result
    * @param reason which limit stopped it
-   * @param steps the cost
-   * @param <S> a state of the model
-   * @param <I> what a caller asks for
-   * @param <O> what a caller is told
+   * @param steps the number of search steps
+   * @param <S> the state type of the model
+   * @param <I> the input type
+   * @param <O> the output type
    */
   record Unknown<S, I, O>(List<Object> undecided, String reason, long steps)
       implements Verdict<S, I, O> {
@@ -160,20 +161,20 @@ public sealed interface Verdict<S, I, O> {
    *
    * @param operation the operation
    * @param state the state after it
-   * @param <S> a state of the model
-   * @param <I> what a caller asks for
-   * @param <O> what a caller is told
+   * @param <S> the state type of the model
+   * @param <I> the input type
+   * @param <O> the output type
    */
   record Step<S, I, O>(Operation<I, O> operation, S state) {}
 
   /**
-   * An operation that real time allows to come next, and the model does not.
+   * An operation that could come next in real-time order, but whose result contradicts the model.
    *
    * @param operation the operation
    * @param wouldReturn what it would have returned there, which differs from what it did; null if
    *     it cannot take place there
-   * @param <I> what a caller asks for
-   * @param <O> what a caller is told
+   * @param <I> the input type
+   * @param <O> the output type
    */
   record Candidate<I, O>(Operation<I, O> operation, @Nullable O wouldReturn) {
     @Override

@@ -7,14 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A picture of a violation: one self-contained HTML page, light or dark as its reader prefers,
- * without scripts.
+ * Renders a violation as a self-contained HTML page, which follows the reader's light or dark theme
+ * and needs no scripts.
  *
  * <p>A lane for each process shows when its operations were in progress. Numbered points say where
- * each operation of the longest explicable prefix took effect; the line that joins them only runs
+ * each operation of the longest linearizable prefix took effect; the line that joins them only runs
  * forward in time. It ends where no operation may come next, and a table next to it says what each
- * candidate returned and what it should have. Of a long history the part around that place is
- * shown.
+ * candidate returned and what it should have returned. For a long history, only the part around the
+ * violation is shown.
  */
 public final class ViolationPicture {
   private static final int STEPS_TOLD = 24;
@@ -35,7 +35,7 @@ public final class ViolationPicture {
    * Draws a violation into a file named after its partition, which is replaced if it exists.
    *
    * @param violation the evidence
-   * @param directory where to; made if it does not exist
+   * @param directory the output directory, which is created if it does not exist
    * @return the file
    * @throws IOException if it cannot be written
    */

@@ -27,13 +27,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It needs {@code org.apache.kafka:kafka_2.13}, version 4, on the class path. A start takes some
  * seconds and 350 MB, so tests should use the {@linkplain #shared shared} broker. It keeps its
- * files in a temporary folder, and ends with this JVM at the latest, on Unix even if that is
- * killed. Topics are created on first use with 4 partitions, and groups rebalance without a delay.
+ * files in a temporary folder, and is stopped when this JVM exits. On Unix, this happens even if
+ * this JVM is killed. Topics are created on first use with 4 partitions, and groups rebalance
+ * without a delay.
  *
  * <p>A broker can be killed and started again on the same port, by one thread at a time.
  */
 public final class KafkaServer implements AutoCloseable {
-  /** The longest wait for a broker to respond, or to end. */
+  /** The maximum time to wait for a broker to respond or exit. */
   public static final Duration TIME_LIMIT = Duration.ofMinutes(3);
 
   /** Short tests end before the optimizing compiler pays off. */
@@ -90,7 +91,8 @@ public final class KafkaServer implements AutoCloseable {
 
   /**
    * Returns the one broker that the tests of this JVM share, and starts it at the first call. Each
-   * test uses topics of its own. A test that kills the broker restarts it, and no test closes it.
+   * test uses topics of its own. A test that kills the broker must restart it, and tests must not
+   * close it.
    *
    * @return the running broker
    */
@@ -115,7 +117,8 @@ public final class KafkaServer implements AutoCloseable {
   /**
    * Starts a broker whose topics and offsets outlive it, for example for a development setup.
    *
-   * @param directory created if it is absent; the data of an earlier broker in it is used
+   * @param directory the data directory, which is created if necessary. Existing data in it is
+   *     reused
    * @return the running broker
    * @throws ChildProcessException as {@link #start(String...)}
    */

@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 import org.tukaani.xz.XZInputStream;
 
 /**
- * The programs of PostgreSQL, from an archive on the class path. Unpacking takes seconds, so the
- * result is cached in the temporary folder for later runs.
+ * Extracts the PostgreSQL binaries from an archive on the class path. Unpacking takes seconds, so
+ * the result is cached in the temporary folder for later runs.
  *
  * <p>Other users can write to that folder, and cleaners delete old files from it. The cache is
  * therefore used only if it belongs to the current user alone, and its files are compared with a

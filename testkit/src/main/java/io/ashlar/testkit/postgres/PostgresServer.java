@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It needs three libraries on the class path: {@code org.postgresql:postgresql}, {@code
  * org.tukaani:xz}, and {@code io.zonky.test.postgres:embedded-postgres-binaries-PLATFORM} for this
- * system. It keeps its files in a temporary folder, and ends with this JVM at the latest, on Unix
- * even if that is killed. PostgreSQL refuses to run as root, so for root it runs as {@code nobody}.
+ * system. It keeps its files in a temporary folder, and is stopped when this JVM exits. On Unix,
+ * this happens even if this JVM is killed. PostgreSQL refuses to run as root, so for root it runs
+ * as {@code nobody}.
  *
  * <p>Every user of the machine can reach a loopback port, so each server has a random password,
  * which is part of {@link #jdbcUrl}. A replica has the password of its primary.
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * methods are thread-safe.
  */
 public final class PostgresServer implements AutoCloseable {
-  /** The longest wait for a server to respond, or to end. */
+  /** The maximum time to wait for a server to respond or exit. */
   public static final Duration TIME_LIMIT = Duration.ofSeconds(90);
 
   private static final int NOBODY = 65_534;
@@ -90,7 +91,7 @@ public final class PostgresServer implements AutoCloseable {
   /**
    * Returns the one server that the tests of this JVM share, and starts it at the first call. Each
    * test {@linkplain #createDatabase creates a database} of its own. A test that kills the server
-   * restarts it, and no test closes it.
+   * must restart it, and tests must not close it.
    *
    * @return the running server
    */
@@ -116,7 +117,8 @@ public final class PostgresServer implements AutoCloseable {
   /**
    * Starts a server whose data outlives it, for example for a development setup.
    *
-   * @param directory created if it is absent; the data of an earlier server in it is used
+   * @param directory the data directory, which is created if necessary. Existing data in it is
+   *     reused
    * @param settings as for {@link #start}
    * @return the running server
    * @throws ChildProcessException as {@link #start}

@@ -29,14 +29,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A running child JVM, by default with the same Java and the same class path as this one.
  *
- * <p>Each whole line on its standard output is something it acknowledges; a last line without a
- * line break, as a kill may leave it, is none. Both its outputs are drained at all times, so a
- * talkative child never blocks. Every wait is bounded by the time limit and ends with a {@link
+ * <p>Each complete line that the child prints to standard output counts as an
+ * <em>acknowledgement</em>. A final line without a line break, which a kill can leave behind, is
+ * ignored. Standard output and standard error are drained continuously, so the child never blocks
+ * on them. Every wait is bounded by the time limit and, if it times out, throws a {@link
  * ChildProcessException} that names the command and shows the output.
  *
  * <p>No child outlives its test: {@link #close} kills it, this JVM's shutdown kills it, and if this
- * JVM is itself killed the child notices and halts. A process the child has started is not
- * followed.
+ * JVM is itself killed the child notices and halts. Processes that the child starts are not
+ * tracked.
  *
  * <p>Thread-safe.
  */
@@ -111,7 +112,7 @@ public final class ChildJvm implements AutoCloseable {
   }
 
   /**
-   * Starts to describe a child.
+   * Returns a builder for a child JVM.
    *
    * @param mainClass has a {@code public static void main(String[])}; need not be public itself
    * @return a builder with the defaults
@@ -121,7 +122,7 @@ public final class ChildJvm implements AutoCloseable {
   }
 
   /**
-   * Starts to describe a child whose main class need not be on this JVM's class path.
+   * Returns a builder for a child JVM whose main class need not be on this JVM's class path.
    *
    * @param mainClass the binary name of the main class
    * @return a builder with the defaults
@@ -141,12 +142,12 @@ public final class ChildJvm implements AutoCloseable {
   }
 
   /**
-   * Writes a line to the child's standard input. A child that does not read what it is sent, until
-   * the pipe between is full, is killed when the time limit passes.
+   * Writes a line to the child's standard input. If the pipe is full because the child is not
+   * reading, the child is killed when the time limit expires.
    *
    * @param line without line break
-   * @throws ChildProcessException if the child does not take it, as it is dead or has closed it, or
-   *     the time limit passes
+   * @throws ChildProcessException if the child has exited or closed its input, or if the time limit
+   *     passes
    */
   public void send(String line) {
     feed(
@@ -158,7 +159,7 @@ public final class ChildJvm implements AutoCloseable {
   }
 
   /**
-   * Ends the child's standard input.
+   * Closes the child's standard input.
    *
    * @throws ChildProcessException if it cannot be closed, or the time limit passes
    */
@@ -203,9 +204,9 @@ public final class ChildJvm implements AutoCloseable {
   /**
    * Waits until the child has acknowledged a number of lines.
    *
-   * @param count how many in all, from its start
+   * @param count the total number of lines since the child started
    * @return the whole lines so far, at least that many
-   * @throws ChildProcessException if it ends before, or the time limit passes
+   * @throws ChildProcessException if the child exits first, or the time limit passes
    */
   public List<String> awaitAcknowledged(int count) {
     if (!uninterrupted(() -> output.awaitLines(count, deadline()))) {
@@ -241,11 +242,11 @@ public final class ChildJvm implements AutoCloseable {
   }
 
   /**
-   * Kills the child where it stands, by SIGKILL on Unix ({@link Process#destroyForcibly}): no
-   * shutdown hook runs and no buffer is flushed. Returns when it is dead and all it has
-   * acknowledged has been read.
+   * Kills the child immediately, by SIGKILL on Unix ({@link Process#destroyForcibly}): no shutdown
+   * hook runs and no buffer is flushed. Returns when it is dead and all it has acknowledged has
+   * been read.
    *
-   * @return the exit code, 137 on Unix if the kill came before the child's own end
+   * @return the exit code, 137 on Unix if the child was still running
    * @throws ChildProcessException if it is not dead within the time limit
    */
   public int kill() {
@@ -382,7 +383,9 @@ public final class ChildJvm implements AutoCloseable {
     boolean await() throws InterruptedException;
   }
 
-  /** How to start a child. Not thread-safe; may start any number of children. */
+  /**
+   * Configures and starts a {@link ChildJvm}. Not thread-safe; may start any number of children.
+   */
   public static final class Builder {
     private final String mainClass;
     private Path javaHome = Path.of(System.getProperty("java.home"));
@@ -454,8 +457,9 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     /**
-     * Appends both outputs of the child to a file instead of keeping them in memory. Use this for a
-     * server that runs for a long time. Such a child acknowledges no lines.
+     * Appends the standard output and standard error of the child to a file instead of keeping them
+     * in memory. Use this for a server that runs for a long time. Such a child acknowledges no
+     * lines.
      *
      * @param file created if it is absent; its folder must exist
      * @return this builder

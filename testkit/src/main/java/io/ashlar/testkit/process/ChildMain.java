@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The first code of a child JVM: it ends the child together with its parent, however that dies, and
- * calls the main class it is told to.
+ * The entry point of a child JVM. It calls the requested main class, and stops the child when its
+ * parent exits for any reason.
  */
 final class ChildMain {
   /** The system property that makes an orphaned child run its shutdown hooks. */

@@ -1,8 +1,8 @@
 package io.ashlar.testkit.process;
 
 /**
- * A child process did not do what was waited for. The message holds the command, how the child
- * stands, and the end of its output.
+ * Thrown when a child process fails or times out. The message contains the command, the state of
+ * the process and its last output.
  */
 public final class ChildProcessException extends RuntimeException {
   private static final long serialVersionUID = 1L;

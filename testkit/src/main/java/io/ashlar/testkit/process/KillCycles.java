@@ -6,14 +6,14 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 /**
- * A test that kills a writer again and again: start a child JVM, wait until it has acknowledged
- * some writes, kill it while it goes on, check that everything it ever acknowledged is there, and
- * start the next over the same files.
+ * Tests crash recovery by repeatedly killing a process while it writes. Each cycle starts a child
+ * JVM on the same files, waits for it to acknowledge some writes, kills it, and checks that every
+ * write acknowledged so far has survived.
  *
- * <p>The child is a main class that opens its store (recovering it), and then writes without end,
- * printing one line for each write <em>after</em> that is durable by the store's own promise. After
- * how many acknowledgements it is killed is chosen for each cycle; at what point within a write is
- * left to the machine.
+ * <p>The child is a main class that opens its store (recovering it), and then writes in an endless
+ * loop, printing one line for each write <em>after</em> the store has reported it as durable. Each
+ * cycle waits for a random number of acknowledgements. The exact point of the kill depends on the
+ * operating system's scheduling.
  *
  * <p>Immutable; a run blocks the calling thread.
  */
@@ -46,10 +46,10 @@ public final class KillCycles {
    * Runs all cycles.
    *
    * @param check called after each kill, when no child runs
-   * @return all that was acknowledged, in order, over all cycles
+   * @return the lines that were acknowledged in all cycles, in order
    * @throws AssertionError if a check fails; the message names the cycle
    * @throws ChildProcessException if a child ends by itself, even after it has acknowledged enough,
-   *     or acknowledges too little in time
+   *     or acknowledges too few lines within its time limit
    */
   public List<String> run(Check check) {
     List<String> acknowledged = new ArrayList<>();
@@ -78,19 +78,19 @@ public final class KillCycles {
     return acknowledged;
   }
 
-  /** The condition of the files after a kill. */
+  /** Verifies the files after each kill. */
   @FunctionalInterface
   public interface Check {
     /**
      * Checks the files.
      *
-     * @param acknowledged all that was acknowledged since the first cycle, in order
-     * @throws Exception if a check fails, as by an {@link AssertionError}
+     * @param acknowledged all lines acknowledged since the first cycle, in order
+     * @throws Exception if the check fails; it may also throw an {@link AssertionError}
      */
     void afterKill(List<String> acknowledged) throws Exception;
   }
 
-  /** The options of a run. Not thread-safe. */
+  /** Builds {@link KillCycles}. Not thread-safe. */
   public static final class Builder {
     private final ChildJvm.Builder child;
     private final RandomGenerator random;

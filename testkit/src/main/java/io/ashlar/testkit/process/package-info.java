@@ -1,12 +1,12 @@
 /**
- * Child JVMs that are fed, watched and killed.
+ * Starts, monitors and kills child JVMs.
  *
- * <p>What a program has acknowledged must be there after {@code kill -9}: the one proof is to kill
- * it. A {@link io.ashlar.testkit.process.ChildJvm} runs a main class of the test's own class path;
- * the lines it prints are what it acknowledges. {@link io.ashlar.testkit.process.KillCycles} starts
- * it, kills it while it writes, and has the acknowledgements checked, again and again over the same
- * files. A kill loses what the process holds and keeps what it gave to the operating system; the
- * loss of power is another test, with another file system.
+ * <p>Acknowledged writes must survive {@code kill -9}, and the most direct test is to kill a real
+ * process. A {@link io.ashlar.testkit.process.ChildJvm} runs a main class of the test's own class
+ * path; the lines it prints are its acknowledgements. {@link io.ashlar.testkit.process.KillCycles}
+ * repeatedly starts the child, kills it while it writes, and checks the acknowledged writes. A kill
+ * does not lose data that has reached the operating system. To test power loss as well, use {@link
+ * io.ashlar.testkit.files.CrashFileSystem}.
  */
 @NullMarked
 package io.ashlar.testkit.process;

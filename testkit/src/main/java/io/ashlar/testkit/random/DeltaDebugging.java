@@ -5,23 +5,22 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The reduction of a failing list to one from which nothing can be left out: delta debugging.
+ * Shrinks a list that makes a test fail until no element can be removed, using delta debugging.
  *
  * <p><b>The algorithm.</b> {@code ddmin} of A. Zeller and R. Hildebrandt, "Simplifying and
  * Isolating Failure-Inducing Input", IEEE TSE 28(2), 2002, section 3. The list is cut into {@code
- * n} chunks; if it still fails without one of them, that chunk is gone, else {@code n} is doubled.
- * When chunks have one element and none can be left out, the list is <em>1-minimal</em>: removing
- * any single element makes the failure vanish. Big chunks first means that a list of {@code m}
- * elements of which a few matter takes about {@code log m} runs for each that does; the worst case
- * is quadratic, hence the bound on runs.
+ * n} chunks; if it still fails without one of them, that chunk is removed. Otherwise {@code n} is
+ * doubled. When chunks have one element and none can be left out, the list is <em>1-minimal</em>:
+ * removing any single element makes the failure vanish. Because large chunks are tried first, a
+ * list of {@code m} elements with only a few relevant ones takes about {@code log m} runs per
+ * relevant element; the worst case is quadratic, hence the bound on runs.
  *
- * <p>Two small departures: the empty list is tried first (a test that fails without any operation
- * or fault says so immediately), and the chunks by themselves are tried only while there are two of
- * them, where they are the complements anyway; at finer cuts they almost never fail and cost as
- * many runs as the complements.
+ * <p>This implementation differs from the paper in two ways. It tries the empty list first, which
+ * quickly identifies a test that always fails. It also tests only the complements of chunks,
+ * because a small chunk by itself almost never fails.
  *
- * <p>One mechanism for the two things that shrink here: operations of a model-based test and faults
- * of a simulated schedule. The order of the elements is kept.
+ * <p>The testkit uses this class to shrink both operation sequences and fault schedules. The order
+ * of the elements is kept.
  */
 public final class DeltaDebugging {
   private DeltaDebugging() {}

@@ -3,11 +3,10 @@ package io.ashlar.testkit.random;
 import java.util.random.RandomGenerator;
 
 /**
- * The few derivations from raw 64-bit words that everything in this package is made of.
+ * Derives bounded integers and doubles from raw 64-bit random values.
  *
- * <p>{@link RandomGenerator}'s own default methods for bounds and doubles are not part of any
- * promise between JDK releases. Only {@link RandomGenerator#nextLong()} of a named algorithm is, so
- * only that is called.
+ * <p>The default methods of {@link RandomGenerator} may change between JDK releases, so this class
+ * calls only {@link RandomGenerator#nextLong()}.
  */
 final class Draws {
   private Draws() {}

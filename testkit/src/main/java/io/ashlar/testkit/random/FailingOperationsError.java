@@ -2,7 +2,10 @@ package io.ashlar.testkit.random;
 
 import java.util.List;
 
-/** The failure of a model-based test, with the shortest sequence of operations that was found. */
+/**
+ * Thrown when a model-based test fails. It contains the shortest failing sequence of operations
+ * that was found.
+ */
 public final class FailingOperationsError extends AssertionError {
   private static final long serialVersionUID = 1L;
   private static final int SHOWN = 50;

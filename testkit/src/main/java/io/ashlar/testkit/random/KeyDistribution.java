@@ -3,15 +3,16 @@ package io.ashlar.testkit.random;
 import java.util.random.RandomGenerator;
 
 /**
- * A law by which a workload chooses its keys, the numbers {@code 0} to {@code keys - 1}.
+ * A probability distribution from which a workload chooses its keys, the numbers {@code 0} to
+ * {@code keys - 1}.
  *
- * <p>The laws of YCSB (Cooper et al., "Benchmarking Cloud Serving Systems with YCSB", SoCC 2010),
- * with two repairs: Zipf is exact for every exponent including 1 ({@link ZipfKeys}), and scrambling
- * is a permutation, so that scrambled Zipf is still Zipf.
+ * <p>These are the distributions of YCSB (Cooper et al., "Benchmarking Cloud Serving Systems with
+ * YCSB", SoCC 2010), with two corrections: Zipf is exact for every exponent including 1 ({@link
+ * ZipfKeys}), and scrambling is a permutation, so that scrambled Zipf is still Zipf.
  *
  * <p>Only {@link RandomGenerator#nextLong()} is called on the generator and all arithmetic is
- * {@link StrictMath} or exact, so a seed gives the same keys on every JDK. Unless said otherwise a
- * distribution is immutable, may be shared, and samples in constant expected time without
+ * {@link StrictMath} or exact, so a seed gives the same keys on every JDK. Unless noted otherwise,
+ * a distribution is immutable, may be shared, and samples in constant expected time without
  * allocating.
  */
 @FunctionalInterface
@@ -25,7 +26,7 @@ public interface KeyDistribution {
   long next(RandomGenerator random);
 
   /**
-   * Each key equally often.
+   * Returns a distribution in which all keys are equally likely.
    *
    * @param keys how many keys there are, at least 1
    * @return the distribution
@@ -36,8 +37,8 @@ public interface KeyDistribution {
   }
 
   /**
-   * Key {@code k} with a probability proportional to {@code (k + 1)^-exponent}: key 0 is the most
-   * popular.
+   * Returns a Zipf distribution, which samples key {@code k} with a probability proportional to
+   * {@code (k + 1)^-exponent}: key 0 is the most popular.
    *
    * @param keys how many keys there are, 1 to 2<sup>52</sup>
    * @param exponent the skew, 0 (uniform) to 100; YCSB's is 0.99
@@ -48,9 +49,9 @@ public interface KeyDistribution {
   }
 
   /**
-   * The popularities of {@link #zipf}, dealt to the keys by a fixed permutation, so that popular
-   * keys are not neighbours. No two ranks share a key (YCSB hashes, which merges some and leaves
-   * more than a third of the keys never sampled).
+   * Returns a {@link #zipf} distribution whose keys are shuffled by a fixed permutation, so that
+   * popular keys are not neighbors. No two ranks share a key (YCSB hashes, which merges some and
+   * leaves more than a third of the keys never sampled).
    *
    * @param keys how many keys there are, 1 to 2<sup>52</sup>
    * @param exponent the skew, 0 to 100
@@ -63,7 +64,8 @@ public interface KeyDistribution {
   }
 
   /**
-   * A hot range and a cold rest, each uniform within.
+   * Returns a distribution that sends a given fraction of the samples to a range of hot keys.
+   * Sampling is uniform within the hot range and within the remaining keys.
    *
    * @param keys how many keys there are, at least 1
    * @param hotKeys the size of the hot range {@code [0, hotKeys)}, 1 to {@code keys}
@@ -88,8 +90,8 @@ public interface KeyDistribution {
   }
 
   /**
-   * The keys in order, from 0 again after the last. Mutable: each call makes a counter of its own,
-   * which is not thread-safe.
+   * Returns a distribution that yields the keys in ascending order and then wraps around to 0. The
+   * returned object is stateful and not thread-safe.
    *
    * @param keys how many keys there are, at least 1
    * @return a new counter

@@ -3,8 +3,8 @@ package io.ashlar.testkit.random;
 import java.util.random.RandomGenerator;
 
 /**
- * A growing key space in which the newest key is the most popular, by Zipf's law: a news feed, a
- * log read at its end.
+ * A growing key space in which the newest key is the most popular, as in a news feed. Popularity
+ * decreases with age according to Zipf's law.
  *
  * <p>Inserting and drawing take constant time. Mutable and not thread-safe.
  */

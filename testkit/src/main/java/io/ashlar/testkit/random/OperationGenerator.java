@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A source of random operation sequences for model-based tests, which reduces a sequence that
+ * Generates random sequences of operations for model-based tests, and shrinks a sequence that
  * fails.
  *
  * <p>Each operation is sampled by weight among the alternatives given. An operation should be a
@@ -54,12 +54,13 @@ public final class OperationGenerator<T> {
   }
 
   /**
-   * Generates a sequence, runs the test on it, and if the test throws, reduces the sequence to one
-   * that still throws an exception of the same class and fails with that.
+   * Generates a sequence and runs the test on it. If the test throws, this method shrinks the
+   * sequence as far as the test still throws an exception of the same class, and reports the
+   * result.
    *
    * @param random the source of randomness
    * @param length how many operations, at least 0
-   * @param test what must hold for every sequence
+   * @param test the test that every sequence must pass
    * @throws FailingOperationsError if the test throws
    */
   public void check(RandomGenerator random, int length, OperationTest<T> test) {
@@ -117,13 +118,13 @@ public final class OperationGenerator<T> {
      * Applies the operations to a new, empty system and checks it.
      *
      * @param operations the sequence
-     * @throws Throwable if the system is wrong
+     * @throws Throwable if the check fails
      */
     void run(List<T> operations) throws Throwable;
   }
 
   /**
-   * The alternatives of a generator, as they are collected. Not thread-safe.
+   * Builds an {@link OperationGenerator} from weighted alternatives. Not thread-safe.
    *
    * @param <T> the type of an operation
    */

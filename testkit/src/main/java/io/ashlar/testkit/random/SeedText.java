@@ -1,6 +1,6 @@
 package io.ashlar.testkit.random;
 
-/** The one way a seed is printed, and the reading of it back. */
+/** Formats and parses seeds. */
 final class SeedText {
   private SeedText() {}
 

@@ -3,27 +3,26 @@ package io.ashlar.testkit.random;
 import java.util.random.RandomGenerator;
 
 /**
- * A random generator whose every response is specified here, so that a seed means the same on each
- * JDK.
+ * A random number generator that produces the same values from a given seed on every JDK.
  *
- * <p><b>Why our own.</b> The JDK's generators fix the bits of {@code nextLong()}, but the methods
- * derived from it (doubles in a range, Gaussians, exponentials, bounded integers) are default
- * methods whose algorithm may change and has changed; {@code Math.log} may differ in the last bit
- * between a JVM's interpreter, compiler and CPU. A schedule decided by such a value is not the same
- * schedule on the next JDK. Here every derived method is written out, and those that need
- * transcendental functions use {@link StrictMath}.
+ * <p><b>Why not a JDK generator?</b> The JDK's generators fix the bits of {@code nextLong()}, but
+ * the methods derived from it (doubles in a range, Gaussians, exponentials, bounded integers) are
+ * default methods whose algorithm may change and has changed; {@code Math.log} may differ in the
+ * last bit between a JVM's interpreter, compiler and CPU. A schedule decided by such a value is not
+ * the same schedule on the next JDK. Here every derived method is implemented explicitly, and those
+ * that need transcendental functions use {@link StrictMath}.
  *
  * <p><b>Algorithm.</b> xoshiro256++ 1.0 (Blackman and Vigna, "Scrambled Linear Pseudorandom Number
- * Generators", ACM TOMS 47(4), 2021): 256 bits of state, period 2<sup>256</sup> - 1, three
- * rotations and a few xors a word. The state is filled from the seed by SplitMix64 (Steele, Lea and
+ * Generators", ACM TOMS 47(4), 2021): 256 bits of state, period 2<sup>256</sup> - 1, and only a few
+ * rotations and xors per value. The state is filled from the seed by SplitMix64 (Steele, Lea and
  * Flood, OOPSLA 2014), as its authors advise, so that seeds 1 and 2 have nothing in common.
  *
  * <p><b>Streams.</b> {@link #fork(String)} gives an independent stream that depends on the seed and
- * the label only, not on what was drawn before. Each part of a test that draws gets its own fork;
- * then one more draw in one part shifts nothing in another.
+ * the label only, not on what was drawn before. Give each part of a test its own fork, so that
+ * consuming an extra value in one part does not affect the others.
  *
- * <p>Not thread-safe, and on purpose: a generator shared by threads cannot be replayed. Not for
- * secrets.
+ * <p>This class is deliberately not thread-safe, because a run that shares a generator between
+ * threads cannot be replayed. It is not cryptographically secure.
  */
 public final class SeededRandom implements RandomGenerator {
   private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
@@ -65,8 +64,9 @@ public final class SeededRandom implements RandomGenerator {
   }
 
   /**
-   * Starts this generator again as if newly made by {@link #of(long)}. For draws keyed by a number
-   * ("the luck of message 17 on this link") without an allocation for each.
+   * Reseeds this generator, as if it had just been created by {@link #of(long)}. Use this method to
+   * obtain a separate stream for each of many items, such as messages, without allocating a
+   * generator for each.
    *
    * @param newSeed any number
    */
@@ -83,10 +83,10 @@ public final class SeededRandom implements RandomGenerator {
   }
 
   /**
-   * {@return an independent stream for the part of a test that the label names} Depends on {@link
-   * #seed()} and the label only: neither the order of forks nor earlier draws matter.
+   * {@return an independent stream for the part of a test that the label names} The stream depends
+   * on {@link #seed()} and the label only: neither the order of forks nor earlier draws matter.
    *
-   * @param label what draws from the new stream
+   * @param label a name for the new stream
    */
   public SeededRandom fork(String label) {
     return fork(Draws.hash(label));
@@ -184,8 +184,8 @@ public final class SeededRandom implements RandomGenerator {
   }
 
   /**
-   * {@inheritDoc} By the polar method (Marsaglia and Bray 1964) with {@link StrictMath}; keeps no
-   * spare.
+   * {@inheritDoc} This implementation uses the polar method (Marsaglia and Bray 1964) with {@link
+   * StrictMath}, and discards the second value of each pair.
    */
   @Override
   public double nextGaussian() {
@@ -207,13 +207,13 @@ public final class SeededRandom implements RandomGenerator {
     return mean + stddev * nextGaussian();
   }
 
-  /** {@inheritDoc} By inversion with {@link StrictMath}. */
+  /** {@inheritDoc} This implementation uses inversion with {@link StrictMath}. */
   @Override
   public double nextExponential() {
     return -StrictMath.log1p(-nextDouble());
   }
 
-  /** {@inheritDoc} Little endian, eight bytes of each word. */
+  /** {@inheritDoc} Each 64-bit value supplies eight bytes in little-endian order. */
   @Override
   public void nextBytes(byte[] bytes) {
     for (int i = 0; i < bytes.length; ) {

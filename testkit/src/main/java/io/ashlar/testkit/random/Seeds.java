@@ -23,10 +23,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p>System properties: {@code ashlar.seed} (hexadecimal with {@code 0x}, or decimal) runs that
  * seed alone; {@code ashlar.seeds} replaces the number of seeds; {@code ashlar.seeds.salt} (any
- * text) derives other seeds, for long runs that are to see new ones.
+ * text) derives other seeds, so that long runs can explore new cases.
  *
- * <p>A template of tests instead of {@code @ParameterizedTest}, because that would make users
- * depend on another JUnit artifact than its API.
+ * <p>This annotation is a test template rather than a {@code @ParameterizedTest}, so that it needs
+ * only {@code junit-jupiter-api}.
  */
 @Documented
 @Target(ElementType.METHOD)

@@ -54,7 +54,10 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
         LongStream.range(0, count).map(index -> root.fork(index).seed()));
   }
 
-  /** One run with one seed: names it, hands it to the method, prints it when the run fails. */
+  /**
+   * One test invocation. It passes its seed to the test method, and prints the seed if the test
+   * fails.
+   */
   private record SeededInvocation(long seed, String test)
       implements TestTemplateInvocationContext, ParameterResolver, TestExecutionExceptionHandler {
     @Override

@@ -4,8 +4,8 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * The bytes that the current thread has allocated on the heap since the meter was started. Counts
- * nothing on a JVM that cannot tell; HotSpot can.
+ * The bytes that the current thread has allocated on the heap since the meter was started. The
+ * count is zero on a JVM that does not track allocations. HotSpot tracks them.
  */
 final class AllocationMeter {
   private final long start = allocated();

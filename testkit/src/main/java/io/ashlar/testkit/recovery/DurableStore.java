@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A store of keys and values as the {@link DurableStoreContract} sees it: the adapter to a module's
- * store implements it. Used by one thread.
+ * An adapter through which {@link DurableStoreContract} tests your key-value store. Only one thread
+ * uses it.
  */
 public interface DurableStore extends AutoCloseable {
   /**
@@ -30,7 +30,7 @@ public interface DurableStore extends AutoCloseable {
    * Commits the changes since the last commit: all of them or none take effect, and they are
    * durable when this returns.
    *
-   * @throws IOException if that is not certain
+   * @throws IOException if the commit may not be durable
    */
   void commit() throws IOException;
 

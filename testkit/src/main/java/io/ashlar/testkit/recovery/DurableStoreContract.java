@@ -16,12 +16,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract of a durable store of keys and values, as tests that a module's own test class
- * inherits: for page stores (B-trees) and table stores (LSM trees) alike.
+ * Crash recovery tests for a durable key-value store, such as a B-tree or an LSM tree. Extend this
+ * class to run them against your store.
  *
- * <p>In one sentence: after a crash at any file operation, the store holds the result of a
- * <em>prefix</em> of its commits, which includes every acknowledged one. A commit is there as a
- * whole or not at all, and no later commit is there without it.
+ * <p>The tests require that after a crash at any file operation, the store holds the result of a
+ * <em>prefix</em> of its commits, which includes every acknowledged one. Each commit is recovered
+ * completely or not at all, and only if all earlier commits are recovered too.
  *
  * <p>A subclass implements {@link #open}; {@link DurableStore} is the adapter to the store. Open it
  * with small pages, tables and caches, so that the few hundred commits here split pages or flush
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The tests take an image of the disk before every file operation and recover all of them with
  * {@link CrashPolicy#LOSE_UNSYNCED}. One operation in {@link #sample()} is also recovered under
- * each of {@link #policies()}, and one recovery in as many is itself interrupted by a power loss.
+ * each of {@link #policies()}, and the same fraction of recoveries is interrupted by a power loss.
  */
 public abstract class DurableStoreContract {
   /** For subclasses. */
@@ -54,7 +54,8 @@ public abstract class DurableStoreContract {
   }
 
   /**
-   * Returns which operations get a thorough look: one in so many.
+   * Returns the sampling interval n. On average, one in n file operations is tested under all crash
+   * policies.
    *
    * @return 16 unless overridden, 1 for all
    */
@@ -72,8 +73,8 @@ public abstract class DurableStoreContract {
   }
 
   /**
-   * Checks a recovered store for what only its own module knows, such as files that no table refers
-   * to. Does nothing unless overridden.
+   * Checks a recovered store for implementation-specific problems, such as orphaned files. Does
+   * nothing unless overridden.
    *
    * @param store the recovered store, which may be written to
    * @param directory its directory

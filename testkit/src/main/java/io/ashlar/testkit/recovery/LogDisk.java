@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** A disk with the directory of a log, and the corruptions that are done to copies of it. */
+/** A disk that holds a log, and creates corrupted copies of it. */
 final class LogDisk {
   private static final String DIRECTORY = "/log";
   private static final int SECTOR_BYTES = 512;
 
   private LogDisk() {}
 
-  /** What is to be seen on a corrupted copy. */
+  /** An assertion about a corrupted copy. */
   interface Check {
     void accept(CrashFileSystem corrupted, String corruption) throws IOException;
   }

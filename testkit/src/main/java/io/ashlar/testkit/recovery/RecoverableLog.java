@@ -4,8 +4,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A write-ahead log as the {@link WriteAheadLogContract} sees it: what an adapter of a module's log
- * implements. Used by one thread.
+ * An adapter through which {@link WriteAheadLogContract} tests your log. Only one thread uses it.
  */
 public interface RecoverableLog extends AutoCloseable {
   /**
@@ -24,15 +23,17 @@ public interface RecoverableLog extends AutoCloseable {
   void append(byte[] record) throws IOException;
 
   /**
-   * Returns once every record appended before is durable: this acknowledges them.
+   * Waits until all appended records are durable. They count as acknowledged when this method
+   * returns.
    *
-   * @throws IOException if that is not certain; no record may then be acknowledged any more
+   * @throws IOException if the records may not be durable; no record may then be acknowledged any
+   *     more
    */
   void sync() throws IOException;
 
   /**
-   * Declares all records obsolete and begins a new generation, using a file again if the log ever
-   * does. The new generation is durable when this returns.
+   * Declares all records obsolete and begins a new generation, reusing an old file if the log
+   * supports that. The new generation is durable when this returns.
    *
    * @throws IOException if that fails
    */

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The records that the contract's tests write, and how what is recovered compares to them. */
+/** Generates the records for the contract tests, and compares recovered records with them. */
 final class SampleRecords {
   private SampleRecords() {}
 

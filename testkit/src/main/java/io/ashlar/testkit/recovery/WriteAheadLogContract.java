@@ -14,7 +14,7 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
-import io.ashlar.testkit.recovery.Witness.Crash;
+import io.ashlar.testkit.recovery.CrashRecorder.Crash;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,44 +25,46 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract of a write-ahead log, as tests that a module's own test class inherits.
+ * Crash recovery and corruption tests for a write-ahead log. Extend this class to run them against
+ * your log.
  *
- * <p>In one sentence: recovery returns a <em>prefix</em> of the records that were appended, which
- * holds every acknowledged one, whatever of the log's files a crash has left; and if a file was
- * corrupted otherwise, it returns a prefix or says that the log is corrupt. It never returns a
- * record that was not appended, a record behind a missing one, or one that had become obsolete.
+ * <p>After a crash, recovery must return a <em>prefix</em> of the appended records that includes
+ * every acknowledged record. After any other corruption, it must either return a prefix or report
+ * that the log is corrupt. It never returns a record that was not appended, a record after a
+ * missing one, or one that had become obsolete.
  *
- * <p>A prefix is demanded because a record may depend on those before it. A subclass implements
+ * <p>A prefix is required because a record may depend on those before it. A subclass implements
  * {@link #open} and {@link #corruption()}; {@link RecoverableLog} is the adapter to the log. The
  * log should be opened with small segments, so that the records here fill several.
  *
- * <p>What corruptions are tried, and where each comes from:
+ * <p>The tests inject these faults:
  *
  * <ul>
- *   <li><b>cut</b>: the last file ends at any byte, the torn tail a killed process leaves;
+ *   <li><b>truncation</b>: the last file ends at any byte, like the torn tail that a killed process
+ *       leaves;
  *   <li><b>flip</b>: any one bit of any byte is wrong, as from a decaying disk;
  *   <li><b>hole</b>: any 512-byte sector is zero although later ones were written (reordered
  *       writes), or a whole file is missing;
- *   <li><b>stale record</b>: a file used again still holds valid records of its earlier incarnation
- *       behind the end of the new ones, or comes back whole when the new incarnation is corrupted;
- *   <li><b>append after corruption</b>: the log goes on after a torn tail or a hole, and is opened
- *       again: neither may what is appended be lost behind the corruption, nor what lay behind the
- *       corruption come back;
+ *   <li><b>stale record</b>: a recycled file still holds valid records of its earlier incarnation
+ *       past the end of the new ones, or comes back whole when the new incarnation is corrupted;
+ *   <li><b>append after corruption</b>: the log is appended to after a torn tail or a hole, and
+ *       then reopened. The new records must survive, and the old records that followed the
+ *       corruption must not reappear;
  *   <li><b>power loss</b> at every file operation of writing, recycling and recovering, under every
  *       {@link CrashPolicy};
  *   <li><b>short writes</b>, and a <b>failed fsync</b>, after which nothing may be acknowledged.
  * </ul>
  *
- * <p>No corruption makes recovery allocate more than {@link #maximumRecoveryAllocation()}.
+ * <p>Corruption must never make recovery allocate more than {@link #maximumRecoveryAllocation()}.
  *
  * <p>Two of the rules are often forgotten. Programs act upon the records that recovery
  * <em>returns</em>, so these must be durable when the log is open, even if they were never
  * acknowledged: after a mere kill of the process, a record may still be readable and yet be lost by
- * the next power loss. And recycling must not be seen half done: while it runs a crash may leave
- * all the records, none, or the <em>newest</em> of them. Applied once more on top of what made them
- * obsolete, those change nothing; an old one without its successors would take that back.
+ * the next power loss. Also, a crash during recycling may leave all of the old records, none, or
+ * only the <em>newest</em> ones. Replaying those records again is harmless, whereas replaying an
+ * old record without its successors would undo later changes.
  *
- * <p>The survey behind the list: Pillai et al., "All File Systems Are Not Created Equal", OSDI
+ * <p>The list of faults is based on Pillai et al., "All File Systems Are Not Created Equal", OSDI
  * 2014; on telling a torn tail from corruption: Alagappan et al., "Protocol-Aware Recovery for
  * Consensus-Based Storage", FAST 2018; on failed fsyncs: Rebello et al., "Can Applications Recover
  * from fsync Failures?", ATC 2020.
@@ -78,7 +80,7 @@ public abstract class WriteAheadLogContract {
    *
    * @param directory an existing directory of a {@link CrashFileSystem}, empty for a new log; the
    *     directory itself is durable
-   * @return the log, open for appending behind what was recovered
+   * @return the log, open for appending after the recovered records
    * @throws IOException if the log cannot be opened
    */
   protected abstract RecoverableLog open(Path directory) throws IOException;
@@ -89,7 +91,7 @@ public abstract class WriteAheadLogContract {
   /**
    * Returns the number of records that a test appends, of 1 to 300 bytes each.
    *
-   * @return 24 unless overridden, at least 6; more take time in proportion to their square
+   * @return 24 unless overridden, at least 6; the running time grows quadratically with this number
    */
   protected int records() {
     return 24;
@@ -98,9 +100,9 @@ public abstract class WriteAheadLogContract {
   /**
    * Returns the crashes that the log claims to survive.
    *
-   * @return all policies but {@link CrashPolicy#GROWTH_LOST}, which a log that grows its file by
-   *     {@code force(false)} does not survive on the systems that have it; a log that preallocates
-   *     should add it
+   * @return by default, all policies except {@link CrashPolicy#GROWTH_LOST}, which a log cannot
+   *     survive if it syncs a growing file with {@code force(false)}. A log that preallocates its
+   *     files should add that policy
    */
   protected List<CrashPolicy> policies() {
     List<CrashPolicy> policies = new ArrayList<>(List.of(CrashPolicy.values()));
@@ -119,9 +121,9 @@ public abstract class WriteAheadLogContract {
   }
 
   /**
-   * Returns the most memory that a recovery may allocate in the thread that calls it. A log that
-   * believes a corrupted length asks for gigabytes, and whether that ends in an {@link
-   * OutOfMemoryError} depends on the heap of the day; so it is measured.
+   * Returns the maximum amount of memory that recovery may allocate on the calling thread. A log
+   * that trusts a corrupted length field may allocate gigabytes. Whether that causes an {@link
+   * OutOfMemoryError} depends on the heap size, so the tests measure allocation directly.
    *
    * @return a number of bytes on the heap, 64 MiB unless overridden
    */
@@ -134,7 +136,7 @@ public abstract class WriteAheadLogContract {
   /**
    * Acknowledged records are recovered, in order, over many incarnations of the log.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void recoversWhatWasAcknowledged() throws IOException {
@@ -155,9 +157,9 @@ public abstract class WriteAheadLogContract {
   }
 
   /**
-   * A channel that takes few bytes at a time loses none.
+   * Short writes lose no bytes.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void writesEveryByteWhenTheChannelTakesFew() throws IOException {
@@ -172,10 +174,10 @@ public abstract class WriteAheadLogContract {
   // Corrupted files
 
   /**
-   * A log whose unsynced last file is cut at any byte recovers a prefix, the longer the later the
-   * cut.
+   * If the unsynced last file is truncated at any byte, recovery returns a prefix of the records. A
+   * longer file never yields a shorter prefix.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void recoversAPrefixWhenCutAtAnyByte() throws IOException {
@@ -197,7 +199,7 @@ public abstract class WriteAheadLogContract {
   /**
    * A log with one wrong bit recovers a prefix or says that it is corrupt.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void neverReturnsAWrongRecordWhenAnyByteIsFlipped() throws IOException {
@@ -207,9 +209,9 @@ public abstract class WriteAheadLogContract {
   }
 
   /**
-   * A log with a sector of zeros, or without one of its files, returns nothing from behind it.
+   * Recovery returns no record that follows a zeroed sector or a missing file.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void neverReturnsARecordFromBehindAHole() throws IOException {
@@ -221,7 +223,7 @@ public abstract class WriteAheadLogContract {
   /**
    * Records appended after a torn tail are recovered, wherever the tail was torn.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void keepsWhatIsAppendedAfterATornTail() throws IOException {
@@ -238,9 +240,9 @@ public abstract class WriteAheadLogContract {
   }
 
   /**
-   * Records behind a hole do not come back when the log is appended to.
+   * Records that follow a hole do not reappear when the log is appended to.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void keepsWhatIsAppendedAfterAHoleAndNothingFromBehindIt() throws IOException {
@@ -260,9 +262,9 @@ public abstract class WriteAheadLogContract {
   // Files used again
 
   /**
-   * A file used again gives back no record of its earlier incarnation, wherever the new ones end.
+   * Recovery never returns a stale record from a recycled file, wherever the new records end.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void neverReturnsAStaleRecordOfARecycledSegment() throws IOException {
@@ -286,7 +288,7 @@ public abstract class WriteAheadLogContract {
   /**
    * A log that is corrupted after it was recycled does not fall back to its earlier incarnation.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void neverFallsBackToAnEarlierIncarnationWhenCorrupted() throws IOException {
@@ -314,7 +316,7 @@ public abstract class WriteAheadLogContract {
   /**
    * A power loss at any file operation leaves a prefix with every acknowledged record.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void keepsEveryAcknowledgedRecordThroughPowerLossAtEveryOperation() throws IOException {
@@ -325,29 +327,29 @@ public abstract class WriteAheadLogContract {
    * A power loss while a log is recycled, or after, loses nothing acknowledged and brings nothing
    * obsolete back.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void recyclesThroughPowerLossAtEveryOperation() throws IOException {
     CrashFileSystem disk = LogDisk.empty();
-    Witness witness = new Witness(disk, policies());
+    CrashRecorder crashRecorder = new CrashRecorder(disk, policies());
     try (RecoverableLog log = open(LogDisk.directory(disk))) {
       for (int i = 0; i < records(); i++) {
-        witness.append(log, record(i));
-        witness.sync(log);
+        crashRecorder.append(log, record(i));
+        crashRecorder.sync(log);
         if (i % (records() / 3) == records() / 3 - 1) {
-          witness.recycle(log);
+          crashRecorder.recycle(log);
         }
       }
     }
-    witness.crashesToTheEnd().forEach(this::assertSurvived);
+    crashRecorder.crashesToTheEnd().forEach(this::assertSurvived);
   }
 
   /**
-   * Recovered records are durable, and a power loss at any operation of recovery costs no
+   * Recovered records are durable, and a power loss at any operation of recovery loses no
    * acknowledged record.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void keepsWhatItRecoversThroughPowerLossAtEveryOperation() throws IOException {
@@ -357,7 +359,7 @@ public abstract class WriteAheadLogContract {
       CrashFileSystem disk = first.image();
       List<Crash> crashes = new ArrayList<>();
       disk.onOperation(operation -> {
-        if (Witness.changes(operation)) {
+        if (CrashRecorder.changes(operation)) {
           CrashPolicy policy = policies().get(turn[0]++ % policies().size());
           String what = first.what() + ", then in recovery " + policy + " at " + operation;
           crashes.add(first.again(what, disk.crash(policy, random)));
@@ -373,16 +375,16 @@ public abstract class WriteAheadLogContract {
 
   private List<Crash> crashesOfAppending(int recordsToASync) throws IOException {
     CrashFileSystem disk = LogDisk.empty();
-    Witness witness = new Witness(disk, policies());
+    CrashRecorder crashRecorder = new CrashRecorder(disk, policies());
     try (RecoverableLog log = open(LogDisk.directory(disk))) {
       for (int i = 0; i < records(); i++) {
-        witness.append(log, record(i));
+        crashRecorder.append(log, record(i));
         if (i % recordsToASync == recordsToASync - 1) {
-          witness.sync(log);
+          crashRecorder.sync(log);
         }
       }
     }
-    return witness.crashesToTheEnd();
+    return crashRecorder.crashesToTheEnd();
   }
 
   private void assertSurvived(Crash crash) {
@@ -398,9 +400,9 @@ public abstract class WriteAheadLogContract {
   // Errors
 
   /**
-   * After an fsync has failed nothing is acknowledged, or what is acknowledged is kept.
+   * After a failed fsync, the log acknowledges no record that a power loss can destroy.
    *
-   * @throws IOException if the log fails where it must not
+   * @throws IOException if the log fails unexpectedly
    */
   @Test
   public void acknowledgesNothingThatAFailedFsyncHasLost() throws IOException {

@@ -1,6 +1,5 @@
 /**
- * The contract that every write-ahead log must keep when its files are corrupted or its machine
- * fails.
+ * Reusable tests of how logs and stores recover from crashes and corruption.
  *
  * <p>A module with a log subclasses {@link io.ashlar.testkit.recovery.WriteAheadLogContract} in its
  * tests, says how its log is opened, appended to and synced, and inherits the tests. The log runs

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The program that {@link RedisServer} starts. It is searched for once, and only a program that has
- * printed its version counts: a file made for another system or C library does not run.
+ * The program that {@link RedisServer} starts. The search runs once, and accepts a binary only if
+ * it can print its version, because a binary built for another system or C library would not run.
  */
 final class RedisBinary {
   /** The first version with client-side caching, RESP3 and access control lists. */

@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Assumptions;
  *
  * <p>The server is the {@code redis-server} or {@code valkey-server} on the {@code PATH}, which
  * must have version 6 or newer. It persists nothing unless its options say so, keeps its files in a
- * temporary folder, and ends with this JVM at the latest, on Unix even if that is killed. Clients
- * are the caller's choice.
+ * temporary folder, and is stopped when this JVM exits. On Unix, this happens even if this JVM is
+ * killed. You can connect with any Redis client.
  *
  * <p>A server can be killed and started again on the same port. Used by one thread at a time.
  */
 public final class RedisServer implements AutoCloseable {
-  /** The longest wait for a server to respond, or to end. */
+  /** The maximum time to wait for a server to respond or exit. */
   public static final Duration TIME_LIMIT = Duration.ofSeconds(30);
 
   /** Servers of a cluster talk to each other on the port this far above their own. */
@@ -91,8 +91,8 @@ public final class RedisServer implements AutoCloseable {
   }
 
   /**
-   * Starts a sentinel that watches over a primary under the name {@code main}: two sentinels must
-   * agree that it is down, after half a second without a response.
+   * Starts a sentinel that monitors a primary under the name {@code main}: two sentinels must agree
+   * that it is down, after half a second without a response.
    *
    * @param primary the server to watch
    * @return the running sentinel

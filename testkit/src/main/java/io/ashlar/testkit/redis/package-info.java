@@ -1,4 +1,4 @@
-/** A real Redis for tests, installed or not: {@link io.ashlar.testkit.redis.RedisServer}. */
+/** Starts an installed Redis server for tests. See {@link io.ashlar.testkit.redis.RedisServer}. */
 @NullMarked
 package io.ashlar.testkit.redis;
 

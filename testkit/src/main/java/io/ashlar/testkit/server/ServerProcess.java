@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process of a server and its temporary folder. Both end with this JVM at the latest, on Unix
- * even if that is killed. Used by one thread at a time.
+ * The process of a server and its temporary folder. Both are cleaned up when this JVM exits. On
+ * Unix, this happens even if this JVM is killed. Used by one thread at a time.
  */
 public final class ServerProcess implements AutoCloseable {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);

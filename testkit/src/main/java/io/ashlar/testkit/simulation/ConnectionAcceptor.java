@@ -4,7 +4,7 @@ package io.ashlar.testkit.simulation;
 @FunctionalInterface
 public interface ConnectionAcceptor {
   /**
-   * Takes a new connection.
+   * Accepts a new connection.
    *
    * @param connection the accepting side of it
    * @return the handler of this side

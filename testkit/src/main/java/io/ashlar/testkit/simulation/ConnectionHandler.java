@@ -12,21 +12,22 @@ public interface ConnectionHandler {
     RESET,
     /** No program listens on this port. */
     REFUSED,
-    /** No response came in time, at opening or to something written. */
+    /** The connection attempt or a write timed out. */
     TIMED_OUT
   }
 
   /**
-   * The connection is open. Called on both sides, once, before anything else.
+   * Called once on each side when the connection opens, before any bytes arrive.
    *
-   * @param connection this side of it
+   * @param connection the local side of the connection
    */
   default void onOpen(SimulatedConnection connection) {}
 
   /**
-   * Bytes have arrived, in the order they were written, cut anywhere.
+   * Called when bytes arrive. Bytes arrive in order, but the boundaries between writes are not
+   * preserved.
    *
-   * @param connection this side of it
+   * @param connection the local side of the connection
    * @param bytes at least one byte; the array belongs to the receiver from now on
    */
   void onBytes(SimulatedConnection connection, byte[] bytes);
@@ -35,15 +36,15 @@ public interface ConnectionHandler {
    * The writer may continue: few enough bytes are {@linkplain SimulatedConnection#unsent unsent}.
    * Called each time that {@link SimulatedConnection#isWritable} becomes true again.
    *
-   * @param connection this side of it
+   * @param connection the local side of the connection
    */
   default void onWritable(SimulatedConnection connection) {}
 
   /**
-   * The connection has ended without this side closing it. Called at most once, nothing follows.
+   * Called when the connection ends, unless this side closed it. No other callback follows.
    *
-   * @param connection this side of it
-   * @param end why
+   * @param connection the local side of the connection
+   * @param end the reason
    */
   default void onEnd(SimulatedConnection connection, End end) {}
 }

@@ -7,7 +7,7 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The crashes that are planned for one node, seen from its disk operations.
+ * Decides whether a planned crash interrupts one of a node's disk operations.
  *
  * <p>An event runs as a whole, but its disk operations take time. A crash that is planned for a
  * time within an operation strikes right there: the process dies in the middle of its event, and
@@ -20,23 +20,26 @@ final class CrashPlan {
   private final Times atTimes = new Times();
   private final List<Countdown> atOperations = new ArrayList<>();
 
-  /** Crashes at a time, the next one first. Those that are over stay until they are first. */
+  /**
+   * Crashes that are planned for a specific time, earliest first. Obsolete entries are removed
+   * lazily when they reach the front.
+   */
   static final class Times {
-    private final PriorityQueue<FaultInjector.Strike> strikes =
-        new PriorityQueue<>(Comparator.comparingLong(FaultInjector.Strike::time));
+    private final PriorityQueue<FaultInjector.FaultStartEvent> strikes =
+        new PriorityQueue<>(Comparator.comparingLong(FaultInjector.FaultStartEvent::time));
 
-    void add(FaultInjector.Strike strike) {
+    void add(FaultInjector.FaultStartEvent strike) {
       strikes.add(strike);
     }
 
-    FaultInjector.@Nullable Strike next() {
+    FaultInjector.@Nullable FaultStartEvent next() {
       while (!strikes.isEmpty() && strikes.element().isOver()) {
         strikes.remove();
       }
       return strikes.peek();
     }
 
-    void remove(FaultInjector.Strike strike) {
+    void remove(FaultInjector.FaultStartEvent strike) {
       strikes.remove(strike);
     }
 
@@ -47,10 +50,10 @@ final class CrashPlan {
 
   /** A crash at an operation, and how many operations are left until then. */
   private static final class Countdown {
-    final FaultInjector.Strike strike;
+    final FaultInjector.FaultStartEvent strike;
     long left;
 
-    Countdown(FaultInjector.Strike strike, long left) {
+    Countdown(FaultInjector.FaultStartEvent strike, long left) {
       this.strike = strike;
       this.left = left;
     }
@@ -66,7 +69,7 @@ final class CrashPlan {
   }
 
   /** Adds a crash at the n-th disk operation from now on, in whichever incarnation of the node. */
-  void addAtOperation(FaultInjector.Strike strike, long nth) {
+  void addAtOperation(FaultInjector.FaultStartEvent strike, long nth) {
     atOperations.add(new Countdown(strike, nth));
   }
 
@@ -89,7 +92,7 @@ final class CrashPlan {
 
   /** Strikes if a crash is planned for a time before the end of a disk operation. */
   void strikeUntil(long end, NodeThread thread) {
-    FaultInjector.Strike next = next(end);
+    FaultInjector.FaultStartEvent next = next(end);
     while (next != null && node.isUp()) {
       atTimes.remove(next);
       thread.advance(next.time());
@@ -98,8 +101,8 @@ final class CrashPlan {
     }
   }
 
-  private FaultInjector.@Nullable Strike next(long end) {
-    FaultInjector.Strike ofNode = atTimes.next();
+  private FaultInjector.@Nullable FaultStartEvent next(long end) {
+    FaultInjector.FaultStartEvent ofNode = atTimes.next();
     return ofNode != null && ofNode.time() <= end ? ofNode : injector.crashOfRole(node, end);
   }
 

@@ -1,9 +1,9 @@
 package io.ashlar.testkit.simulation;
 
 /**
- * A fault of the network that lasts until it is ended: a partition, a slow link, a pause.
+ * A handle to an ongoing network fault, such as a partition, a slow link or a paused link.
  *
- * <p>Disturbances overlap freely: a link is whole again when the last one that cuts it has ended.
+ * <p>Disturbances can overlap. A link recovers when all disturbances that affect it have ended.
  */
 public final class Disturbance {
   private final Simulation simulation;
@@ -15,7 +15,7 @@ public final class Disturbance {
     this.undo = undo;
   }
 
-  /** Ends it. Does nothing the second time. */
+  /** Ends this disturbance. Calling this method again has no effect. */
   public void end() {
     simulation.requireOwner();
     if (!ended) {

@@ -3,7 +3,7 @@ package io.ashlar.testkit.simulation;
 import java.time.Duration;
 
 /**
- * The end of a run that had more events than {@link Simulation.Builder#maxEvents} allows. A program
+ * Thrown when a run has more events than {@link Simulation.Builder#maxEvents} allows. A program
  * that responds to each message with several floods the network within milliseconds of virtual
  * time.
  */

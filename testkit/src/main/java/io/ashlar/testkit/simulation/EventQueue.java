@@ -5,8 +5,8 @@ import java.util.function.Predicate;
 /**
  * The events to come, ordered by time and, at one instant, by the order in which they were added.
  *
- * <p>The sequence number is not a nicety: a heap is not stable, and two events at one instant would
- * otherwise run in an order that depends on what else is in the heap.
+ * <p>The sequence number is needed because a heap is not stable, and two events at one instant
+ * would otherwise run in an order that depends on what else is in the heap.
  *
  * <p>There are two heaps. Most events are messages and ticks, which happen soon after they were
  * added. They would otherwise pass the many faults that are planned for the whole run.

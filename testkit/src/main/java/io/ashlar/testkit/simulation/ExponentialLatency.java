@@ -2,7 +2,10 @@ package io.ashlar.testkit.simulation;
 
 import java.util.random.RandomGenerator;
 
-/** A shortest delay plus an exponentially distributed one, cut at twenty means. */
+/**
+ * A minimum delay plus an exponentially distributed delay, which is capped at twenty times its
+ * mean.
+ */
 record ExponentialLatency(long shortestNanos, long meanNanos) implements Latency {
   @Override
   public long nanos(RandomGenerator random) {

@@ -9,8 +9,8 @@ import java.util.List;
  * @param faults the faults that are left, in the order they happened
  * @param sampled how many faults the first failing run had
  * @param runs how many runs the reduction took
- * @param minimal true if the failure vanishes without any one of the faults, false if the runs or
- *     the time were used up before that was known
+ * @param minimal true if removing any single fault makes the failure disappear, false if the
+ *     reduction reached its run limit or time limit first
  * @param traceHash the hash of the reduced run
  * @param notes the notes, faults, and starts and crashes of nodes before the violation, as text
  * @param lastEvents the messages before the violation, as text; if its time is not known, the last

@@ -1,8 +1,8 @@
 package io.ashlar.testkit.simulation;
 
 /**
- * One thing that went wrong in a simulation, by a name that stays valid when other faults are left
- * out: faults are values, and equal ones are the same fault in two runs of one seed.
+ * A fault that was injected into a simulation. Faults are compared by value, so a fault can be
+ * recognized in another run with the same seed even if other faults are left out.
  */
 public sealed interface Fault permits MessageFault, PlannedFault {
   /** {@return what kind of fault it is} */

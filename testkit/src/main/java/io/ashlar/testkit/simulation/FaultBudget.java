@@ -3,25 +3,26 @@ package io.ashlar.testkit.simulation;
 import java.time.Duration;
 
 /**
- * The limit of random faults: the system under test need not tolerate more.
+ * Limits the injected faults to those that the system under test claims to tolerate.
  *
- * <p>A protocol promises something only under assumptions: a majority runs, the clocks drift no
- * more than so much, of each acknowledged record some copy is intact. Faults beyond them prove
- * nothing about the protocol; faults up to them must not hurt it. The budget states the assumptions
- * and the injector keeps them. A test with a larger budget than the protocol promises must
- * <em>find</em> a violation: that shows that the faults bite and the check sees.
+ * <p>A protocol's guarantees depend on assumptions, for example that a majority of nodes is up,
+ * that clock drift is bounded, or that each acknowledged record has an intact replica. The budget
+ * states these assumptions, and the injector stays within them. It is also worth running a test
+ * with a larger budget and expecting a violation, which shows that the faults have an effect and
+ * that the checks can detect it.
  *
- * <p>The budget never protects a record from the system's own mistakes. A power loss takes unsynced
- * bytes from as many nodes as may be down; only what destroys <em>durable</em> copies (disk loss,
- * corruption) is weighed against the copies that {@link RecordLedger} knows.
+ * <p>The budget does not hide the system's own bugs. A power loss can destroy unsynced data on
+ * every node that is allowed to be down. Only faults that destroy <em>durable</em> data, namely
+ * disk loss and corruption, are checked against the replicas listed in the {@link RecordLedger}.
  *
  * @param maxNodesDown how many of the injector's targets may be down at the same time, at least 0
  * @param minIntactReplicas how many intact copies of each acknowledged record must be left by disk
  *     losses and corruption, at least 0; 0 lets them all be destroyed
  * @param maxDriftPpm how many parts per million a clock may gain or lose, 0 to 900,000
- * @param maxClockJump how far the jumps of a wall clock may set it off in all, either way
- * @param maxClockSuspension how long a clock may stand still at a time, zero for never; what stands
- *     again soon after adds up, so a lease needs room for as many suspensions as fall into it
+ * @param maxClockJump the maximum net offset that jumps may give a wall clock, in either direction
+ * @param maxClockSuspension the maximum duration of one clock suspension, or zero to disable
+ *     suspensions. Several suspensions can occur during one lease, so its safety margin must cover
+ *     their sum
  */
 public record FaultBudget(
     int maxNodesDown,
@@ -54,14 +55,13 @@ public record FaultBudget(
   }
 
   /**
-   * {@return the usual assumptions of a quorum protocol: a majority of nodes is up, a majority
-   * keeps its copy of each record, clocks drift up to 200 ppm (a poor quartz), are set off by up to
-   * one second, and never stand still}
+   * {@return a budget with the usual assumptions of a quorum protocol} A majority of nodes stays
+   * up, and a majority keeps its replica of each record. Clocks drift by up to 200 ppm, jump by up
+   * to one second in total, and are never suspended.
    *
-   * <p>A majority of intact copies, not one: a reader asks some majority, and only two majorities
-   * are sure to meet. A record that just a majority holds cannot lose a copy therefore; the budget
-   * has capacity when more do, which the {@link RecordLedger} must be told ({@link
-   * RecordLedger#copied}).
+   * <p>A single intact replica would not be enough, because a read quorum is only guaranteed to
+   * overlap with another majority. The injector can therefore destroy a replica only if more than a
+   * majority of nodes hold the record. Report additional replicas with {@link RecordLedger#copied}.
    *
    * @param nodes how many nodes form the quorum system, at least 1
    */
@@ -74,7 +74,7 @@ public record FaultBudget(
   }
 
   /**
-   * {@return this budget with another number of nodes down}
+   * {@return a copy of this budget with the given limit on nodes that are down}
    *
    * @param nodes how many nodes may be down at the same time, at least 0
    */
@@ -83,7 +83,7 @@ public record FaultBudget(
   }
 
   /**
-   * {@return this budget with another number of intact copies}
+   * {@return a copy of this budget with the given minimum number of intact replicas}
    *
    * @param copies how many must be left of each record, at least 0
    */
@@ -92,7 +92,7 @@ public record FaultBudget(
   }
 
   /**
-   * {@return this budget with another drift}
+   * {@return a copy of this budget with the given maximum clock drift}
    *
    * @param partsPerMillion how much a clock may gain or lose, 0 to 900,000
    */
@@ -102,9 +102,9 @@ public record FaultBudget(
   }
 
   /**
-   * {@return this budget with other jumps}
+   * {@return a copy of this budget with the given limit on clock jumps}
    *
-   * @param distance how far the jumps of a wall clock may set it off in all, either way
+   * @param distance the maximum net offset that jumps may give a wall clock, in either direction
    */
   public FaultBudget withMaxClockJump(Duration distance) {
     return new FaultBudget(
@@ -112,9 +112,9 @@ public record FaultBudget(
   }
 
   /**
-   * {@return this budget with other suspensions}
+   * {@return a copy of this budget with the given limit on clock suspensions}
    *
-   * @param duration how long a clock may stand still at a time, zero for never
+   * @param duration the maximum duration of one suspension, or zero to disable suspensions
    */
   public FaultBudget withMaxClockSuspension(Duration duration) {
     return new FaultBudget(maxNodesDown, minIntactReplicas, maxDriftPpm, maxClockJump, duration);

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Injects faults into a simulation, within a budget, and keeps the list of those that happened.
  *
- * <p>A failing run is reduced over that list: each fault has a name that means the same in the next
- * run of the seed, so that a run can be repeated with only some of them ({@link SimulationCheck}).
- * Faults that a test applies by hand ({@link SimulatedNode#crash}, {@link
- * SimulatedNetwork#partition}) belong to its script: they are not limited by the budget and stay.
+ * <p>This list is used to shrink a failing run. Each fault keeps its identity across runs with the
+ * same seed, so a run can be repeated with only some of them ({@link SimulationCheck}). Faults that
+ * a test applies by hand ({@link SimulatedNode#crash}, {@link SimulatedNetwork#partition}) belong
+ * to its script: they are not limited by the budget and are never removed by shrinking.
  *
  * <p>A crash that is planned for a time within a disk operation of the node strikes in the middle
  * of that operation ({@link Simulation.Builder#diskTime}).
@@ -35,10 +35,10 @@ public final class FaultInjector {
   private final Map<FaultKind, Integer> rejections = new EnumMap<>(FaultKind.class);
 
   /** The faults that a test has planned itself and that have not had their time. */
-  private final Set<Strike> outstanding = new LinkedHashSet<>();
+  private final Set<FaultStartEvent> outstanding = new LinkedHashSet<>();
 
   /** The faults that have struck and last, in the order they struck. */
-  private final Set<Relief> lasting = new LinkedHashSet<>();
+  private final Set<FaultEndEvent> lasting = new LinkedHashSet<>();
 
   private @Nullable FaultBudget budget;
   private @Nullable List<String> targets;
@@ -56,10 +56,10 @@ public final class FaultInjector {
   }
 
   /**
-   * Sets the budget. Without one, it is that of a quorum of the targets, except that one node may
-   * always be down: a single server must survive a crash, too.
+   * Sets the budget. The default is {@link FaultBudget#ofQuorum} for the number of targets, except
+   * that one node may always be down: a single server must survive a crash, too.
    *
-   * @param newBudget for faults that strike from now on, and for the drawing of later ones
+   * @param newBudget the budget for faults that are sampled or injected from now on
    * @return this injector
    */
   public FaultInjector budget(FaultBudget newBudget) {
@@ -69,7 +69,7 @@ public final class FaultInjector {
   }
 
   /**
-   * Restricts the random faults of nodes to some of them: to the servers, for example, so that the
+   * Restricts random node faults to the given nodes. For example, name only the servers so that the
    * test's clients never crash. Only these count when the budget limits how many nodes are down.
    * Without this, all nodes are targets.
    *
@@ -85,8 +85,8 @@ public final class FaultInjector {
   }
 
   /**
-   * Restricts the random faults of links to those between some nodes. Without this, any link with a
-   * target at one end may fail, and a partition may separate any nodes.
+   * Restricts random link faults to the links between the given nodes. Without this, any link with
+   * a target at one end may fail, and a partition may separate any nodes.
    *
    * @param names the names of nodes; their order does not matter
    * @return this injector
@@ -97,9 +97,10 @@ public final class FaultInjector {
   }
 
   /**
-   * Names a role whose node matters more than the others, such as the leader. Every second random
-   * fault of a node or a link aims at a role; random ones would rarely hit three leaders in a row.
-   * {@link #plan} takes roles as well: {@code PROCESS_KILL} of {@code "leader"}.
+   * Defines a role, such as the leader, that faults should target more often. About half of the
+   * random node and link faults are directed at a role, because uniformly chosen faults would
+   * rarely hit three leaders in a row. You can also use a role in place of a node name in {@link
+   * #plan}.
    *
    * @param role a name that no node has
    * @param holder returns the name of the node that has the role now, null if there is none
@@ -117,15 +118,15 @@ public final class FaultInjector {
   }
 
   /**
-   * Starts faults: sets the conditions of the network and plans the other faults at random over a
-   * stretch of virtual time. Each lasts for about a quarter of its kind's mean interval, a
-   * suspension of a clock for no longer than the budget allows.
+   * Starts injecting random faults. This method applies the swarm's network conditions, and
+   * schedules its other faults at random times within the horizon. Each fault lasts about a quarter
+   * of the mean interval for its kind. Clock suspensions are also limited by the budget.
    *
    * <p>The horizon limits only when planned faults begin: some last longer, and messages continue
    * to be lost, duplicated and held back. {@link #cease} ends all of it.
    *
    * @param swarm the kinds of faults and their rates
-   * @param horizon for how long from now planned faults begin
+   * @param horizon the period of virtual time, starting now, in which planned faults can begin
    * @throws IllegalStateException if there is no node yet that a planned fault could strike
    */
   public void unleash(Swarm swarm, Duration horizon) {
@@ -135,8 +136,8 @@ public final class FaultInjector {
     }
     simulation.network().conditions(swarm.conditions());
     long end = simulation.now() + Durations.nanos("horizon", horizon);
-    FaultDrawing drawing =
-        new FaultDrawing(
+    FaultSampler drawing =
+        new FaultSampler(
             effectiveBudget(), targetNames(), linkNames(), List.copyOf(roles.keySet()));
     swarm
         .meanIntervals()
@@ -159,13 +160,14 @@ public final class FaultInjector {
   }
 
   /**
-   * Plans one fault. It is subject to the budget when its time comes, and part of the list.
+   * Schedules one fault. When it is due, it is checked against the budget and added to {@link
+   * #applied()}.
    *
-   * <p>A test that plans a fault relies on it. So the run fails if the budget rejects it or if
-   * there is nothing to strike, such as a role without a node or a node that is down already, and
-   * {@link SimulationCheck} fails a run that ends before it has struck.
+   * <p>A test that plans a fault relies on it. So the run fails if the budget rejects it or if it
+   * has no valid target, as with a role without a node or a node that is down already, and {@link
+   * SimulationCheck} fails a run that ends before the fault is due.
    *
-   * @param fault not in the past
+   * @param fault the fault, whose time must not be in the past
    */
   public void plan(PlannedFault fault) {
     simulation.requireOwner();
@@ -173,7 +175,7 @@ public final class FaultInjector {
     if (fault.at().toNanos() < simulation.now()) {
       throw new IllegalArgumentException(fault + " is past, it is " + simulation.elapsed());
     }
-    Strike strike = new Strike(fault, true);
+    FaultStartEvent strike = new FaultStartEvent(fault, true);
     if (allowed == null || allowed.contains(fault)) {
       outstanding.add(strike);
     }
@@ -182,10 +184,10 @@ public final class FaultInjector {
 
   /** Plans a fault as {@link #unleash} does: the budget may reject it. */
   void propose(PlannedFault fault) {
-    plan(new Strike(fault, false));
+    plan(new FaultStartEvent(fault, false));
   }
 
-  private void plan(Strike strike) {
+  private void plan(FaultStartEvent strike) {
     simulation.schedule(strike.time(), strike);
     if (strike.fault.kind().isCrash() && strike.fault.amount() == 0) {
       for (String name : strike.fault.nodes()) {
@@ -212,8 +214,8 @@ public final class FaultInjector {
   }
 
   /** Returns the next crash of a role that the node has, if it is planned before the given time. */
-  @Nullable Strike crashOfRole(SimulatedNode node, long end) {
-    Strike next = crashesOfRoles.next();
+  @Nullable FaultStartEvent crashOfRole(SimulatedNode node, long end) {
+    FaultStartEvent next = crashesOfRoles.next();
     return next != null
             && next.time() <= end
             && resolve(next.fault.nodes()).equals(List.of(node.name()))
@@ -222,27 +224,27 @@ public final class FaultInjector {
   }
 
   /**
-   * Ends all faults of this injector, so that a test can demand progress: without further faults,
-   * the system must recover.
+   * Stops injecting faults, so that a test can check that the system recovers and makes progress.
    *
-   * <p>Planned faults that have not struck never will. Faults that last end now, in the order they
-   * struck: partitions heal, nodes restart and resume, clocks run at their right rate. The
-   * network's common conditions keep their latency and width, and spare every message sent from now
-   * on. Destroyed data stay destroyed, a wall clock keeps its error, and a fault planned without an
-   * end continues.
+   * <p>Pending faults are canceled. Ongoing faults end now, in the order in which they began:
+   * partitions heal, nodes restart and resume, clocks run at their normal rate. The network's
+   * default conditions keep their latency and bandwidth, but no longer drop, duplicate or hold back
+   * messages. Destroyed data stay destroyed, a wall clock keeps its error, and a fault planned
+   * without an end continues.
    *
    * <p>Faults that the test applied by hand stay, too: partitions, slowness and pauses end with
-   * {@link SimulatedNetwork#heal}, and conditions set for one link are the test's to change. {@link
-   * #unleash} and {@link #plan} may be called again.
+   * {@link SimulatedNetwork#heal}, and conditions set for one link remain until the test changes
+   * them. {@link #unleash} and {@link #plan} may be called again.
    */
   public void cease() {
     simulation.requireOwner();
-    simulation.cancelIf(event -> event instanceof Strike || event instanceof Relief);
+    simulation.cancelIf(
+        event -> event instanceof FaultStartEvent || event instanceof FaultEndEvent);
     simulation.nodes().forEach(node -> node.crashes().clear());
     crashesOfRoles.clear();
     outstanding.clear();
-    List<Relief> reliefs = List.copyOf(lasting);
-    reliefs.forEach(Relief::run);
+    List<FaultEndEvent> endEvents = List.copyOf(lasting);
+    endEvents.forEach(FaultEndEvent::run);
     simulation.network().spareMessages();
   }
 
@@ -265,8 +267,8 @@ public final class FaultInjector {
   }
 
   /**
-   * Returns how many planned faults did not happen: beyond the budget, or without anything to
-   * strike (a node already down, no connection to reset, a disk that cannot be corrupted, too few
+   * Returns how many planned faults did not happen because they exceeded the budget or had no valid
+   * target (a node already down, no connection to reset, a disk that cannot be corrupted, too few
    * nodes). The trace distinguishes the two.
    *
    * @return the kinds that were rejected at all; unmodifiable
@@ -315,7 +317,7 @@ public final class FaultInjector {
   }
 
   /** A planned fault at its time. */
-  final class Strike extends Event {
+  final class FaultStartEvent extends Event {
     private final PlannedFault fault;
 
     /** Whether the test has planned it itself and relies on it. */
@@ -329,7 +331,7 @@ public final class FaultInjector {
     /** The restarts of the nodes that a blackout has struck so far. */
     private final List<Runnable> restarts = new ArrayList<>();
 
-    Strike(PlannedFault fault, boolean demanded) {
+    FaultStartEvent(PlannedFault fault, boolean demanded) {
       this.fault = fault;
       this.demanded = demanded;
     }
@@ -434,10 +436,10 @@ public final class FaultInjector {
       }
       record(fault);
       if (!fault.lasting().isZero()) {
-        Relief relief = new Relief(this, effect.end());
-        lasting.add(relief);
+        FaultEndEvent endEvent = new FaultEndEvent(this, effect.end());
+        lasting.add(endEvent);
         long begin = fault.kind() == FaultKind.BLACKOUT ? struckAt : simulation.now();
-        simulation.schedule(begin + fault.lasting().toNanos(), relief);
+        simulation.schedule(begin + fault.lasting().toNanos(), endEvent);
       }
     }
 
@@ -447,11 +449,11 @@ public final class FaultInjector {
   }
 
   /** The end of a fault that lasts. */
-  private final class Relief extends Event {
-    private final Strike strike;
+  private final class FaultEndEvent extends Event {
+    private final FaultStartEvent strike;
     private final Runnable end;
 
-    Relief(Strike strike, Runnable end) {
+    FaultEndEvent(FaultStartEvent strike, Runnable end) {
       this.strike = strike;
       this.end = end;
     }

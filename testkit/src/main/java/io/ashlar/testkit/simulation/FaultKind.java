@@ -2,19 +2,19 @@ package io.ashlar.testkit.simulation;
 
 /** The kinds of faults. */
 public enum FaultKind {
-  /** A message vanishes. */
+  /** A message is dropped. */
   LOSS(Target.MESSAGE),
   /** A message arrives twice. */
   DUPLICATION(Target.MESSAGE),
   /** A message is held back, so that later ones overtake it. */
   REORDERING(Target.MESSAGE),
-  /** Some nodes and the others cannot reach each other. */
+  /** The nodes are split into two groups that cannot reach each other. */
   PARTITION(Target.LINK),
   /** One node cannot reach another one, which can still reach it. */
   ONE_WAY_PARTITION(Target.LINK),
   /** One direction between two nodes is {@code amount} times as slow. */
   SLOW_LINK(Target.LINK),
-  /** One direction between two nodes holds all it carries. */
+  /** One direction between two nodes buffers all traffic until the fault ends. */
   LINK_PAUSE(Target.LINK),
   /** All connections between two nodes are reset. */
   CONNECTION_RESET(Target.LINK),
@@ -22,11 +22,14 @@ public enum FaultKind {
   HALF_OPEN(Target.LINK),
   /** A node's process is killed, and started again. */
   PROCESS_KILL(Target.NODE),
-  /** A node loses power, and gets it back. */
+  /** A node loses power and later restarts. */
   POWER_LOSS(Target.NODE),
-  /** A node's process is paused, its clock is not. */
+  /** A node's process is paused while its clock keeps running. */
   NODE_PAUSE(Target.NODE),
-  /** A node's clock gains {@code amount} parts per million; of several at a time, the newest. */
+  /**
+   * A node's clock gains {@code amount} parts per million. If drift faults overlap, the newest one
+   * applies.
+   */
   CLOCK_DRIFT(Target.NODE),
   /** A node's wall clock jumps by {@code amount} nanoseconds. */
   CLOCK_JUMP(Target.NODE),
@@ -42,15 +45,15 @@ public enum FaultKind {
    */
   KILL_AT_OPERATION(Target.NODE),
   /**
-   * A node loses power at its {@code amount}-th disk operation from the given time on, and gets it
-   * back.
+   * A node loses power at its {@code amount}-th disk operation from the given time on, and later
+   * restarts.
    */
   POWER_LOSS_AT_OPERATION(Target.NODE),
   /**
-   * All nodes lose power at the same instant, and get it back: during the {@code amount}-th disk
-   * operation of the first node from the given time on, or at that time if the amount is 0. {@link
-   * FaultBudget#maxNodesDown} does not limit it: choose this kind for a system that keeps its
-   * promises after a full outage.
+   * All nodes lose power at the same instant and later restart. The outage begins during the {@code
+   * amount}-th disk operation of the first node from the given time on, or at that time if the
+   * amount is 0. {@link FaultBudget#maxNodesDown} does not limit it: choose this kind for a system
+   * that keeps its promises after a full outage.
    */
   BLACKOUT(Target.NODE);
 
@@ -67,8 +70,8 @@ public enum FaultKind {
   }
 
   /**
-   * Returns whether this kind affects single messages, by a share; the others are planned for an
-   * instant.
+   * Returns whether this kind of fault affects each message with some probability. All other kinds
+   * are scheduled for a specific time.
    *
    * @return true for loss, duplication and reordering
    */

@@ -3,8 +3,8 @@ package io.ashlar.testkit.simulation;
 /**
  * A count of the events at the present instant; it restarts with the next instant.
  *
- * <p>Instant and count together name an event the same way in every run in which it happens at all,
- * where a count from the beginning would change with everything before.
+ * <p>The instant and the count together identify an event across runs. A global counter would not,
+ * because it changes whenever an earlier event is added or removed.
  */
 final class InstantCounter {
   private long instant = -1;

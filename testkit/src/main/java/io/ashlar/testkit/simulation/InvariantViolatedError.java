@@ -2,7 +2,7 @@ package io.ashlar.testkit.simulation;
 
 import java.time.Duration;
 
-/** The failure of a condition that {@link Simulation#always} checks after each event. */
+/** Thrown when an invariant that was registered with {@link Simulation#always} does not hold. */
 public final class InvariantViolatedError extends AssertionError {
   private static final long serialVersionUID = 1L;
 

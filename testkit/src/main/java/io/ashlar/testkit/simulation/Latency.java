@@ -5,11 +5,12 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * A distribution of delays, such as that of messages.
+ * A distribution of delays, such as network latency.
  *
- * <p>The laws here are immutable, allocate nothing and decide with exact or {@link StrictMath}
- * arithmetic only, so that a schedule is the same on every JVM; their text says what they are. A
- * law of your own must do the same - a lambda's text is an address, which differs between runs.
+ * <p>The built-in distributions are immutable, do not allocate, and use only exact or {@link
+ * StrictMath} arithmetic, so that a schedule is the same on every JVM. A custom distribution must
+ * be deterministic too, and should override {@code toString}. Avoid lambdas, whose string
+ * representation differs between runs.
  */
 @FunctionalInterface
 public interface Latency {
@@ -22,7 +23,7 @@ public interface Latency {
   long nanos(RandomGenerator random);
 
   /**
-   * {@return a distribution with always the same delay}
+   * {@return a distribution that always yields the same delay}
    *
    * @param delay at least zero
    */
@@ -31,7 +32,7 @@ public interface Latency {
   }
 
   /**
-   * {@return a distribution with each delay of a range equally often}
+   * {@return a distribution in which all delays in a range are equally likely}
    *
    * @param shortest the lower end, at least zero
    * @param longest the upper end, inclusive
@@ -46,11 +47,11 @@ public interface Latency {
   }
 
   /**
-   * {@return a shortest delay plus an exponentially distributed one: a queue on the way} Delays
-   * beyond twenty means are cut.
+   * {@return a distribution that adds an exponentially distributed queuing delay to a fixed
+   * minimum} The queuing delay is capped at twenty times its mean.
    *
-   * @param shortest what the wire takes, at least zero
-   * @param mean the mean of what comes on top, at least zero
+   * @param shortest the minimum delay, at least zero
+   * @param mean the mean of the additional delay, at least zero
    */
   static Latency exponential(Duration shortest, Duration mean) {
     return new ExponentialLatency(

@@ -5,14 +5,14 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction between two nodes: its conditions, its disturbances, and the luck of each message.
+ * A one-way link between two nodes, with its conditions and ongoing faults.
  *
- * <p><b>Keyed luck.</b> What happens to a message is sampled from a stream started at (seed, names
- * of the nodes, instant of sending, how many were sent over the link at that instant), not from one
- * stream shared by all; a connection has a stream of its own, started likewise. Leave one fault
- * out, and every message that does not depend on it is sent at the same instant and keeps its luck.
- * That is what lets a failing schedule shrink: with a shared stream, or with messages counted from
- * the beginning, one message more would change the luck of all later ones.
+ * <p>The latency and faults of each message are sampled from a separate random stream. Its seed
+ * combines the simulation's seed, the node names, the send time and the message's index within that
+ * instant. Each connection has a stream that is seeded in the same way. If a fault is removed,
+ * every message that does not depend on it is sent at the same time and gets the same random
+ * values. This is what allows a failing schedule to shrink. With one shared stream, a single extra
+ * message would change the outcome for all later messages.
  */
 final class Link {
   private final SimulatedNode from;
@@ -61,8 +61,8 @@ final class Link {
     return sent.count();
   }
 
-  /** Starts the generator at the luck of the last message. */
-  void luck(SeededRandom random) {
+  /** Reseeds the generator for the last message. */
+  void reseed(SeededRandom random) {
     random.reset(seed + sent.instant() * 0x9e3779b97f4a7c15L + sent.count() * 0xd1342543de82ef95L);
   }
 

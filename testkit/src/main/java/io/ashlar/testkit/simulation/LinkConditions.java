@@ -3,17 +3,17 @@ package io.ashlar.testkit.simulation;
 import java.time.Duration;
 
 /**
- * How a link treats what is sent over it: immutable, and the same for every message until changed.
+ * The latency, bandwidth and fault rates of a link. Immutable.
  *
- * <p>Loss, duplication and reordering are about messages. A connection hides them, as TCP does: a
+ * <p>Loss, duplication and reordering apply to messages. A connection hides them, as TCP does: a
  * loss shows as a delay, and only {@link #splitting} and the delays remain.
  *
- * @param latency how long a message is in flight; messages overtake each other as sampled
- * @param loss the share of messages that vanish, 0 to 1
+ * @param latency how long a message is in flight; varying latencies can reorder messages
+ * @param loss the fraction of messages that are dropped, 0 to 1
  * @param duplication the share of messages that arrive twice, 0 to 1
  * @param reordering the share of messages that are held back, 0 to 1
  * @param holdBack how long a message is held back at most
- * @param bytesPerSecond the width of the link, 0 for unlimited; messages queue for it
+ * @param bytesPerSecond the bandwidth of the link, 0 for unlimited; messages queue for it
  * @param splitting the share of arrivals on a connection that are handed over in pieces or together
  *     with later ones, 0 to 1
  */
@@ -58,15 +58,16 @@ public record LinkConditions(
   }
 
   /**
-   * {@return a local network on a good day: 0.2 to 1 ms, nothing lost, doubled or held back (up to
-   * 100 ms once requested), unlimited width, every second arrival on a connection split or joined}
+   * {@return the conditions of a healthy local network} The latency is 0.2 to 1 ms and the
+   * bandwidth is unlimited. No messages are lost, duplicated or held back, and {@link #holdBack()}
+   * is 100 ms. Half of the deliveries on a connection are split or coalesced.
    */
   public static LinkConditions ofDefaults() {
     return PERFECT;
   }
 
   /**
-   * {@return these conditions with another latency}
+   * {@return a copy of these conditions with the given latency}
    *
    * @param newLatency how long a message is in flight
    */
@@ -76,9 +77,9 @@ public record LinkConditions(
   }
 
   /**
-   * {@return these conditions with another loss}
+   * {@return a copy of these conditions with the given loss rate}
    *
-   * @param share the share of messages that vanish, 0 to 1
+   * @param share the fraction of messages that are dropped, 0 to 1
    */
   public LinkConditions withLoss(double share) {
     return new LinkConditions(
@@ -86,7 +87,7 @@ public record LinkConditions(
   }
 
   /**
-   * {@return these conditions with another duplication}
+   * {@return a copy of these conditions with the given duplication rate}
    *
    * @param share the share of messages that arrive twice, 0 to 1
    */
@@ -96,7 +97,7 @@ public record LinkConditions(
   }
 
   /**
-   * {@return these conditions with another reordering}
+   * {@return a copy of these conditions with the given reordering rate}
    *
    * @param share the share of messages that are held back, 0 to 1
    * @param longest how long they are held back at most
@@ -107,7 +108,7 @@ public record LinkConditions(
   }
 
   /**
-   * {@return these conditions with another width}
+   * {@return a copy of these conditions with the given bandwidth}
    *
    * @param width bytes per second, 0 for unlimited
    */
@@ -116,7 +117,7 @@ public record LinkConditions(
   }
 
   /**
-   * {@return these conditions with another splitting}
+   * {@return a copy of these conditions with the given splitting rate}
    *
    * @param share the share of arrivals on a connection that are split or joined, 0 to 1
    */

@@ -3,8 +3,8 @@ package io.ashlar.testkit.simulation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message in flight. Pooled: a million messages make as many objects as are in flight at the same
- * time.
+ * A message in flight. Instances are pooled, so their number depends only on how many messages are
+ * in flight at once.
  */
 final class MessageEvent extends Event {
   private static final byte[] NONE = {};

@@ -4,7 +4,7 @@ package io.ashlar.testkit.simulation;
 @FunctionalInterface
 public interface MessageHandler {
   /**
-   * Takes a message. An exception thrown here fails the simulation's run.
+   * Handles a message. An exception thrown here fails the simulation's run.
    *
    * @param from the sending node's name
    * @param message the bytes, which belong to the receiver from now on

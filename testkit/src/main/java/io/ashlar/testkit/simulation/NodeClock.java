@@ -11,16 +11,15 @@ import java.util.function.LongSupplier;
  *
  * <ul>
  *   <li>The <b>rate</b> may be off by parts per million (quartz: up to 200; a broken virtual
- *       machine: anything). Timers of the node follow its rate; those that fall on one nanosecond
- *       of virtual time, as on a fast clock two of its own nanoseconds may, happen in the order
- *       they were set.
- *   <li>The wall clock may <b>jump</b> either way (a step of NTP, an operator). The monotonic clock
- *       does not.
+ *       machine: anything). Timers of the node follow its rate. If several timers fall on the same
+ *       nanosecond of virtual time, they fire in the order they were set.
+ *   <li>The wall clock may <b>jump</b> either way (for example, when NTP or an operator sets it).
+ *       The monotonic clock does not.
  *   <li>Both may be <b>suspended</b> (a virtual machine frozen or moved). When they resume, or when
  *       the node restarts, they continue from where they stopped.
  * </ul>
  *
- * <p>The monotonic clock starts at an arbitrary, often negative number, another one in each
+ * <p>The monotonic clock starts at an arbitrary, often negative number that differs in each
  * incarnation of the node, as {@code System.nanoTime()} may. That exposes code that compares two
  * nodes' tickers or persists a reading. All arithmetic is on integers, hence the same on every JVM.
  *
@@ -54,7 +53,7 @@ public final class NodeClock implements InstantSource {
   }
 
   /**
-   * Returns the monotonic clock as components take it.
+   * Returns the monotonic clock as a ticker that you can pass to the code under test.
    *
    * @return a supplier of nanoseconds from an arbitrary origin
    */
@@ -83,7 +82,7 @@ public final class NodeClock implements InstantSource {
    * Sets how much faster or slower than true time the clock runs from now on.
    *
    * @param partsPerMillion what the clock gains, from -900,000 (a tenth of the right rate) to
-   *     9,000,000 (ten times the right rate); 0 is right
+   *     9,000,000 (ten times the right rate); 0 means no drift
    */
   public void setDrift(long partsPerMillion) {
     if (partsPerMillion < -900_000 || partsPerMillion > 9_000_000) {

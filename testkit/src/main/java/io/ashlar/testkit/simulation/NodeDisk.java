@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The maker of the nodes' file systems, and what becomes of them in a crash.
+ * Creates the file system of each node, and determines what survives a crash.
  *
  * <p>With {@code node -> CrashFileSystem.create()} every crash is a test of recovery: the next
  * incarnation finds what a {@link CrashFileSystem} says is left. Its listeners and injected faults
  * belong to one incarnation, as do its locks; a {@link NodeProgram} that wants them sets them at
  * each start.
  *
- * <p>Another kind of file system must say itself what a loss of power leaves of it: one that knows
- * of none would pass every test.
+ * <p>For any other file system, override {@link #afterCrash} to model power loss. A file system
+ * that never loses data would let every durability test pass.
  */
 @FunctionalInterface
 public interface NodeDisk {
   /**
-   * Makes the empty file system of a new node, or of one that lost its disk.
+   * Creates the empty file system of a new node, or of one that lost its disk.
    *
    * @param node the node's name
    * @return an empty file system
@@ -28,17 +28,17 @@ public interface NodeDisk {
   FileSystem create(String node);
 
   /**
-   * {@return what the node finds after a crash that leaves its disk in place}
+   * {@return the file system that the node finds after a crash that leaves its disk in place}
    *
-   * <p>By default, of a {@link CrashFileSystem} this is an image: after a {@code PROCESS_KILL} by
-   * the {@link CrashPolicy} of that name, after a {@code POWER_LOSS} by one of the others, sampled
-   * with even chance. Any other file system keeps all when a process is killed.
+   * <p>For a {@link CrashFileSystem}, the default implementation returns a crash image. It uses
+   * {@link CrashPolicy#PROCESS_KILL} for a killed process, and one of the other policies, chosen
+   * uniformly, for a power loss. Any other file system keeps all its data when a process is killed.
    *
    * @param before the file system as the dead process left it
    * @param kind {@link CrashKind#PROCESS_KILL} or {@link CrashKind#POWER_LOSS}
    * @param random the source of randomness
-   * @throws UnsupportedOperationException by default for a loss of power of a file system that is
-   *     no {@link CrashFileSystem}
+   * @throws UnsupportedOperationException by default for a power loss, if the file system is not a
+   *     {@link CrashFileSystem}
    */
   default FileSystem afterCrash(FileSystem before, CrashKind kind, RandomGenerator random) {
     if (before instanceof CrashFileSystem disk) {
@@ -67,11 +67,11 @@ public interface NodeDisk {
   }
 
   /**
-   * Corrupts what lies on the disk.
+   * Corrupts data on the disk.
    *
    * <p>By default, a {@link CrashFileSystem} {@linkplain CrashFileSystem#decay decays} by one bit,
    * and no other file system is corrupted: a planned corruption is rejected then, as {@link
-   * FaultInjector#rejections} and the trace tell.
+   * FaultInjector#rejections} and the trace report.
    *
    * @param fileSystem the file system of a node, which may be running
    * @param random the source of randomness

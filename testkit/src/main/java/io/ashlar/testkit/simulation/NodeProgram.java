@@ -3,15 +3,15 @@ package io.ashlar.testkit.simulation;
 /**
  * The program of a node: started when the node is added to the simulation and after every restart.
  *
- * <p>State that a crash must erase belongs into objects made by {@link #start}; what survives
- * belongs on the node's file system.
+ * <p>Keep volatile state in objects that {@link #start} creates, so that a crash discards it. Keep
+ * durable state on the node's file system.
  */
 @FunctionalInterface
 public interface NodeProgram {
   /**
    * Starts a new incarnation of the node: recovers its state, registers its handlers and timers.
    *
-   * @param node the node, up, without handlers and timers
+   * @param node the running node, which has no handlers or timers yet
    * @throws Exception if it cannot start; fails the simulation's run
    */
   void start(SimulatedNode node) throws Exception;

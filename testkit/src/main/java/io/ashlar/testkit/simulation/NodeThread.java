@@ -31,7 +31,7 @@ final class NodeThread {
 
   private final Simulation simulation;
   private final SimulatedNode node;
-  private final @Nullable InstantLuck durations;
+  private final @Nullable TimeKeyedRandom durations;
   private final ArrayDeque<Event> waiting = new ArrayDeque<>();
   private final Wake wake = new Wake();
   private boolean wakeScheduled;
@@ -44,7 +44,7 @@ final class NodeThread {
    *
    * @param durations samples the durations of a background thread's tasks; null for the main thread
    */
-  NodeThread(Simulation simulation, SimulatedNode node, @Nullable InstantLuck durations) {
+  NodeThread(Simulation simulation, SimulatedNode node, @Nullable TimeKeyedRandom durations) {
     this.simulation = simulation;
     this.node = node;
     this.durations = durations;
@@ -92,10 +92,10 @@ final class NodeThread {
     }
   }
 
-  private long duration(InstantLuck luck) {
-    long nanos = WAKE_UP.nanos(luck.at(simulation.now()));
+  private long duration(TimeKeyedRandom random) {
+    long nanos = WAKE_UP.nanos(random.at(simulation.now()));
     if (node.hasObservedDisk()) {
-      nanos += simulation.diskTime().nanos(luck.at(simulation.now()));
+      nanos += simulation.diskTime().nanos(random.at(simulation.now()));
     }
     return Durations.clamp(nanos);
   }

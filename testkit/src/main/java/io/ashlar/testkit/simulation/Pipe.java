@@ -5,12 +5,13 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of a connection: segments in order, the first of which arrives next.
+ * One direction of a connection, modeled as a FIFO queue of segments.
  *
  * <p>The order is kept by construction: there is one event for the whole queue, due when its head
- * arrives. A head that meets a partition or a machine without power is sent again after a time-out
- * that doubles, and those behind it wait; after {@link #MAX_RETRIES} the sender gives up, as TCP
- * does. A head that does not fit into the receiver's window stays until there is capacity.
+ * arrives. If a partition or a powered-off machine blocks the first segment, it is retransmitted
+ * with exponential backoff, and those behind it wait; after {@link #MAX_RETRIES} the sender gives
+ * up, as TCP does. A head that does not fit into the receiver's window stays until there is
+ * capacity.
  */
 final class Pipe extends Event {
   private static final long FIRST_RETRY_NANOS = 200_000_000;
@@ -20,7 +21,7 @@ final class Pipe extends Event {
   private static final byte[] NONE = {};
 
   /** How long a client waits for a response: as long as a request and its retries take. */
-  static final long CONNECT_PATIENCE_NANOS = FIRST_RETRY_NANOS * ((2L << MAX_CONNECT_RETRIES) - 1);
+  static final long CONNECT_TIMEOUT_NANOS = FIRST_RETRY_NANOS * ((2L << MAX_CONNECT_RETRIES) - 1);
 
   enum Kind {
     CONNECT,

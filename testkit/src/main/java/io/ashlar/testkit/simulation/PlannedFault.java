@@ -4,17 +4,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A fault that strikes at an instant and may last.
+ * A fault that is scheduled for a specific virtual time.
  *
- * @param kind any but loss, duplication and reordering
- * @param at when, in virtual time
- * @param lasting how long until its end (healing, restart, resuming), zero for none; not used by
- *     resets, jumps and corruption
+ * @param kind any kind except loss, duplication and reordering
+ * @param at the virtual time at which the fault begins
+ * @param lasting the time until the link heals or the node restarts or resumes, or zero for a
+ *     permanent fault. Resets, clock jumps and corruption ignore it
  * @param nodes the names of the nodes it strikes, or of roles ({@link FaultInjector#aim}): one side
- *     of a partition; the two ends of a link or connection; all nodes of a blackout; else one node
+ *     of a partition; the two ends of a link or connection; all nodes of a blackout; otherwise a
+ *     single node
  * @param amount parts per million of a drift, nanoseconds of a jump, factor of a slow link, the
  *     number of the disk operation from {@code at} on for a blackout or a crash at an operation;
- *     else 0
+ *     otherwise 0
  */
 public record PlannedFault(
     FaultKind kind, Duration at, Duration lasting, List<String> nodes, long amount)

@@ -9,10 +9,10 @@ import java.util.Map;
 /**
  * The ledger of acknowledged records and of the nodes that hold a durable, intact copy of each.
  *
- * <p>The test keeps it: when the system acknowledges a record, when a copy is made or repaired,
- * when a record is no longer promised. The injector reads it before it destroys a copy, and strikes
- * out what it has destroyed. Looking a node up takes time linear in the records, which only disk
- * faults do.
+ * <p>The test must update the ledger whenever the system acknowledges, replicates, repairs or
+ * deletes a record. The injector consults the ledger before it destroys a replica, and then removes
+ * that replica from it. This lookup takes time linear in the number of records, but only disk
+ * faults need it.
  */
 public final class RecordLedger {
   private final Simulation simulation;
@@ -23,9 +23,9 @@ public final class RecordLedger {
   }
 
   /**
-   * Enters an acknowledged record.
+   * Registers an acknowledged record.
    *
-   * @param record any name for it; entering it again adds copies
+   * @param record a name that identifies the record. Registering the same name again adds replicas
    * @param holders the names of the nodes that hold it durably
    */
   public void acknowledged(String record, Collection<String> holders) {
@@ -36,7 +36,7 @@ public final class RecordLedger {
   }
 
   /**
-   * Enters one more copy of a record that is in the book; does nothing if it is not.
+   * Registers another replica of a record. Does nothing if the record is not in the ledger.
    *
    * @param record its name
    * @param holder the name of the node that holds it durably now

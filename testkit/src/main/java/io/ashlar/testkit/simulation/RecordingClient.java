@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client of simulated servers that records every operation and its outcome.
  *
- * <p>It sends one request at a time. A server that rejects without any effect, because it is not
- * the leader, is followed by the next one in turn, with the same operation. If no response arrives
- * in time, the outcome is recorded as unknown: the operation may still take effect. The client then
- * continues with another server and as a new process of the history, because a process has only one
- * operation at a time.
+ * <p>It sends one request at a time. If a server rejects the request without executing it, for
+ * example because it is not the leader, the client retries on the next server. If no response
+ * arrives in time, the outcome is recorded as unknown: the operation may still take effect. The
+ * client then continues with another server and as a new process of the history, because a process
+ * has only one operation at a time.
  *
  * <p>It counts requests and responses as situations ({@link Simulation#reached()}). A sweep in
  * which no client ever got a response fails, because it has shown nothing.
  *
- * <p>A program for {@link Simulation#addNode}; one object serves one node. If the network
- * duplicates a request, it arrives twice: the servers must recognise it, as those of a real
- * protocol do.
+ * <p>Pass a separate instance to {@link Simulation#addNode} for each client node. If the network
+ * duplicates a request, it arrives twice: the servers must deduplicate it, as they would in
+ * production.
  *
  * @param <I> an input of the object, as in the model that checks the history
  * @param <O> an output of the object
@@ -123,7 +123,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
   }
 
   /**
-   * {@return this client with another time-out}
+   * {@return a copy of this client with the given operation timeout}
    *
    * @param limit how long it waits for a response, over all servers that it tries
    */
@@ -132,7 +132,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
   }
 
   /**
-   * {@return this client with another pause between two operations}
+   * {@return a copy of this client with the given pause between operations}
    *
    * @param newPause how long it pauses
    */
@@ -155,7 +155,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
     private int number;
     private @Nullable I input;
     private HistoryRecorder.@Nullable Call<I, O> call;
-    private @Nullable ScheduledFuture<?> patience;
+    private @Nullable ScheduledFuture<?> pendingTimeout;
 
     Incarnation(SimulatedNode node) {
       this.node = node;
@@ -176,7 +176,8 @@ public final class RecordingClient<I, O> implements NodeProgram {
       input = next;
       call = recorder.invoke(process, next);
       node.simulation().reached(ASKED);
-      patience = node.executor().schedule(this::giveUp, timeout.toNanos(), TimeUnit.NANOSECONDS);
+      pendingTimeout =
+          node.executor().schedule(this::giveUp, timeout.toNanos(), TimeUnit.NANOSECONDS);
       send(number);
     }
 
@@ -219,8 +220,8 @@ public final class RecordingClient<I, O> implements NodeProgram {
 
     private void conclude() {
       call = null;
-      if (patience != null) {
-        patience.cancel(false);
+      if (pendingTimeout != null) {
+        pendingTimeout.cancel(false);
       }
       pause();
     }

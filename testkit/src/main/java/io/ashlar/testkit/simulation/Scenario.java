@@ -1,11 +1,12 @@
 package io.ashlar.testkit.simulation;
 
 /**
- * A test of a simulated system: builds the nodes, starts faults, runs, checks.
+ * A test of a simulated system. It adds nodes, injects faults, runs the simulation and checks the
+ * results.
  *
- * <p>Must be a function of the simulation alone. It is called again for every seed, and many times
- * while a failing schedule is reduced, so all state is its own: nothing static, nothing captured
- * that it changes.
+ * <p>A scenario must depend only on the simulation that it receives. It is called once for each
+ * seed, and many more times while a failing schedule is reduced, so it must not use mutable static
+ * or captured state.
  */
 @FunctionalInterface
 public interface Scenario {
@@ -13,7 +14,7 @@ public interface Scenario {
    * Runs the test.
    *
    * @param simulation new and empty
-   * @throws Exception if the system is wrong; assertion errors do as well
+   * @throws Exception if the test fails; it may also throw an {@link AssertionError}
    */
   void run(Simulation simulation) throws Exception;
 }

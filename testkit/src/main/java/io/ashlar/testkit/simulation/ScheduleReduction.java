@@ -10,22 +10,22 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The reduction of a failing schedule from coarse to fine: kinds of faults, then stretches of time,
- * then single faults.
+ * Shrinks a failing schedule from coarse to fine: kinds of faults, then stretches of time, then
+ * single faults.
  *
  * <p>A fault that is left out changes the run after it: other messages are sent, at other times,
- * and message faults that were sampled for the old ones strike nothing. So a schedule does not
- * shrink evenly, one fault at a time; a few bold cuts, tried early, leave a schedule that does:
+ * and message faults that were sampled for the old ones no longer apply. Removing one fault at a
+ * time therefore works poorly, and the reduction starts with larger steps:
  *
  * <ol>
- *   <li>Only some <b>kinds</b> of faults, the subsets with the fewest faults first. Most bugs need
- *       one kind or two.
- *   <li>Only the last <b>stretch of time</b> before the failure, the shortest first.
- *   <li>Delta debugging over the rest ({@link DeltaDebugging}), until no single fault can be left
- *       out.
+ *   <li>Keep only some <b>kinds</b> of faults, the subsets with the fewest faults first. Most bugs
+ *       need one kind or two.
+ *   <li>Keep only the faults in a <b>time window</b> before the failure, the shortest first.
+ *   <li>Apply delta debugging to the rest ({@link DeltaDebugging}), until no single fault can be
+ *       left out.
  * </ol>
  *
- * <p>It ends early when its runs or its real time are used up. Used once.
+ * <p>The reduction stops early at its run limit or time limit. Each instance is used once.
  */
 final class ScheduleReduction {
   /** All subsets of up to six kinds. */

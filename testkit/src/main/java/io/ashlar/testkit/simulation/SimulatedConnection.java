@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * One side of a connection between two nodes: an ordered stream of bytes each way.
  *
  * <p>Like a TCP socket it keeps the order of bytes and loses none while it is open, but it does not
- * keep the boundaries between writes, and its end says little about how much the other side has
- * read. Written bytes are copied. If the process ends after {@link #close}, its machine still sends
- * them; after a power loss, only those that are in flight arrive.
+ * keep the boundaries between writes, and when it ends, the writer cannot tell how much the other
+ * side has read. Written bytes are copied. If the process ends after {@link #close}, its machine
+ * still sends them; after a power loss, only those that are in flight arrive.
  *
  * <p><b>Back-pressure.</b> A slow reader pauses ({@link #pauseReading}). Its machine then keeps up
  * to {@value #WINDOW} bytes, and further ones stay with the writer. {@link #send} never blocks, so
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * ConnectionHandler#onWritable} tells it when to continue.
  *
  * <p>Opening times out after 3 seconds without a response. A writer times out when its bytes cannot
- * reach the other side for some 20 seconds. Acknowledgements are not modelled: if only the way back
- * is cut, bytes arrive and their writer sees no time-out.
+ * reach the other side for some 20 seconds. Acknowledgements are not modeled: if only the return
+ * path is cut, bytes arrive and their writer sees no timeout.
  */
 public final class SimulatedConnection {
   /** How many unread bytes a machine keeps before it stops the other side. */
@@ -43,14 +43,13 @@ public final class SimulatedConnection {
   private final Reader reader = new Reader();
   private @Nullable SimulatedConnection peer;
   private @Nullable ConnectionHandler handler;
-  private boolean established;
   private boolean ended;
   private byte[] arrived = new byte[64];
   private int available;
   private boolean readerScheduled;
   private boolean readingPaused;
   private boolean writable = true;
-  private @Nullable Event patience;
+  private @Nullable Event pendingTimeout;
 
   private SimulatedConnection(
       Simulation simulation, SimulatedNode node, SimulatedNode peerNode, SeededRandom random) {
@@ -123,9 +122,9 @@ public final class SimulatedConnection {
   }
 
   /**
-   * Returns whether a considerate writer would continue. False once more than 64 KiB are
-   * {@linkplain #unsent unsent}, until no more than 32 KiB are; then the handler's {@link
-   * ConnectionHandler#onWritable} is called.
+   * Returns whether the caller should keep writing. The result becomes false when more than 64 KiB
+   * are {@linkplain #unsent unsent}, and true again when at most 32 KiB are left. At that point,
+   * the handler's {@link ConnectionHandler#onWritable} is called.
    *
    * @return whether there is capacity, or false if the connection has ended
    */
@@ -135,7 +134,7 @@ public final class SimulatedConnection {
 
   /**
    * Stops reading: the handler gets no bytes until {@link #resumeReading}, and does not learn that
-   * the other side has closed. A reset and a time-out are still reported.
+   * the other side has closed. A reset and a timeout are still reported.
    */
   public void pauseReading() {
     simulation.requireOwner();
@@ -185,9 +184,9 @@ public final class SimulatedConnection {
     handler = newHandler;
     simulation.trace().link(TraceKind.CONNECT, out.link(), port, 0);
     out.connect(port);
-    Event end = new Patience();
-    patience = end;
-    simulation.schedule(simulation.now() + Pipe.CONNECT_PATIENCE_NANOS, end);
+    Event end = new ConnectTimeout();
+    pendingTimeout = end;
+    simulation.schedule(simulation.now() + Pipe.CONNECT_TIMEOUT_NANOS, end);
   }
 
   /** Creates the accepting side for a connection request that has arrived. */
@@ -210,14 +209,9 @@ public final class SimulatedConnection {
   }
 
   void established() {
-    established = true;
-    endPatience();
+    cancelConnectTimeout();
     simulation.trace().link(TraceKind.OPEN, out.link(), 0, 0);
     handler().onOpen(this);
-  }
-
-  boolean isEstablished() {
-    return established;
   }
 
   @Nullable SimulatedConnection peer() {
@@ -292,7 +286,7 @@ public final class SimulatedConnection {
   private void finish() {
     ended = true;
     available = 0;
-    endPatience();
+    cancelConnectTimeout();
     drained();
     roomForPeer();
   }
@@ -319,10 +313,10 @@ public final class SimulatedConnection {
     }
   }
 
-  private void endPatience() {
-    if (patience != null) {
-      simulation.cancel(patience);
-      patience = null;
+  private void cancelConnectTimeout() {
+    if (pendingTimeout != null) {
+      simulation.cancel(pendingTimeout);
+      pendingTimeout = null;
     }
   }
 
@@ -351,21 +345,21 @@ public final class SimulatedConnection {
     return Objects.requireNonNull(handler);
   }
 
-  /** The end of the wait for a response to the request to connect. */
-  private final class Patience extends Event {
-    Patience() {
+  /** The timeout of a connection attempt. */
+  private final class ConnectTimeout extends Event {
+    ConnectTimeout() {
       this.node = SimulatedConnection.this.node;
     }
 
     @Override
     public void run() {
-      patience = null;
+      pendingTimeout = null;
       out.silence();
       end(ConnectionHandler.End.TIMED_OUT);
     }
   }
 
-  /** The news that there is capacity again has come back to the writer. */
+  /** Notifies the writer that the connection is writable again. */
   private final class Writable extends Event {
     Writable() {
       this.node = SimulatedConnection.this.node;

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduler as production code sees it: an executor whose delays are virtual.
+ * An executor for the code under test that schedules tasks in virtual time.
  *
  * <p>Tasks given to {@code execute} run at the present instant, after the running task has ended,
  * in the order given. Methods that would block ({@code invokeAll}, {@code invokeAny}) are rejected;

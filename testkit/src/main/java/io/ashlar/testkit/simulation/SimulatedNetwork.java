@@ -13,26 +13,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * The network between the nodes of a simulation.
  *
- * <p>It has two modes, side by side. <b>Messages</b> ({@link SimulatedNode#send}) arrive whole,
- * late, out of order, twice or never: the model of datagrams, and of a protocol core that promises
- * to tolerate all of that. <b>Connections</b> ({@link SimulatedNode#connect}) carry bytes in order,
- * without loss or repetition, cut anywhere into pieces; they can end by a reset, or be half-open:
- * one side believes in a connection that the other has forgotten. Loss, duplication and reordering
- * exist there only between connections. Acknowledgements of segments are not modelled ({@link
+ * <p>It offers two kinds of transport. <b>Messages</b> ({@link SimulatedNode#send}) are like
+ * datagrams: they are never split, but can be delayed, reordered, duplicated or lost.
+ * <b>Connections</b> ({@link SimulatedNode#connect}) carry bytes in order, without loss or
+ * duplication, but do not preserve write boundaries. They can be reset, or be half-open: one side
+ * still holds a connection that the other has forgotten. These guarantees do not hold across
+ * different connections. Acknowledgements of segments are not modeled ({@link
  * SimulatedConnection}).
  *
  * <p>A node reaches itself over a link like any other, with delays and losses, but a partition
  * never separates it from itself.
  *
  * <p>A partition affects everything that is sent or in flight: messages are lost, segments of
- * connections are sent again until they pass or their sender gives up.
+ * connections are retransmitted until they arrive or their sender gives up.
  *
  * <p>Where this class takes a collection of nodes, their order does not matter: it works in the
  * order in which the nodes were added.
  */
 public final class SimulatedNetwork {
   private final Simulation simulation;
-  private final SeededRandom luck = SeededRandom.of(0);
+  private final SeededRandom messageRandom = SeededRandom.of(0);
   private final Set<SimulatedConnection> connections = new LinkedHashSet<>();
   private final List<Disturbance> disturbances = new ArrayList<>();
   private LinkConditions conditions = LinkConditions.ofDefaults();
@@ -47,7 +47,7 @@ public final class SimulatedNetwork {
   /**
    * Sets the conditions of all links that have none of their own.
    *
-   * @param newConditions for what is sent from now on
+   * @param newConditions the conditions for traffic sent from now on
    */
   public void conditions(LinkConditions newConditions) {
     simulation.requireOwner();
@@ -59,7 +59,7 @@ public final class SimulatedNetwork {
    *
    * @param from the sending node's name
    * @param to the receiving node's name
-   * @param newConditions for what is sent from now on
+   * @param newConditions the conditions for traffic sent from now on
    */
   public void conditions(String from, String to, LinkConditions newConditions) {
     simulation.requireOwner();
@@ -67,11 +67,12 @@ public final class SimulatedNetwork {
   }
 
   /**
-   * Cuts both directions between two groups. Nodes of neither group talk to both.
+   * Blocks traffic in both directions between two groups of nodes. Nodes in neither group can still
+   * reach both.
    *
    * @param oneSide names of nodes
    * @param otherSide names of nodes
-   * @return the partition, to be ended
+   * @return a handle with which to end the fault
    */
   public Disturbance partition(Collection<String> oneSide, Collection<String> otherSide) {
     List<Link> links = links(oneSide, otherSide);
@@ -80,23 +81,23 @@ public final class SimulatedNetwork {
   }
 
   /**
-   * Cuts one direction: what {@code from} sends never reaches {@code to}, while responses would.
+   * Blocks traffic from one group of nodes to another. The opposite direction is not affected.
    *
    * @param from names of nodes
    * @param to names of nodes
-   * @return the partition, to be ended
+   * @return a handle with which to end the fault
    */
   public Disturbance partitionOneWay(Collection<String> from, Collection<String> to) {
     return cut(links(from, to));
   }
 
   /**
-   * Makes one direction slower. Overlapping ones add up.
+   * Multiplies the latency in one direction. If slowdowns overlap, their additional delays add up.
    *
    * @param from the sending node's name
    * @param to the receiving node's name
    * @param factor by which the latency grows, 1 to 1,000,000
-   * @return the slowness, to be ended
+   * @return a handle with which to end the fault
    */
   public Disturbance slow(String from, String to, long factor) {
     if (factor < 1 || factor > 1_000_000) {
@@ -108,11 +109,11 @@ public final class SimulatedNetwork {
   }
 
   /**
-   * Holds what arrives over one direction; when the pause ends, all of it arrives at once.
+   * Buffers all traffic in one direction, and delivers it when the pause ends.
    *
    * @param from the sending node's name
    * @param to the receiving node's name
-   * @return the pause, to be ended
+   * @return a handle with which to end the fault
    */
   public Disturbance pause(String from, String to) {
     Link link = link(from, to);
@@ -153,7 +154,7 @@ public final class SimulatedNetwork {
    * nothing until it writes.
    *
    * @param knowing the name of the node that sees the reset
-   * @param unknowing the name of the node that goes on believing
+   * @param unknowing the name of the node that still considers the connection open
    * @return how many connections there were
    */
   public int halfOpenConnections(String knowing, String unknowing) {
@@ -173,7 +174,7 @@ public final class SimulatedNetwork {
   /**
    * Returns how many messages were handed to a handler.
    *
-   * @return the number of deliveries; a doubled message counts twice
+   * @return the number of deliveries; a duplicated message counts twice
    */
   public long delivered() {
     return delivered;
@@ -191,14 +192,14 @@ public final class SimulatedNetwork {
       return;
     }
     LinkConditions effective = effective(link);
-    link.luck(luck);
+    link.reseed(messageRandom);
     // Every message draws the same numbers in the same order, so a share changed or a fault left
     // out does not change the others.
-    boolean lost = luck.nextDouble() < effective.loss();
-    boolean doubled = luck.nextDouble() < effective.duplication();
-    boolean heldBack = luck.nextDouble() < effective.reordering();
-    long holdBack = heldBack ? luck.nextLong(effective.holdBack().toNanos() + 1) : 0;
-    long arrival = link.arrival(simulation.now(), message.length, effective, luck);
+    boolean lost = messageRandom.nextDouble() < effective.loss();
+    boolean doubled = messageRandom.nextDouble() < effective.duplication();
+    boolean heldBack = messageRandom.nextDouble() < effective.reordering();
+    long holdBack = heldBack ? messageRandom.nextLong(effective.holdBack().toNanos() + 1) : 0;
+    long arrival = link.arrival(simulation.now(), message.length, effective, messageRandom);
     if (lost && struck(FaultKind.LOSS, link)) {
       trace.link(TraceKind.LOST, link, number, 0);
       return;
@@ -210,7 +211,7 @@ public final class SimulatedNetwork {
     schedule(link, number, message.clone(), arrival);
     if (doubled && struck(FaultKind.DUPLICATION, link)) {
       trace.link(TraceKind.DUPLICATED, link, number, 0);
-      long again = link.arrival(simulation.now(), message.length, effective, luck);
+      long again = link.arrival(simulation.now(), message.length, effective, messageRandom);
       schedule(link, number, message.clone(), again);
     }
   }

@@ -51,7 +51,7 @@ public final class SimulatedNode {
   private final List<Event> held = new ArrayList<>();
   private final CrashPlan crashes;
   private final Map<String, SimulatedExecutor> executors = new LinkedHashMap<>();
-  private final InstantLuck diskLuck;
+  private final TimeKeyedRandom diskRandom;
   private NodeThread main;
   private SimulatedExecutor executor;
   private SeededRandom random;
@@ -88,7 +88,7 @@ public final class SimulatedNode {
     this.own = simulation.random("node").fork(name);
     this.random = own;
     this.crashes = new CrashPlan(this, simulation.faults());
-    this.diskLuck = new InstantLuck(own.fork("disk time").seed());
+    this.diskRandom = new TimeKeyedRandom(own.fork("disk time").seed());
     this.main = new NodeThread(simulation, this, null);
     this.executor = new SimulatedExecutor(simulation, this, main);
   }
@@ -114,7 +114,7 @@ public final class SimulatedNode {
   /**
    * Returns the executor of the node's current incarnation. Its tasks run one at a time, on the
    * thread that also handles messages. Its delays follow the node's clock. After a crash it drops
-   * all tasks; ask again after a restart.
+   * all tasks; call this method again after a restart.
    *
    * @return the executor of the main thread
    */
@@ -137,7 +137,7 @@ public final class SimulatedNode {
     return executors.computeIfAbsent(
         thread,
         name -> {
-          InstantLuck durations = new InstantLuck(own.fork("thread").fork(name).seed());
+          TimeKeyedRandom durations = new TimeKeyedRandom(own.fork("thread").fork(name).seed());
           SimulatedExecutor added =
               new SimulatedExecutor(simulation, this, new NodeThread(simulation, this, durations));
           if (!up) {
@@ -148,8 +148,7 @@ public final class SimulatedNode {
   }
 
   /**
-   * Returns the source of randomness for the node's current incarnation: election time-outs,
-   * jitter.
+   * Returns the source of randomness for the node's current incarnation: election timeouts, jitter.
    *
    * @return a stream that depends on the simulation's seed, the node's name and when this
    *     incarnation began
@@ -244,7 +243,7 @@ public final class SimulatedNode {
   }
 
   /**
-   * Ends this incarnation of the node. Does nothing if the node is down.
+   * Crashes the node, which ends its current incarnation. Does nothing if the node is down.
    *
    * <p>Unless a listener of the file system calls this, the crash strikes between two events: the
    * disk operations of the last event are complete. A planned fault also strikes in the middle of
@@ -460,7 +459,7 @@ public final class SimulatedNode {
     if (force && thread.takePaidForce()) {
       return 0;
     }
-    long nanos = simulation.diskTime().nanos(diskLuck.at(simulation.now()));
+    long nanos = simulation.diskTime().nanos(diskRandom.at(simulation.now()));
     return Durations.clamp(force ? nanos : nanos / IN_CACHE);
   }
 

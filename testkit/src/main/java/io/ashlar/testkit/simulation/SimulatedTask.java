@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Waiting for a result would block the only thread, so that fails instead. An {@link
  * AssertionError} or a leak of real time inside the task fails the whole run: a future that is
- * never read must not swallow the finding of a test.
+ * never read must not swallow a test failure.
  */
 final class SimulatedTask<V> extends FutureTask<V> implements RunnableScheduledFuture<V> {
   /** The step of a task that runs once. */

@@ -22,7 +22,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A world of nodes, a network and time that is a pure function of one seed.
+ * A deterministic simulation of nodes, a network and virtual time. The same seed always produces
+ * the same run.
  *
  * <p><b>How it works.</b> Everything that will happen is an event in one queue, ordered by virtual
  * time and, at one instant, by the order in which it was added. The simulation takes the first
@@ -37,21 +38,21 @@ import org.jspecify.annotations.Nullable;
  * Builder#diskTime}). The thread that waits for the disk is busy until then, messages arrive
  * meanwhile, and a crash that is planned for this time strikes in the middle of the operation.
  *
- * <p><b>Why it is repeatable.</b> Chance comes from {@link SeededRandom}, split into streams by
+ * <p><b>Why it is repeatable.</b> Randomness comes from {@link SeededRandom}, split into streams by
  * name; ties are broken by a sequence number; no decision depends on the iteration order of a hash
  * table or on floating-point functions that differ between JVMs. The same seed gives the same
  * {@link Trace#hash()} on every JDK.
  *
  * <p><b>What could break it,</b> and how the simulation prevents that. The code under test must
- * take its time, chance and threads from here. A call from another thread is rejected and fails the
- * run; a wait for a future that is not done is rejected; a task that sleeps, waits or blocks on a
- * lock is noticed by a watch, interrupted and fails the run. Other leaks cannot be noticed
+ * take its time, randomness and threads from the simulation. A call from another thread is rejected
+ * and fails the run; a wait for a future that is not done is rejected; a task that sleeps, waits or
+ * blocks on a lock is interrupted by a watchdog and fails the run. Other leaks cannot be noticed
  * directly: {@code System.nanoTime()}, {@code Instant.now()}, an unseeded {@code Random}, the order
  * of a {@code Set.of}. They show as two runs of one seed that differ, which {@link
  * SimulationCheck#checkReproducible} looks for. An architecture test that forbids these calls is
  * the cheapest guard of all.
  *
- * <p>Not thread-safe: belongs to the thread that built it.
+ * <p>A simulation is confined to the thread that built it.
  */
 public final class Simulation {
   private final long seed;
@@ -68,7 +69,7 @@ public final class Simulation {
   private final SimulatedNetwork network;
   private final FaultInjector faults;
   private final SimulatedExecutor executor;
-  private final BlockingWatch watch;
+  private final BlockingWatchdog watch;
   private Invariant[] invariants = {};
 
   /** Ahead of the event's time while a disk operation of the event passes time. */
@@ -89,13 +90,13 @@ public final class Simulation {
     network = new SimulatedNetwork(this);
     faults = new FaultInjector(this, builder.allowed);
     executor = new SimulatedExecutor(this, null, null);
-    watch = new BlockingWatch(owner, builder.blockedAfter);
+    watch = new BlockingWatchdog(owner, builder.blockedAfter);
   }
 
   /**
    * Returns a simulation without nodes and with the defaults of {@link Builder}.
    *
-   * @param seed decides everything
+   * @param seed the seed for all random choices
    * @return a new simulation, owned by the calling thread
    */
   public static Simulation of(long seed) {
@@ -105,7 +106,7 @@ public final class Simulation {
   /**
    * {@return a builder}
    *
-   * @param seed decides everything
+   * @param seed the seed for all random choices
    */
   public static Builder builder(long seed) {
     return new Builder(seed);
@@ -157,7 +158,7 @@ public final class Simulation {
   /**
    * Returns the seed.
    *
-   * @return the number that decides everything
+   * @return the seed for all random choices
    */
   public long seed() {
     return seed;
@@ -180,9 +181,9 @@ public final class Simulation {
   }
 
   /**
-   * Returns the injector of faults.
+   * Returns the fault injector.
    *
-   * @return the only injector; injects nothing until told
+   * @return the same injector on each call. By default it injects no faults
    */
   public FaultInjector faults() {
     return faults;
@@ -200,7 +201,7 @@ public final class Simulation {
   /**
    * Checks a condition after each event from now on, and ends the run at the first event that
    * breaks it. The failure is an {@link InvariantViolatedError}; a condition may also throw an
-   * {@link AssertionError} of its own, which says more.
+   * {@link AssertionError} of its own, with a more detailed message.
    *
    * <p>Such a check finds a violation when it happens, not when a client happens to see its
    * consequences. It sees the whole system, as no real node can: "no two leaders in one term", "a
@@ -209,7 +210,7 @@ public final class Simulation {
    * <p>The Java code of a process that dies in the middle of an event continues. So the program
    * under test must not report to such a condition unless {@link SimulatedNode#isUp}.
    *
-   * @param name what the condition says, for the report
+   * @param name a description of the invariant for the failure report
    * @param condition cheap and without side effects
    */
   public void always(String name, BooleanSupplier condition) {
@@ -219,7 +220,7 @@ public final class Simulation {
   }
 
   /**
-   * Counts that a situation has occurred that the test is meant to reach, such as "leader changed
+   * Records an occurrence of a situation that the test is meant to reach, such as "leader changed
    * with uncommitted entries". {@link SimulationCheck#demanding} fails a sweep in which it never
    * occurs.
    *
@@ -262,7 +263,7 @@ public final class Simulation {
   }
 
   /**
-   * Returns virtual time as components take it.
+   * Returns virtual time as a ticker that you can pass to the code under test.
    *
    * @return a supplier of nanoseconds since the simulation began; nodes have tickers of their own
    */
@@ -291,14 +292,14 @@ public final class Simulation {
   }
 
   /**
-   * Runs all events of the next stretch of virtual time.
+   * Advances virtual time by the given duration, and runs all events that become due.
    *
-   * <p>An exception out of a handler, out of the start of a node or out of a task given to {@code
-   * execute} ends the run and is thrown here. A task with a future ({@code submit}, {@code
-   * schedule} and the like) keeps it there, as in the JDK, and the run continues - unless it is an
-   * {@link AssertionError} or a {@link VirtualTimeLeakException}, which no future may hide.
+   * <p>An exception from a handler, a node's startup code or a task given to {@code execute} ends
+   * the run and is thrown here. A task with a future ({@code submit}, {@code schedule} and the
+   * like) stores the exception in that future, as in the JDK, and the run continues - unless it is
+   * an {@link AssertionError} or a {@link VirtualTimeLeakException}, which no future may hide.
    *
-   * @param duration how long; afterwards exactly so much time has passed
+   * @param duration the exact amount of virtual time to advance
    * @throws VirtualTimeLeakException if simulated code was seen to use real time or other threads
    * @throws EventLimitException if the simulation has had more events than allowed
    */
@@ -512,7 +513,7 @@ public final class Simulation {
     }
   }
 
-  /** The options of a simulation. Not thread-safe. */
+  /** Builds a {@link Simulation}. Not thread-safe. */
   public static final class Builder {
     private static final long MAX_EVENTS = 5_000_000;
 
@@ -542,15 +543,16 @@ public final class Simulation {
     }
 
     /**
-     * Sets how long a {@code force} takes on the file system of a node. Other operations end in the
-     * page cache and take a hundredth of a random time. Only a {@link
-     * io.ashlar.testkit.files.CrashFileSystem} takes time.
+     * Sets how long a {@code force} takes on the file system of a node. Other operations touch only
+     * the page cache, and take one hundredth of a delay sampled from the same distribution. This
+     * setting applies only to a {@link io.ashlar.testkit.files.CrashFileSystem}.
      *
      * <p>While an operation is in progress, the thread that called it is busy. Messages arrive at
      * the node and wait, other threads of the node continue, and the power may fail. A program that
      * acknowledges a write before it is durable is found that way.
      *
-     * @param newDiskTime by default 0.1 ms and an exponentially distributed time of 1 ms on average
+     * @param newDiskTime by default 0.1 ms plus an exponentially distributed time of 1 ms on
+     *     average
      * @return this builder
      */
     public Builder diskTime(Latency newDiskTime) {
@@ -586,7 +588,7 @@ public final class Simulation {
 
     /**
      * Sets the real time after which a task that waits counts as blocked. This is the only real
-     * time in a simulation; it decides nothing in a run that does not fail.
+     * time in a simulation; it has no effect on a run that does not fail.
      *
      * @param duration above zero, 2 seconds by default
      * @return this builder

@@ -13,15 +13,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The runner of a scenario. It runs one seed or many; if a run fails, it reduces the schedule of
- * faults to a short one and reports the events before the failure.
+ * Runs a scenario with one or more seeds. If a run fails, it reduces the schedule of faults to a
+ * short one and reports the events before the failure.
  *
  * <p><b>Reduction.</b> The failing run has a list of faults. It is repeated with subsets of them,
  * from coarse to fine, until no single fault can be left out ({@link #withMaxRuns} and {@link
  * #withMaxTime} bound that). A repeated run counts as failing if it throws an exception of the same
- * class and, for an {@link InvariantViolatedError}, of the same condition. The streams of chance of
- * the network and of the planned faults are keyed, so that leaving a fault out changes the luck of
- * as little else as possible.
+ * class and, for an {@link InvariantViolatedError}, of the same condition. Messages and planned
+ * faults use independent random streams, so removing one fault changes the rest of the run as
+ * little as possible.
  *
  * <p><b>The time of a violation.</b> A condition of {@link Simulation#always} fails when it is
  * broken. A history is usually checked at the end of the run, and the first operation that no order
@@ -68,7 +68,7 @@ public final class SimulationCheck {
   }
 
   /**
-   * {@return this check with another bound on the runs of a reduction}
+   * {@return a copy of this check with the given limit on the runs used to reduce a failure}
    *
    * @param runs how many runs a reduction may take, at least 1
    */
@@ -80,8 +80,8 @@ public final class SimulationCheck {
   }
 
   /**
-   * {@return this check with another bound on the real time of a reduction} It decides only how
-   * short the reported schedule is, never whether a run passes.
+   * {@return a copy of this check with the given limit on the real time used to reduce a failure}
+   * It decides only how short the reported schedule is, never whether a run passes.
    *
    * @param limit above zero; a run that has begun is completed
    */
@@ -93,7 +93,7 @@ public final class SimulationCheck {
   }
 
   /**
-   * {@return this check with options for the simulations: a disk, an epoch}
+   * {@return a copy of this check that configures each simulation, for example with a disk}
    *
    * @param newOptions called for each run with a new builder
    */
@@ -114,9 +114,9 @@ public final class SimulationCheck {
   }
 
   /**
-   * Runs the scenario once and reports, whether it passes or not.
+   * Runs the scenario once. A failure is returned in the result instead of being thrown.
    *
-   * @param seed decides the run
+   * @param seed the seed for all random choices
    * @return the outcome
    */
   public SimulationResult run(long seed) {
@@ -126,7 +126,7 @@ public final class SimulationCheck {
   /**
    * Runs the scenario once with only the given faults of its seed.
    *
-   * @param seed decides the run
+   * @param seed the seed for all random choices
    * @param faults those that may happen; from {@link FailingSchedule#faults}
    * @return the outcome
    */
@@ -141,7 +141,7 @@ public final class SimulationCheck {
   /**
    * Runs the scenario once; if it fails, reduces the schedule and reports it.
    *
-   * @param seed decides the run
+   * @param seed the seed for all random choices
    * @return the outcome, if it passed
    * @throws SimulationFailedError if the scenario fails
    */
@@ -165,24 +165,26 @@ public final class SimulationCheck {
    *
    * @param firstSeed the first seed
    * @param count how many seeds, at least 1
-   * @return the sums over all runs, if they passed
+   * @return the totals of all runs, if they passed
    * @throws SimulationFailedError if the scenario fails
-   * @throws AssertionError if the runs pass without what the test relies on
+   * @throws AssertionError if the runs pass but never exercise a required situation, fault or
+   *     response
    */
   public SweepResult sweep(long firstSeed, int count) {
     return sweep(new SweepPlan(firstSeed, count, 1));
   }
 
   /**
-   * Runs the scenario with consecutive seeds, as {@link #sweep(long, int)}, perhaps several at the
-   * same time. The result does not depend on the number of threads.
+   * Runs the scenario with consecutive seeds, as {@link #sweep(long, int)}, optionally in parallel.
+   * The result does not depend on the number of threads.
    *
    * <p>A long sweep prints a line after every 1,000 seeds, and one at the end.
    *
    * @param plan the seeds
-   * @return the sums over all runs, if they passed
+   * @return the totals of all runs, if they passed
    * @throws SimulationFailedError if the scenario fails
-   * @throws AssertionError if the runs pass without what the test relies on
+   * @throws AssertionError if the runs pass but never exercise a required situation, fault or
+   *     response
    */
   public SweepResult sweep(SweepPlan plan) {
     Sweep sweep = new Sweep(plan);
@@ -244,13 +246,13 @@ public final class SimulationCheck {
 
   /**
    * Runs the scenario twice and fails if the two runs differ, in their traces or in their
-   * exceptions: something depends on real time, on another thread, on chance of its own, or on the
-   * order of a hash table. A scenario that fails the same way twice fails as in {@link #check}.
+   * exceptions: something depends on real time, on another thread, on unseeded randomness, or on
+   * the order of a hash table. A scenario that fails the same way twice fails as in {@link #check}.
    *
-   * @param seed decides the run
+   * @param seed the seed for all random choices
    * @return the outcome of both runs
-   * @throws SimulationFailedError if the scenario fails, both times alike
-   * @throws AssertionError if the runs differ; names the first event that does
+   * @throws SimulationFailedError if the scenario fails in the same way both times
+   * @throws AssertionError if the runs differ; the message names the first differing event
    */
   public SimulationResult checkReproducible(long seed) {
     Attempt first = attempt(seed, null, COMPARED_EVENTS, UNKNOWN_TIME);

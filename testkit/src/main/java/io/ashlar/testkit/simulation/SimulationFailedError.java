@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The failure of a scenario, with the smallest schedule of faults that was found for it. */
+/** Thrown when a scenario fails. It contains the smallest failing fault schedule that was found. */
 public final class SimulationFailedError extends AssertionError {
   private static final long serialVersionUID = 1L;
 

@@ -9,16 +9,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which faults a run has, and how many: one member of a swarm of configurations.
+ * The kinds and rates of faults for one run of a swarm test.
  *
- * <p>A run with all faults at the same time finds less than many runs with few kinds of faults
- * each, because faults hide each other: a partitioned node cannot be hurt by a lost message, and a
- * node that crashes every second never fills its log. So each run generates its own subset of kinds
- * and its own rates (Groce et al., "Swarm Testing", ISSTA 2012).
+ * <p>A run with all faults at the same time finds fewer bugs than many runs with few kinds of
+ * faults each, because faults hide each other: a partitioned node cannot be hurt by a lost message,
+ * and a node that crashes every second never fills its log. So each run generates its own subset of
+ * kinds and its own rates (Groce et al., "Swarm Testing", ISSTA 2012).
  *
- * @param conditions what every link is like; its shares are the rates of message faults
- * @param meanIntervals for each kind of planned fault that happens at all, the mean time between
- *     two
+ * @param conditions the conditions of every link, including the rates of message faults
+ * @param meanIntervals the mean time between faults, for each enabled kind of planned fault
  */
 public record Swarm(LinkConditions conditions, Map<FaultKind, Duration> meanIntervals) {
   private static final List<Double> SHARES = List.of(0.001, 0.01, 0.05, 0.2);
@@ -47,10 +46,11 @@ public record Swarm(LinkConditions conditions, Map<FaultKind, Duration> meanInte
   }
 
   /**
-   * Generates a configuration: a latency, each kind of fault with even chance, and a rate for each.
+   * Generates a random configuration. It picks a latency distribution, enables each of the given
+   * kinds of faults with probability 1/2, and picks a rate for each.
    *
    * @param random the source of randomness
-   * @param kinds what may go wrong at all
+   * @param kinds the kinds of faults to choose from
    * @return the configuration
    */
   public static Swarm draw(SeededRandom random, Set<FaultKind> kinds) {

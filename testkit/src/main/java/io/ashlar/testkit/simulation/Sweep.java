@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The sums over the runs of a sweep, and the failing run that is the easiest to understand. */
+/** Accumulates the totals of a sweep, and keeps the failing run with the fewest faults. */
 final class Sweep {
   private static final int SHOWN_SEEDS = 10;
   private static final int RUNS_PER_LINE = 1_000;

@@ -26,7 +26,8 @@ public record SweepPlan(long firstSeed, int seeds, int threads) {
   }
 
   /**
-   * {@return the plan of a test that also serves as a long run} System properties change it:
+   * {@return a plan that can be extended for soak testing} These system properties override its
+   * defaults:
    *
    * <ul>
    *   <li>{@code ashlar.seeds}: how many seeds

@@ -23,7 +23,7 @@ public record SweepResult(
     Map<FaultKind, Integer> rejections,
     Map<String, Integer> reached) {
 
-  /** Returns one line with the counts: the content of the sweep. */
+  /** Returns a one-line summary of the counts. */
   @Override
   public String toString() {
     return String.format(

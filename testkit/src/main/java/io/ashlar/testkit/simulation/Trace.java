@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * runs with the same hash took the same schedule; a test that compares the hash with a constant
  * notices when the schedule changes with the JDK.
  *
- * <p>Notes, faults and the incarnations of nodes are kept apart from messages, which would
+ * <p>Notes, faults and node starts and crashes are stored separately from messages, which would
  * otherwise push them out. Adding a message costs a few multiplications and allocates nothing.
  */
 public final class Trace {
@@ -90,10 +90,10 @@ public final class Trace {
   }
 
   /**
-   * Adds a remark of the test or of the system under test. It becomes part of the hash: a good way
-   * to compare states, not only messages.
+   * Adds a note from the test or the system under test. The note becomes part of the hash, so you
+   * can use it to check that internal state is reproducible too.
    *
-   * @param text what happened; must not contain what differs between runs
+   * @param text what happened; must not contain anything that differs between runs
    */
   public void note(String text) {
     simulation.requireOwner();
@@ -104,7 +104,8 @@ public final class Trace {
    * {@return the most recent events, oldest first, one line each} Executed tasks are part of the
    * hash, but are left out here.
    *
-   * @param limit how many lines at most; no more than 512 events are looked through by default
+   * @param limit the maximum number of lines. By default, the trace retains only the last 512
+   *     events
    */
   public List<String> last(int limit) {
     return last(limit, kind -> kind != TraceKind.TASK);
@@ -113,7 +114,8 @@ public final class Trace {
   /**
    * {@return the most recent messages and events of connections, oldest first, one line each}
    *
-   * @param limit how many lines at most; no more than 512 events are looked through by default
+   * @param limit the maximum number of lines. By default, the trace retains only the last 512
+   *     events
    */
   public List<String> messages(int limit) {
     return last(limit, TraceKind::isOfNetwork);

@@ -2,7 +2,10 @@ package io.ashlar.testkit.simulation;
 
 import java.util.random.RandomGenerator;
 
-/** Each delay from the shortest to the shortest plus the span, inclusive, equally often. */
+/**
+ * A uniform distribution from {@code shortestNanos} to {@code shortestNanos + spanNanos},
+ * inclusive.
+ */
 record UniformLatency(long shortestNanos, long spanNanos) implements Latency {
   @Override
   public long nanos(RandomGenerator random) {

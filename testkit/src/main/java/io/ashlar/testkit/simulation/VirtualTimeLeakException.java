@@ -1,8 +1,8 @@
 package io.ashlar.testkit.simulation;
 
 /**
- * The report that code under simulation touched real time or a real thread, so that its run cannot
- * be repeated.
+ * Thrown when simulated code uses real time or another thread, which would make the run impossible
+ * to reproduce.
  */
 public final class VirtualTimeLeakException extends IllegalStateException {
   private static final long serialVersionUID = 1L;

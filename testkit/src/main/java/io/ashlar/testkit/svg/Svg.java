@@ -12,7 +12,7 @@ import java.util.StringJoiner;
 public final class Svg {
   /**
    * The theme, which follows the reader's light or dark setting. The classes {@code c0} to {@code
-   * c11} are the colours of series.
+   * c11} are the colors of series.
    */
   public static final String THEME =
       """

@@ -104,7 +104,7 @@ class CrashFileChannelTest {
   }
 
   @Test
-  void appendsAtTheEndWhereverThatIs() throws IOException {
+  void appendModeWritesAtTheCurrentEnd() throws IOException {
     Files.writeString(file, "abc");
     try (FileChannel one = open(APPEND);
         FileChannel other = open(APPEND)) {
@@ -120,7 +120,7 @@ class CrashFileChannelTest {
 
   /** Red when a positional write asks only where it was told to write. */
   @Test
-  void appendsEvenWhatIsWrittenAtAPosition() throws IOException {
+  void appendModeAlsoAppliesToPositionalWrites() throws IOException {
     Files.writeString(file, "abc");
     try (FileChannel channel = open(APPEND)) {
       assertThat(channel.write(UTF_8.encode("XY"), 0)).isEqualTo(2);
@@ -131,7 +131,7 @@ class CrashFileChannelTest {
   }
 
   @Test
-  void truncatesAndPullsThePositionBack() throws IOException {
+  void truncateClampsThePosition() throws IOException {
     try (FileChannel channel = open(CREATE, WRITE)) {
       channel.write(UTF_8.encode("abcdef"));
 
@@ -266,7 +266,7 @@ class CrashFileChannelTest {
   }
 
   @Test
-  void opensByTheRulesOfItsOptions() throws IOException {
+  void honorsOpenOptions() throws IOException {
     assertThatThrownBy(() -> open(READ)).isInstanceOf(NoSuchFileException.class);
     assertThatThrownBy(() -> open(READ, CREATE)).isInstanceOf(NoSuchFileException.class);
     assertThatThrownBy(() -> FileChannel.open(disk.getPath("/none/file"), CREATE, WRITE))
@@ -283,7 +283,7 @@ class CrashFileChannelTest {
   }
 
   @Test
-  void anOpenFileOutlivesItsName() throws IOException {
+  void anOpenFileRemainsUsableAfterDeletion() throws IOException {
     Files.writeString(file, "content");
     try (FileChannel channel = open(READ)) {
       Files.delete(file);
@@ -296,7 +296,7 @@ class CrashFileChannelTest {
   }
 
   @Test
-  void deletesOnCloseWhatStillHasTheName() throws IOException {
+  void deleteOnCloseRemovesOnlyTheOriginalFile() throws IOException {
     open(CREATE, WRITE, DELETE_ON_CLOSE).close();
     assertThat(Files.exists(file)).isFalse();
 

@@ -32,7 +32,7 @@ class CrashImageTest {
 
   /** Red when Disk.processKill copies what is stored and not what is unsettled. */
   @Test
-  void aKilledProcessLosesNothingItWroteAndAPowerLossLaterMay() throws IOException {
+  void unsyncedWritesSurviveAKillButMayNotSurviveALaterPowerLoss() throws IOException {
     Files.createDirectory(disk.at("/dir"));
     Files.write(disk.at("/dir/file"), bytes(3, 'a'));
 
@@ -48,7 +48,7 @@ class CrashImageTest {
 
   /** Red when Disk.processKill counts the changes from the beginning again. */
   @Test
-  void whatAKilledProcessHasDoneComesBeforeWhatTheNextOneDoes() throws IOException {
+  void changesStayOrderedAcrossAKill() throws IOException {
     for (int i = 0; i < 5; i++) {
       Files.createFile(disk.at("/before" + i));
     }
@@ -90,7 +90,7 @@ class CrashImageTest {
 
   /** Red when Inode.stateTo does not copy that an inode has diverged. */
   @Test
-  void aKilledProcessStillReadsWhatAFailedForceHasLostAndAPowerLossTakesIt() throws IOException {
+  void writesDroppedByAFailedForceSurviveAKillButNotAPowerLoss() throws IOException {
     disk.givenDurable("/file", 2, 'a');
     disk.fileSystem.injectAt(1, FileFault.ioError(), OperationKind.FORCE);
     Files.write(disk.at("/file"), bytes(2, 'b'));

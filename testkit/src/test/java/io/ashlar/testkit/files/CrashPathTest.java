@@ -102,7 +102,7 @@ class CrashPathTest {
   }
 
   @Test
-  void isFoundInHashTables() {
+  void worksAsAHashKey() {
     assertThat(at("/a/b")).hasSameHashCodeAs(at("/a//b/")).isNotEqualTo(at("a/b"));
     assertThat(at("/a")).isNotEqualTo(CrashFileSystem.create().getPath("/a"));
     assertThat(at("/a").startsWith(Path.of("/a"))).isFalse();
@@ -110,7 +110,7 @@ class CrashPathTest {
   }
 
   @Test
-  void becomesAbsoluteAndReal() throws IOException {
+  void convertsToAbsoluteAndRealPaths() throws IOException {
     Files.createDirectory(at("/dir"));
 
     assertThat(at("").toAbsolutePath()).isEqualTo(at("/"));
@@ -120,7 +120,7 @@ class CrashPathTest {
   }
 
   @Test
-  void rejectsWhatMakesNoSense() {
+  void rejectsInvalidArguments() {
     assertThatThrownBy(() -> at("a\0b")).isInstanceOf(InvalidPathException.class);
     assertThatIllegalArgumentException().isThrownBy(() -> at("/a").relativize(at("a")));
     assertThatIllegalArgumentException()

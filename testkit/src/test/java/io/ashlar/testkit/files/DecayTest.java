@@ -38,7 +38,7 @@ class DecayTest {
 
   /** Red when Disk.decay takes the first file, or the first byte of one. */
   @Test
-  void everyStoredByteOfEveryFileMayBeStruckAndEachOfItsBits() throws IOException {
+  void anyStoredBitCanBeFlipped() throws IOException {
     Files.createDirectory(disk.at("/dir"));
     disk.givenDurable("/dir/one", 1, 'a');
     disk.givenDurable("/two", 2, 'a');
@@ -58,7 +58,7 @@ class DecayTest {
 
   /** Red when Disk.decay does not ask what unsynced changes cover. */
   @Test
-  void whatIsWrittenAgainIsInMemoryAndHealsTheDiskWhenItIsForced() throws IOException {
+  void rewritingAndForcingRepairsACorruptedByte() throws IOException {
     disk.givenDurable("/file", 4, 'a');
 
     try (FileChannel file = disk.open("/file", WRITE)) {
@@ -78,7 +78,7 @@ class DecayTest {
 
   /** Red when Disk.decay looks at the unsynced changes only, which a failed fsync has dropped. */
   @Test
-  void whatAFailedForceHasLeftInMemoryDoesNotDecay() throws IOException {
+  void cachedDataFromAFailedForceIsNotCorrupted() throws IOException {
     disk.givenDurable("/file", 4, 'a');
     disk.fileSystem.injectAt(1, FileFault.ioError(), OperationKind.FORCE);
 
@@ -93,7 +93,7 @@ class DecayTest {
   }
 
   @Test
-  void whereNothingIsStoredNothingDecays() throws IOException {
+  void decayDoesNothingWithoutStoredData() throws IOException {
     Files.write(disk.at("/file"), bytes(4, 'a'));
 
     assertThat(disk.fileSystem.decay(disk.random)).isFalse();

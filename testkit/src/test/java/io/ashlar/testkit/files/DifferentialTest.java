@@ -35,7 +35,7 @@ class DifferentialTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-  void doesAsTheRealFileSystemDoes(long seed, @TempDir Path real) throws IOException {
+  void behavesLikeTheRealFileSystem(long seed, @TempDir Path real) throws IOException {
     Path simulated = CrashFileSystem.create().getPath("/");
     SplittableRandom chosen = new SplittableRandom(seed);
     SplittableRandom same = new SplittableRandom(seed);
@@ -51,7 +51,7 @@ class DifferentialTest {
 
   /** Each of these once gave another result or another exception than the JDK's file system. */
   @Test
-  void rareOperationsDoAsTheRealFileSystemDoes(@TempDir Path real) throws IOException {
+  void rareOperationsBehaveLikeTheRealFileSystem(@TempDir Path real) throws IOException {
     Path simulated = CrashFileSystem.create().getPath("/");
 
     assertThat(rareOperations(simulated)).isEqualTo(rareOperations(real));

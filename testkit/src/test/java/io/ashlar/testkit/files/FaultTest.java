@@ -131,7 +131,7 @@ class FaultTest {
   }
 
   @Test
-  void readsAndWritesFallShort() throws IOException {
+  void injectsShortReadsAndWrites() throws IOException {
     try (FileChannel channel = given("content")) {
       disk.inject(FileFault.shortTransfer(3), operation -> true);
       disk.inject(FileFault.shortTransfer(5), operation -> true);
@@ -174,7 +174,7 @@ class FaultTest {
   }
 
   @Test
-  void aSlowForceWaitsByTheSleeperWithoutTheLock() throws Exception {
+  void aSlowForceCallsTheSleeperWithoutHoldingTheLock() throws Exception {
     CountDownLatch sleeping = new CountDownLatch(1);
     CountDownLatch wake = new CountDownLatch(1);
     List<Long> slept = new ArrayList<>();
@@ -217,7 +217,7 @@ class FaultTest {
   }
 
   @Test
-  void theDefaultSleeperLetsTheOperationGoOnAfterwards() throws IOException {
+  void theOperationCompletesAfterTheDefaultSleep() throws IOException {
     disk.inject(FileFault.delay(Duration.ofNanos(1000)), OperationKind.CREATE);
 
     Files.createFile(file);
@@ -294,7 +294,7 @@ class FaultTest {
   }
 
   @Test
-  void operationsAreToldInOrderWithTheirDetails() throws IOException {
+  void listenersReceiveOperationsInOrderWithTheirDetails() throws IOException {
     List<String> log = new ArrayList<>();
     disk.onOperation(operation -> log.add(operation.toString()));
 

@@ -50,7 +50,7 @@ class FilesTest {
    * segments of its log as they come.
    */
   @Test
-  void listsNamesInARepeatableOrderThatIsNotTheirs() throws IOException {
+  void listsEntriesInARepeatableUnsortedOrder() throws IOException {
     List<Path> made = new ArrayList<>();
     for (int i = 10; i < 30; i++) {
       made.add(Files.createFile(at("/segment-" + i)));
@@ -121,7 +121,7 @@ class FilesTest {
   }
 
   @Test
-  void tellsAttributes() throws IOException {
+  void readsBasicAttributes() throws IOException {
     now[0] = Instant.ofEpochSecond(5);
     Files.writeString(at("/file"), "12345");
     Files.createLink(at("/link"), at("/file"));
@@ -180,7 +180,7 @@ class FilesTest {
   }
 
   @Test
-  void movesByTheRules() throws IOException {
+  void moveFollowsTheFilesContract() throws IOException {
     Files.writeString(at("/a"), "a");
     Files.writeString(at("/b"), "b");
     Files.createDirectory(at("/dir"));
@@ -209,7 +209,7 @@ class FilesTest {
   }
 
   @Test
-  void copiesByTheRules() throws IOException {
+  void copyFollowsTheFilesContract() throws IOException {
     now[0] = Instant.ofEpochSecond(5);
     Files.writeString(at("/a"), "a");
     Files.createDirectory(at("/dir"));
@@ -242,7 +242,7 @@ class FilesTest {
   }
 
   @Test
-  void createsAndDeletesByTheRules() throws IOException {
+  void createAndDeleteFollowTheFilesContract() throws IOException {
     Files.createDirectory(at("/dir"));
     Files.createFile(at("/dir/file"));
 

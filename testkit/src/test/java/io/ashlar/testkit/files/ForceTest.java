@@ -102,7 +102,7 @@ class ForceTest {
 
   /** Red when Disk.failForce drops the cut with the bytes. */
   @Test
-  void aFileCutBeforeAFailedForceHasNoOldBytesAfterTheNextOne() throws IOException {
+  void truncationBeforeAFailedForceIsPersistedByTheNextForce() throws IOException {
     disk.givenDurable("/file", 100, 'a');
     disk.fileSystem.injectAt(1, FileFault.ioError(), OperationKind.FORCE);
 
@@ -144,9 +144,9 @@ class ForceTest {
     assertThat(Files.readString(killed.getPath("/other/moved"))).isEqualTo("o");
   }
 
-  /** Red when Platter.apply removes a name whatever that stands for. */
+  /** Red when DurableState.apply removes a name whatever that stands for. */
   @Test
-  void aNameLostByAFailedForceTakesNoOtherAwayWhenItMovesOn() throws IOException {
+  void renamingAnEntryLostByAFailedForceDoesNotRemoveAnotherFile() throws IOException {
     disk.givenDurable("/name", 1, 'a');
     Files.delete(disk.at("/name"));
     Files.write(disk.at("/name"), bytes(1, 'b'));
@@ -214,7 +214,7 @@ class ForceTest {
   // Names
 
   @Test
-  void anUnsyncedDeletionGivesTheFileBackWithItsDurableBytes() throws IOException {
+  void losingAnUnsyncedDeletionRestoresTheDurableContent() throws IOException {
     disk.givenDurable("/file", 3, 'a');
     Files.write(disk.at("/file"), bytes(3, 'b'));
     Files.delete(disk.at("/file"));
@@ -225,7 +225,7 @@ class ForceTest {
   }
 
   @Test
-  void aFileWithANameOutlivesTheLossOfItsOtherName() throws IOException {
+  void aFileSurvivesTheLossOfOneOfItsHardLinks() throws IOException {
     disk.givenDurable("/one", 3, 'a');
     Files.createLink(disk.at("/two"), disk.at("/one"));
     disk.force("/");
@@ -239,7 +239,7 @@ class ForceTest {
   }
 
   @Test
-  void aRenameBetweenDirectoriesIsOneTransactionOfBoth() throws IOException {
+  void aRenameBetweenDirectoriesIsAtomic() throws IOException {
     Files.createDirectory(disk.at("/a"));
     Files.createDirectory(disk.at("/b"));
     disk.givenDurable("/a/file", 1, 'f');
@@ -279,7 +279,7 @@ class ForceTest {
   }
 
   @Test
-  void aDirectoryThatIsLostTakesItsForcedContentAlong() throws IOException {
+  void losingADirectoryAlsoLosesItsForcedContent() throws IOException {
     Files.createDirectory(disk.at("/dir"));
     Files.write(disk.at("/dir/file"), bytes(1, 'a'));
     disk.force("/dir/file");

@@ -37,7 +37,7 @@ class LostNamesTest {
 
   /** Red when LostNames.add does not note the directory that a lost change left a name in. */
   @Test
-  void aDirectoryIsNotRemovedBeforeWhatMovedOutOfIt() throws IOException {
+  void removingADirectoryDependsOnEarlierMovesOutOfIt() throws IOException {
     moveAFileFromDirectoryToDirectory();
     Files.delete(disk.at("/a"));
 
@@ -46,7 +46,7 @@ class LostNamesTest {
 
   /** Red when Change.Entry.directoryRemoved knows nothing of directories that are replaced. */
   @Test
-  void aDirectoryIsNotReplacedBeforeWhatMovedOutOfIt() throws IOException {
+  void replacingADirectoryDependsOnEarlierMovesOutOfIt() throws IOException {
     givenDurableDirectories("/c");
     moveAFileFromDirectoryToDirectory();
     move("/c", "/a");
@@ -89,7 +89,7 @@ class LostNamesTest {
 
   /** Red when Disk.commitThrough does not commit what a move needs. */
   @Test
-  void forcingTheSourceOfAMoveStoresTheNewDirectoryItLeadsTo() throws IOException {
+  void forcingTheSourceOfAMovePersistsItsNewTargetDirectory() throws IOException {
     moveAFileIntoANewDirectory();
 
     disk.force("/b");
@@ -99,7 +99,7 @@ class LostNamesTest {
 
   /** Red when Disk.commitNeedsOf does not look for earlier moves of directories. */
   @Test
-  void forcingAMovedDirectoryStoresTheMovesThatLeftItRoom() throws IOException {
+  void forcingAMovedDirectoryPersistsTheMovesItDependsOn() throws IOException {
     moveADirectoryIntoOneThatLeftIt();
 
     disk.force("/");

@@ -28,7 +28,7 @@ class PowerLossTest {
 
   /** Red when Disk.truncate stores the new content instead of recording a change. */
   @Test
-  void anUnsyncedTruncateGivesBackTheBytesItCut() throws IOException {
+  void losingAnUnsyncedTruncationRestoresTheBytes() throws IOException {
     disk.givenDurable("/file", 6, 'a');
 
     try (FileChannel file = disk.open("/file", WRITE)) {
@@ -43,7 +43,7 @@ class PowerLossTest {
 
   /** Red when Content.resize does not clear the tail of the last page. */
   @Test
-  void aFileCutAndWrittenFurtherShowsZerosNotOldBytes() throws IOException {
+  void aTruncatedAndExtendedFileShowsZerosNotOldBytes() throws IOException {
     disk.givenDurable("/file", 600, 'a');
 
     try (FileChannel file = disk.open("/file", WRITE)) {
@@ -74,7 +74,7 @@ class PowerLossTest {
   }
 
   @Test
-  void aMoveThatReplacesWithoutBeingAtomicLeavesAMomentWithoutTheName() throws IOException {
+  void aCrashDuringANonAtomicReplaceCanLeaveTheTargetMissing() throws IOException {
     disk.givenDurable("/current", 1, 'o');
     disk.givenDurable("/next", 1, 'n');
     Set<Boolean> found = new TreeSet<>();
@@ -233,7 +233,7 @@ class PowerLossTest {
   }
 
   @Test
-  void aSectorHoldsWhatItHeldAtSomeMoment() throws IOException {
+  void eachSectorSurvivesAsOneOfItsVersions() throws IOException {
     disk.givenDurable("/file", 0, 'a');
     try (FileChannel file = disk.open("/file", APPEND)) {
       for (char record = 'a'; record <= 'd'; record++) {
@@ -258,7 +258,7 @@ class PowerLossTest {
   }
 
   @Test
-  void aLostCreationTakesTheRenameAfterItAlong() throws IOException {
+  void losingACreationAlsoLosesTheLaterRename() throws IOException {
     disk.givenDurable("/current", 1, 'o');
     Files.write(disk.at("/next"), bytes(1, 'n'));
     disk.force("/next");

@@ -63,7 +63,7 @@ class CheckerAgreesWithDefinitionTest {
 
   /** Without puts and deletes, the checker abandons states that contradict a later response. */
   @Test
-  void onAMapWithLittleElseThanAppends() {
+  void onAMapWithMostlyAppends() {
     compareOnAll(
         new KeyValueModel(),
         random -> {

@@ -58,7 +58,7 @@ class ConfigurationSetTest {
 
   /** Red when the limit of memory is not looked at. */
   @Test
-  void aFullSetTakesNoMoreAndSaysNew() {
+  void aFullSetReportsNewConfigurationsWithoutStoringThem() {
     ConfigurationSet set = new ConfigurationSet(0, 1_000);
 
     for (int state = 0; state < 10_000; state++) {

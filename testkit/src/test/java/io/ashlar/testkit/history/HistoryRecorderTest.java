@@ -15,7 +15,7 @@ class HistoryRecorderTest {
   private final HistoryRecorder<String, Integer> recorder = new HistoryRecorder<>();
 
   @Test
-  void recordsWhatCameOfEachCallInTheOrderOfInvocation() {
+  void recordsOutcomesInInvocationOrder() {
     var first = recorder.invoke(0, "a");
     var second = recorder.invoke(1, "b");
     var third = recorder.invoke(2, "c");
@@ -66,7 +66,7 @@ class HistoryRecorderTest {
   }
 
   @Test
-  void aNullOutputIsRejectedWithAWayOut() {
+  void aNullOutputIsRejectedWithAHint() {
     assertThatThrownBy(() -> recorder.call(0, "a", () -> null))
         .hasMessageContaining("the output of a is null")
         .hasMessageContaining("Reply.done()");
@@ -75,7 +75,7 @@ class HistoryRecorderTest {
 
   /** Red when the number of a return is taken at the invocation. */
   @Test
-  void aHistoryOfThreadsNeverClaimsAnOrderThatWasNot() throws InterruptedException {
+  void concurrentRecordingNeverInventsAnOrdering() throws InterruptedException {
     AtomicInteger shared = new AtomicInteger();
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < 4; i++) {

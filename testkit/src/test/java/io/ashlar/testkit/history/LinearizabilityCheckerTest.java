@@ -135,7 +135,7 @@ class LinearizabilityCheckerTest {
    * read, but was needed later. Red when isRead is not asked in takeReads.
    */
   @Test
-  void aWriteOfTheValueThatIsThereMayBeNeededLater() {
+  void aWriteOfTheCurrentValueIsNotTreatedAsARead() {
     var zero = recorder.invoke(0, new Write<>(0));
     recorder.invoke(1, new Write<>(1)).ok(Reply.done());
     read(1, 1);
@@ -159,7 +159,7 @@ class LinearizabilityCheckerTest {
   }
 
   @Test
-  void tellsWhereExplanationEndsAndWhy() {
+  void reportsWhereAndWhyLinearizationFails() {
     for (int value = 1; value <= 10; value++) {
       recorder.invoke(0, new Write<>(value)).ok(Reply.done());
     }
@@ -219,7 +219,7 @@ class LinearizabilityCheckerTest {
 
   /** Red when check returns linearizable although partitions are undecided. */
   @Test
-  void aSearchThatSpendsItsStepsKnowsNothingAndFailsTheTest() {
+  void exhaustingTheStepBudgetYieldsUnknownAndFailsTheTest() {
     hardHistory();
     var checker = LinearizabilityChecker.builder(new RegisterModel<>(0)).stepBudget(50).build();
 
@@ -234,7 +234,7 @@ class LinearizabilityCheckerTest {
 
   /** Red when the time limit is not looked at. */
   @Test
-  void aSearchThatRunsOutOfTimeKnowsNothingAndFailsTheTest() {
+  void exceedingTheTimeLimitYieldsUnknownAndFailsTheTest() {
     hardHistory();
     AtomicLong now = new AtomicLong();
     var checker =
@@ -254,7 +254,7 @@ class LinearizabilityCheckerTest {
 
   /** A search that is stopped while it tries unknown operations has not refuted anything. */
   @Test
-  void aSearchStoppedAmongUnknownOperationsKnowsNothing() {
+  void aSearchStoppedAmongUnknownOperationsYieldsUnknown() {
     for (int i = 0; i < 24; i++) {
       recorder.invoke(i, new CompareAndSet<>(i, i + 1)).unknown();
     }
@@ -293,7 +293,7 @@ class LinearizabilityCheckerTest {
 
   /** Red when the set of configurations is not consulted: 10! orders. */
   @Test
-  void doesNotTryOrdersThatLeadToTheSamePlace() {
+  void prunesOrdersThatReachTheSameConfiguration() {
     var writes = new ArrayList<HistoryRecorder.Call<Input<Integer>, Reply<Integer>>>();
     for (int i = 0; i < 10; i++) {
       writes.add(recorder.invoke(i, new Write<>(i)));
@@ -309,7 +309,7 @@ class LinearizabilityCheckerTest {
 
   /** Red when chains of unknown operations are not covered by shorter ones: 2^40 subsets. */
   @Test
-  void doesNotTrySubsetsOfUnknownOperationsThatLeadToTheSamePlace() {
+  void prunesEquivalentSubsetsOfUnknownOperations() {
     for (int i = 1; i <= 40; i++) {
       recorder.invoke(i, new Write<>(i)).unknown();
     }
@@ -325,7 +325,7 @@ class LinearizabilityCheckerTest {
 
   /** Red when the first search allows chains of any length: there are 20! of them, all in vain. */
   @Test
-  void triesAShortChainEarlierBeforeALongOneHere() {
+  void backtracksToShortChainsBeforeTryingLongChains() {
     var map = new HistoryRecorder<KeyValueModel.Input, Reply<String>>();
     for (int i = 0; i < 20; i++) {
       map.invoke(i, new KeyValueModel.Append("k", "u" + i)).unknown();
@@ -412,7 +412,7 @@ class LinearizabilityCheckerTest {
 
   /** A test whose server never responded was green. */
   @Test
-  void aHistoryWithoutResponsesIsNoPass() {
+  void aHistoryWithoutResponsesFailsTheTest() {
     var checker = LinearizabilityChecker.ofDefaults(new RegisterModel<>(0));
 
     assertThatThrownBy(() -> checker.assertLinearizable(recorder.history()))

@@ -64,7 +64,7 @@ class LongHistoryTest {
 
   /** One slow client makes the span of what overlaps as long as the history. */
   @Test
-  void anOperationThatLastsAllAlongCostsNoMore() {
+  void anOperationThatSpansTheWholeHistoryStaysCheap() {
     List<Operation<KeyValueModel.Input, Reply<String>>> operations =
         new ArrayList<>(record(50_000, 1, 2, 0).operations());
     operations.add(

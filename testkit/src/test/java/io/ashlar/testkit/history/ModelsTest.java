@@ -45,7 +45,7 @@ class ModelsTest {
   }
 
   @Test
-  void aLockIsGivenBackByItsOwnerOnly() {
+  void onlyTheOwnerCanReleaseALock() {
     done(0, new Lock("a"));
     lock.invoke(1, new Unlock("b")).ok(Reply.rejected());
     lock.invoke(1, new Unlock("b")).ok(Reply.done());
@@ -54,14 +54,14 @@ class ModelsTest {
   }
 
   @Test
-  void anOwnerHasAName() {
+  void rejectsAnEmptyOwnerName() {
     assertThatThrownBy(() -> new Lock("")).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new TryLock("")).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new Unlock("")).hasMessageContaining("owner is empty");
   }
 
   @Test
-  void inputsAndRepliesReadAsTheFieldWritesThem() {
+  void inputsAndRepliesPrintInConventionalNotation() {
     assertThat(new KeyValueModel.Get("k")).hasToString("get(k)");
     assertThat(new KeyValueModel.Put("k", "v")).hasToString("put(k, v)");
     assertThat(new KeyValueModel.Append("k", "v")).hasToString("append(k, v)");

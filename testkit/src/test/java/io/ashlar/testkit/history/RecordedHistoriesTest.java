@@ -23,7 +23,7 @@ class RecordedHistoriesTest {
       Set.of("002", "005", "007", "018", "025", "031", "038", "045", "048", "049");
 
   @Test
-  void judgesSamplesOfBothFormats() throws URISyntaxException {
+  void checksSamplesOfBothFormats() throws URISyntaxException {
     assertThat(registerVerdict(sample("register-ok.log"))).isEqualTo(Verdict.Kind.LINEARIZABLE);
     assertThat(registerVerdict(sample("register-bad.log"))).isEqualTo(Verdict.Kind.VIOLATION);
     assertThat(keyValueVerdict(sample("kv-ok.txt"))).isEqualTo(Verdict.Kind.LINEARIZABLE);
@@ -31,7 +31,7 @@ class RecordedHistoriesTest {
   }
 
   @Test
-  void judgesEveryRecordedRegisterHistoryAsItIsKnownToBe() throws IOException {
+  void matchesTheKnownVerdictsOfRecordedRegisterHistories() throws IOException {
     Map<String, Verdict.Kind> expected = new TreeMap<>();
     Map<String, Verdict.Kind> found = new TreeMap<>();
 
@@ -46,7 +46,7 @@ class RecordedHistoriesTest {
   }
 
   @Test
-  void judgesEveryRecordedKeyValueHistoryAsItIsKnownToBe() throws IOException {
+  void matchesTheKnownVerdictsOfRecordedKeyValueHistories() throws IOException {
     Map<String, Verdict.Kind> expected = new TreeMap<>();
     Map<String, Verdict.Kind> found = new TreeMap<>();
 

@@ -17,7 +17,7 @@ class ViolationPictureTest {
       new HistoryRecorder<>();
 
   @Test
-  void isOneFileThatNeedsNothingElse(@TempDir Path directory) throws IOException {
+  void isSelfContained(@TempDir Path directory) throws IOException {
     lostAppend();
 
     Path file = ViolationPicture.write(violation(), directory.resolve("new/folder"));
@@ -32,7 +32,7 @@ class ViolationPictureTest {
 
   /** Red when texts are not escaped. */
   @Test
-  void showsTextsAsTheyAre() {
+  void escapesSpecialCharacters() {
     recorder.invoke(0, new Get("<b>&\"")).ok(Reply.value("</svg>"));
 
     assertThat(ViolationPicture.html(violation()))
@@ -69,7 +69,7 @@ class ViolationPictureTest {
   }
 
   @Test
-  void showsOfALongHistoryThePartAroundTheEnd() {
+  void showsOnlyThePartOfALongHistoryNearTheViolation() {
     var early = recorder.invoke(7, new Append("k", "early and long"));
     var used = recorder.invoke(8, new Append("k", "!"));
     for (int i = 0; i < 200; i++) {

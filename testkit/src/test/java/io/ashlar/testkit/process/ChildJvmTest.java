@@ -114,7 +114,7 @@ class ChildJvmTest {
 
   /** Red (the wait times out) when no thread reads the child's standard error. */
   @Test
-  void aChildThatFillsItsErrorOutputGoesOn() {
+  void aChildDoesNotBlockOnStandardError() {
     try (ChildJvm child = quick().start()) {
       child.send("shout");
       child.send("say done");
@@ -158,7 +158,7 @@ class ChildJvmTest {
   }
 
   @Test
-  void saysWhatAChildThatEndedEarlyHadToSay() {
+  void reportsTheOutputOfAChildThatExitsEarly() {
     try (ChildJvm child = quick().start()) {
       child.send("say one");
       child.send("throw out of luck");
@@ -179,7 +179,7 @@ class ChildJvmTest {
   }
 
   @Test
-  void everyWaitEnds() {
+  void everyWaitHasATimeout() {
     try (ChildJvm child = quick().timeLimit(Duration.ofMillis(50)).start()) {
       assertThatThrownBy(() -> child.awaitAcknowledged(1))
           .isInstanceOf(ChildProcessException.class)
@@ -210,7 +210,7 @@ class ChildJvmTest {
   }
 
   @Test
-  void anInterruptKillsTheChildThatIsBeingFed() {
+  void anInterruptDuringSendKillsTheChild() {
     String line = "x".repeat(1 << 20);
     try (ChildJvm child = quick().arguments("deaf").start()) {
       Thread.currentThread().interrupt();
@@ -253,7 +253,7 @@ class ChildJvmTest {
   }
 
   @Test
-  void toldOutputIsTheEndOfIt() {
+  void failureMessageShowsTheEndOfTheOutput() {
     try (ChildJvm child = quick().start()) {
       for (int i = 0; i < 30; i++) {
         child.send("say line " + i);

@@ -18,7 +18,7 @@ class ChildMainTest {
   }
 
   @Test
-  void letsTheMainClassFailAsItWouldAlone() {
+  void propagatesExceptionsFromTheMainClass() {
     assertThatThrownBy(() -> ChildMain.main(new String[] {parentPid(), Failing.class.getName()}))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("no luck");

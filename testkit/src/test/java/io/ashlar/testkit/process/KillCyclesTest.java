@@ -48,7 +48,7 @@ class KillCyclesTest {
 
   /** Red when the check is not called, or called with less than all acknowledgements. */
   @Test
-  void findsTheWriterThatAcknowledgesWhatItStillHolds() {
+  void detectsAWriterThatAcknowledgesBufferedWrites() {
     Path file = directory.resolve("numbers");
     ChildJvm.Builder writer =
         ChildJvm.builder(AppendingWriter.class).arguments(file.toString(), "hasty");
@@ -70,7 +70,7 @@ class KillCyclesTest {
 
   /** Red when KillCycles does not ask how the child ended: nothing would ever be killed. */
   @Test
-  void aWriterThatEndsByItselfIsNoKill() {
+  void failsIfTheWriterExitsBeforeItIsKilled() {
     KillCycles cycles =
         KillCycles.builder(ChildJvm.builder(EndingWriter.class), random)
             .acknowledgements(1, 1)

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class LineCollectorTest {
 
   @Test
-  void keepsWholeLinesWhateverEndsThem() throws InterruptedException {
+  void acceptsUnixAndWindowsLineEndings() throws InterruptedException {
     assertThat(collect(bytes("unix\nwindows\r\n\ngrüße\ntorn"), 100).lines())
         .containsExactly("unix", "windows", "", "grüße");
   }

@@ -24,7 +24,7 @@ class DeltaDebuggingTest {
   }
 
   @Test
-  void saysSoWhenNothingIsNeeded() {
+  void returnsAnEmptyListIfTheTestAlwaysFails() {
     assertThat(DeltaDebugging.reduce(THOUSAND, list -> true, 10))
         .isEqualTo(new Reduced<>(List.of(), 1, true));
     assertThat(DeltaDebugging.reduce(List.of(), list -> true, 10).runs()).isZero();
@@ -58,7 +58,7 @@ class DeltaDebuggingTest {
         .hasMessageContaining("maxRuns=0");
   }
 
-  /** Random monotone and non-monotone tests: the result fails, and no smaller neighbour does. */
+  /** Random monotone and non-monotone tests: the result fails, and no smaller neighbor does. */
   @Seeds(30)
   void isOneMinimalForAnyTest(SeededRandom random) {
     int needed = 1 + random.nextInt(4);

@@ -34,7 +34,7 @@ class KeyDistributionTest {
     "3, 5",
     "10, 3"
   })
-  void zipfFollowsItsLaw(double exponent, int keys) {
+  void zipfMatchesItsExpectedFrequencies(double exponent, int keys) {
     double[] weights =
         IntStream.rangeClosed(1, keys).mapToDouble(k -> Math.pow(k, -exponent)).toArray();
     double total = Arrays.stream(weights).sum();
@@ -112,7 +112,7 @@ class KeyDistributionTest {
   }
 
   @Test
-  void uniformReachesAllKeysAlike() {
+  void uniformSamplesAllKeysEquallyOften() {
     assertThat(LongStream.of(count(KeyDistribution.uniform(20), 20)))
         .allSatisfy(count -> assertThat(count).isBetween(4_700L, 5_300L));
   }
@@ -127,7 +127,7 @@ class KeyDistributionTest {
   }
 
   @Test
-  void sequentialBeginsAgainAfterTheLast() {
+  void sequentialWrapsAround() {
     assertThat(draw(KeyDistribution.sequential(3), 7)).containsExactly(0, 1, 2, 0, 1, 2, 0);
   }
 
@@ -147,7 +147,7 @@ class KeyDistributionTest {
   }
 
   @Test
-  void rejectsWhatIsNoDistribution() {
+  void rejectsInvalidParameters() {
     assertThatThrownBy(() -> KeyDistribution.zipf(0, 1)).hasMessageContaining("keys=0");
     assertThatThrownBy(() -> KeyDistribution.zipf((1L << 52) + 1, 1)).hasMessageContaining("2^52");
     assertThatThrownBy(() -> KeyDistribution.zipf(5, -1)).hasMessageContaining("exponent=-1.0");

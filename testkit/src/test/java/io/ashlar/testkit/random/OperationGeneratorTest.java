@@ -31,12 +31,12 @@ class OperationGeneratorTest {
   }
 
   @Test
-  void passesWhatPasses() {
+  void checkSucceedsIfTheTestPasses() {
     LETTERS.check(SeededRandom.of(1), 10, operations -> assertThat(operations).hasSize(10));
   }
 
   @Test
-  void doesNotTakeAnotherExceptionForTheSameFailure() {
+  void doesNotMistakeAnotherExceptionForTheSameFailure() {
     FailingOperationsError error =
         catchThrowableOfType(
             FailingOperationsError.class,
@@ -71,7 +71,7 @@ class OperationGeneratorTest {
   }
 
   @Test
-  void rejectsToBeEmpty() {
+  void requiresAtLeastOneAlternative() {
     assertThatThrownBy(() -> OperationGenerator.builder().build())
         .isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> OperationGenerator.<String>builder().with(0, random -> "a"))

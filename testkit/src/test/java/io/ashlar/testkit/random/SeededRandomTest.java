@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class SeededRandomTest {
   @Test
   @Tag("jdk")
-  void givesTheWordsOfXoshiro256PlusPlus() {
+  void matchesTheXoshiro256PlusPlusTestVectors() {
     // The vector of the Rust crate rand_xoshiro, made with the authors' C code.
     SeededRandom random = new SeededRandom(1, 2, 3, 4);
 
@@ -136,7 +136,7 @@ class SeededRandomTest {
   }
 
   @Test
-  void rejectsTheWordsThatWouldFavourSomeResults() {
+  void usesRejectionSamplingToAvoidBias() {
     // Eight words of every eight would give the three results of a period 3, 3 and 2 times.
     // Red without the rejection loop in Draws.below.
     SeededRandom random = SeededRandom.of(6);
@@ -151,7 +151,7 @@ class SeededRandomTest {
   }
 
   @Test
-  void staysBelowABoundThatRoundingReaches() {
+  void staysBelowTheBoundDespiteRounding() {
     RandomGenerator top = SeededRandom.of(8);
 
     assertThat(top.doubles(1_000, 1.0, Math.nextUp(1.0))).allMatch(value -> value == 1.0);

@@ -16,7 +16,7 @@ class SegmentedLogTest extends WriteAheadLogContract {
 
   /** Otherwise what the contract asks about stale records would not concern this log. */
   @Test
-  void usesItsFilesAgainAndWritesLastToOneThatIsNotTheLastByName() throws IOException {
+  void recyclesFilesSoTheNewestIsNotLastByName() throws IOException {
     CrashFileSystem disk = LogDisk.empty();
     List<Path> filesOfTheFirstLife;
     try (RecoverableLog log = open(LogDisk.directory(disk))) {

@@ -53,7 +53,7 @@ class RedisServerTest {
   }
 
   @Test
-  void startsAgainOnItsPortAndEmptyAfterAKill() throws IOException {
+  void restartsEmptyOnTheSamePortAfterAKill() throws IOException {
     try (RedisServer server = RedisServer.startOrSkip()) {
       ask(server, "SET greeting hello");
 
@@ -127,7 +127,7 @@ class RedisServerTest {
   }
 
   @Test
-  void saysWhatIsMissingWhereNoServerRuns() {
+  void explainsWhyNoServerIsAvailable() {
     assertThat(RedisServer.missing().isPresent()).isEqualTo(RedisBinary.find().isEmpty());
   }
 

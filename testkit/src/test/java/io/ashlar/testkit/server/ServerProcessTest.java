@@ -42,7 +42,7 @@ class ServerProcessTest {
   }
 
   @Test
-  void restartOutlastsAServerThatFirstRefusesToStart() throws IOException {
+  void restartRetriesAServerThatInitiallyFailsToStart() throws IOException {
     String script = "if [ -e ../lock ]; then rm ../lock; exit 1; fi; touch ../up; exec sleep 600";
     Path up = parent.resolve("up");
     try (ServerProcess server = start(script, () -> Files.exists(up), Duration.ofMinutes(2))) {

@@ -69,7 +69,7 @@ class BrokenProtocolTest {
   }
 
   @Seeds(20)
-  void aLeaseWithAMarginStandsTheDriftItWasMadeFor(long seed) {
+  void aLeaseToleratesDriftWithinItsMargin(long seed) {
     // 2 ms of a second stand 1,000 ppm each way and the message in flight.
     SimulationCheck.of(world -> lease(world, 1_000)).check(seed);
   }
@@ -83,7 +83,7 @@ class BrokenProtocolTest {
   }
 
   @Seeds(20)
-  void aLeaseWithAMarginStandsTheSuspensionsItWasMadeFor(long seed) {
+  void aLeaseToleratesSuspensionsWithinItsMargin(long seed) {
     // 500 ms of a second have room for ten, and three seconds lie between two.
     SimulationCheck.of(world -> suspendedLease(world, Duration.ofMillis(50))).check(seed);
   }
@@ -101,7 +101,7 @@ class BrokenProtocolTest {
 
   /** Red when the budget of a quorum spares one copy only. */
   @Seeds(50)
-  void aMajorityRegisterStandsTheBudgetOfItsQuorum(long seed) {
+  void aMajorityRegisterToleratesTheQuorumFaultBudget(long seed) {
     SimulationResult result =
         SimulationCheck.of(world -> register(world, FaultBudget.ofQuorum(3))).check(seed);
 

@@ -59,7 +59,7 @@ class DeterminismRulesTest {
 
   /** Red when SimulatedNetwork keeps its connections in a HashSet. */
   @Test
-  void noHashTableWhoseOrderCouldDecide() {
+  void noDependenceOnHashTableOrder() {
     noClasses()
         .should()
         .dependOnClassesThat()
@@ -94,7 +94,7 @@ class DeterminismRulesTest {
 
   /** Red when NodeClock.nanoTime returns System.nanoTime(). */
   @Test
-  void noRealTimeAndNoUnseededChance() {
+  void noRealTimeAndNoUnseededRandomness() {
     noClasses()
         .should()
         .callMethod(System.class, "nanoTime")

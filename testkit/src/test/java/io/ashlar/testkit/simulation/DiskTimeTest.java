@@ -170,7 +170,7 @@ class DiskTimeTest {
 
   /** The power of a database fails while its log thread is at work and its main thread replies. */
   @Test
-  void aBackgroundTaskIsLostWithEverythingItWasToForce() throws IOException {
+  void aCrashLosesAPendingBackgroundTaskAndItsUnsyncedWrites() throws IOException {
     SimulatedNode server =
         simulation.addNode(
             "server",

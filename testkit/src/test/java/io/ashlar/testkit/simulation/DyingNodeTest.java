@@ -34,7 +34,7 @@ class DyingNodeTest {
 
   /** Red when send asks for no life. */
   @Test
-  void sendsNothingAnyMore() {
+  void crashedNodeSendsNothing() {
     dying(node -> node.send("b", bytes("acknowledged")));
 
     simulation.runFor(SECOND);
@@ -45,7 +45,7 @@ class DyingNodeTest {
 
   /** Red when onMessage or listen registers for a dead node. */
   @Test
-  void takesNothingAnyMore() {
+  void crashedNodeReceivesNothing() {
     SimulatedNode node =
         dying(self -> {
           self.onMessage((from, message) -> heard.add("ghost"));
@@ -85,7 +85,7 @@ class DyingNodeTest {
 
   /** Red when Simulation throws what an event throws, even if a node has died in it. */
   @Test
-  void throwsNothingAnyMore() {
+  void exceptionsFromACrashedNodeAreIgnored() {
     dying(node -> {
       throw new IllegalStateException("thrown by the dead");
     });
@@ -121,7 +121,7 @@ class DyingNodeTest {
 
   /** Red when what is thrown is dropped because some node has died, not this one. */
   @Test
-  void whatALivingNodeThrowsAfterItHasCrashedAnotherOneFailsTheRun() {
+  void exceptionFromANodeThatCrashedAnotherNodeFailsTheRun() {
     SimulatedNode living = simulation.addNode("living", node -> {});
     simulation.runFor(Duration.ofMillis(1));
     living
@@ -136,7 +136,7 @@ class DyingNodeTest {
 
   /** Red when the connection's handler is called outside of its node. */
   @Test
-  void diesInTheEndOfAConnectionThatIsNotItsOwnEvent() {
+  void canCrashInAConnectionEndCallbackOutsideItsOwnEvent() {
     simulation.runFor(Duration.ofMillis(1));
     SimulatedNode client = simulation.addNode("client", node -> {});
     simulation.runFor(Duration.ofMillis(1));
@@ -185,7 +185,7 @@ class DyingNodeTest {
 
   /** Red when fileSystem hands the disk of the next life to the last one. */
   @Test
-  void goesOnSeeingTheDiskItHad() {
+  void crashedNodeKeepsSeeingItsOldDisk() {
     List<FileSystem> seen = new ArrayList<>();
     NodeProgram program =
         new NodeProgram() {
@@ -215,7 +215,7 @@ class DyingNodeTest {
   }
 
   @Test
-  void aNodeThatIsDownDoesNothingForTheTestEither() {
+  void aNodeThatIsDownAlsoIgnoresCallsFromTheTest() {
     SimulatedNode node = simulation.addNode("a", self -> {});
     node.crash(CrashKind.PROCESS_KILL);
 

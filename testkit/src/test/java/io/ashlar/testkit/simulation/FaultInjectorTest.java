@@ -124,7 +124,7 @@ class FaultInjectorTest {
 
   /** Red when the fault of one life ends the pause or the suspension of a later one. */
   @Test
-  void whatStruckOneLifeIsNothingToTheNext() {
+  void faultsOfOneIncarnationDoNotAffectTheNext() {
     faults.budget(FaultBudget.ofQuorum(3).withMaxClockSuspension(Duration.ofMinutes(1)));
     faults.plan(fault(FaultKind.CLOCK_SUSPEND, "a"));
     faults.plan(fault(FaultKind.NODE_PAUSE, "b"));
@@ -145,7 +145,7 @@ class FaultInjectorTest {
   }
 
   @Test
-  void aPausedNodeGoesOnWhenTheFaultEnds() {
+  void aPausedNodeResumesWhenTheFaultEnds() {
     faults.budget(FaultBudget.ofQuorum(3).withMaxClockSuspension(SECOND.multipliedBy(5)));
     faults.plan(fault(FaultKind.NODE_PAUSE, "a"));
     faults.propose(fault(FaultKind.NODE_PAUSE, "a"));
@@ -184,7 +184,7 @@ class FaultInjectorTest {
 
   /** Red when the end of a drift lets the clock run right, whatever other drift lasts. */
   @Test
-  void ofDriftsThatOverlapTheNewestHolds() {
+  void theNewestOverlappingDriftApplies() {
     faults.plan(drift("a", 1, 10, 200));
     faults.plan(drift("a", 2, 3, -100));
     faults.plan(drift("b", 1, 3, 150));
@@ -215,7 +215,7 @@ class FaultInjectorTest {
 
   /** Red when the faults of each stretch are sampled from the beginning of the same stream. */
   @Test
-  void faultsLetLooseAgainDoNotRepeatThemselves() {
+  void aSecondUnleashSamplesDifferentFaults() {
     Swarm swarm = new Swarm(LinkConditions.ofDefaults(), Map.of(FaultKind.NODE_PAUSE, SECOND));
     List<List<Duration>> stretches = new ArrayList<>();
     for (int stretch = 0; stretch < 2; stretch++) {
@@ -236,7 +236,7 @@ class FaultInjectorTest {
 
   /** Red when each jump is weighed by itself. */
   @Test
-  void jumpsStayWithinTheBudgetInAll() {
+  void cumulativeJumpsStayWithinTheBudget() {
     Simulation world = Simulation.of(3);
     for (String name : List.of("a", "b", "c")) {
       world.addNode(name, node -> {});
@@ -338,7 +338,7 @@ class FaultInjectorTest {
   }
 
   @Test
-  void whatTheTestDidByHandDoesNotCease() {
+  void ceaseDoesNotEndManualFaults() {
     simulation.network().partition(List.of("a"), List.of("b"));
     simulation.node("c").crash(CrashKind.PROCESS_KILL);
     faults.plan(at(1, FaultKind.PROCESS_KILL, "a"));
@@ -383,7 +383,7 @@ class FaultInjectorTest {
   }
 
   @Test
-  void aDiskThatIsLostWhileTheNodeIsDownIsNotStruckOut() {
+  void diskLossOnANodeThatIsDownLeavesTheLedgerUnchanged() {
     faults.budget(FaultBudget.ofQuorum(3).withMinIntactReplicas(1));
     faults.ledger().acknowledged("r", List.of("a", "b"));
     simulation.node("a").crash(CrashKind.PROCESS_KILL);
@@ -472,7 +472,7 @@ class FaultInjectorTest {
   }
 
   @Test
-  void tooFewNodesForAKindMeansNone() {
+  void skipsFaultKindsThatNeedMoreNodes() {
     Simulation world = Simulation.of(1);
     world.addNode("only", node -> {});
     world
@@ -513,7 +513,7 @@ class FaultInjectorTest {
   }
 
   @Test
-  void rejectsFaultsThatMakeNoSense() {
+  void rejectsInvalidFaults() {
     assertThatThrownBy(() -> fault(FaultKind.LOSS, "a")).hasMessageContaining("LOSS");
     assertThatThrownBy(() -> fault(FaultKind.PARTITION)).hasMessageContaining("[]");
     assertThatThrownBy(() -> fault(FaultKind.SLOW_LINK, "a")).hasMessageContaining("[a]");
@@ -533,7 +533,7 @@ class FaultInjectorTest {
   }
 
   @Test
-  void rejectsBudgetsThatMakeNoSense() {
+  void rejectsInvalidBudgets() {
     FaultBudget good = FaultBudget.ofQuorum(5);
 
     assertThat(good).isEqualTo(new FaultBudget(2, 3, 200, SECOND, Duration.ZERO));
@@ -573,7 +573,7 @@ class FaultInjectorTest {
 
   /** A kill of the leader at a time without one left a test green that relied on it. */
   @Test
-  void aPlannedFaultWithNothingToStrikeFailsTheRun() {
+  void aPlannedFaultWithoutATargetFailsTheRun() {
     faults.aim("leader", () -> null);
     faults.plan(fault(FaultKind.PROCESS_KILL, "leader"));
 
@@ -584,7 +584,7 @@ class FaultInjectorTest {
 
   /** A quorum of one may never be down; a test of a single store then had no crash at all. */
   @Test
-  void theOnlyNodeCrashesWithoutABudgetOfItsOwn() {
+  void theDefaultBudgetAllowsASingleNodeToCrash() {
     faults.targets(List.of("a"));
     faults.unleash(
         new Swarm(LinkConditions.ofDefaults(), Map.of(FaultKind.POWER_LOSS, SECOND)),

@@ -121,7 +121,7 @@ class InvariantTest {
 
   /** Red when a reduction takes the failure of another condition for the same. */
   @Test
-  void aReductionKeepsToItsCondition() {
+  void reductionPreservesTheViolatedInvariant() {
     SimulationCheck check =
         SimulationCheck.of(simulation -> {
           simulation.addNode("a", node -> {});

@@ -7,7 +7,8 @@ import java.time.Duration;
  * allocated a message. Not a test; run its {@code main} by hand.
  *
  * <p>Five nodes, ten messages of 64 bytes in flight for each, every arrival sends one on: per
- * message one send, one draw of luck and latency, one queue entry, one delivery, two trace entries.
+ * message one send, one sample of faults and latency, one queue entry, one delivery, two trace
+ * entries.
  */
 final class MessageThroughput {
   private static final int NODES = 5;

@@ -56,7 +56,7 @@ class NodeClockTest {
   }
 
   @Test
-  void aSuspendedClockStandsAndSoDoItsTimers() {
+  void suspendingAClockAlsoStopsItsTimers() {
     List<Duration> rang = new ArrayList<>();
     node.executor().schedule(() -> rang.add(simulation.elapsed()), 1, TimeUnit.SECONDS);
     simulation.runFor(Duration.ofMillis(400));
@@ -77,7 +77,7 @@ class NodeClockTest {
 
   /** Red when a start leaves the clock as the last life had it. */
   @Test
-  void aSuspendedClockGoesOnWithTheNextLife() {
+  void aSuspendedClockResumesOnRestart() {
     clock.suspend();
     simulation.runFor(Duration.ofSeconds(1));
     node.crash(CrashKind.PROCESS_KILL);
@@ -92,7 +92,7 @@ class NodeClockTest {
   }
 
   @Test
-  void theTickerStartsAnywhereInEachLife() {
+  void theTickerHasANewOriginInEachIncarnation() {
     SimulatedNode other = simulation.addNode("b", n -> {});
     long first = clock.nanoTime();
 

@@ -118,7 +118,7 @@ class PowerLossOfNodesTest {
 
   /** Red when NodeDisk.corrupt corrupts nothing by default. */
   @Test
-  void corruptionTurnsOneBitOfANodesDisk() throws IOException {
+  void corruptionFlipsOneBitOnANodesDisk() throws IOException {
     Simulation simulation = Simulation.builder(1).disk(node -> CrashFileSystem.create()).build();
     SimulatedNode journal = simulation.addNode("journal", new Journal(true));
     Client client = new Client();

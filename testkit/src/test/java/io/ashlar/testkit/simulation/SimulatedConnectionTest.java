@@ -50,7 +50,7 @@ class SimulatedConnectionTest {
 
   /** Red when Pipe adds a segment before those that wait. */
   @Seeds(10)
-  void keepsTheOrderAndCutsAnywhereUnderAllFaults(SeededRandom random) {
+  void preservesByteOrderButNotWriteBoundariesUnderAllFaults(SeededRandom random) {
     Simulation world = Simulation.of(random.seed());
     world
         .network()
@@ -96,7 +96,7 @@ class SimulatedConnectionTest {
 
   /** What lets a failing schedule shrink. Red when connections are counted from the beginning. */
   @Test
-  void theLuckOfAConnectionDoesNotDependOnThoseBefore() {
+  void connectionRandomnessIsIndependentOfEarlierConnections() {
     assertThat(arrivals(true)).isEqualTo(arrivals(false)).isNotEmpty();
   }
 
@@ -122,7 +122,7 @@ class SimulatedConnectionTest {
   }
 
   @Test
-  void handsOverWholeArrivalsWhenNothingIsToBeSplit() {
+  void deliversWholeSegmentsWhenSplittingIsDisabled() {
     network.conditions(LinkConditions.ofDefaults().withSplitting(0));
     SimulatedConnection connection = open();
     connection.send(new byte[1_000]);
@@ -251,9 +251,9 @@ class SimulatedConnectionTest {
     assertThat(server.events).containsExactly("open");
   }
 
-  /** Red when opening a connection leaves its time-out in the queue. */
+  /** Red when opening a connection leaves its timeout in the queue. */
   @Test
-  void anOpenConnectionDoesNotWaitForAResponseAnyMore() {
+  void theConnectTimeoutIsCanceledOnceTheConnectionOpens() {
     open();
 
     assertThat(simulation.runUntilIdle(Duration.ofMillis(1))).isTrue();
@@ -261,7 +261,7 @@ class SimulatedConnectionTest {
 
   /** As documented: a real peer's acknowledgements would be missing, here there are none. */
   @Test
-  void aWriterIsNotToldThatOnlyTheResponsesAreCut() {
+  void aWriterDoesNotNoticeAPartitionOfTheReturnPath() {
     SimulatedConnection connection = open();
     network.partitionOneWay(List.of("b"), List.of("a"));
     connection.send(bytes("heard"));
@@ -281,7 +281,7 @@ class SimulatedConnectionTest {
   }
 
   @Test
-  void theMachineOfAKilledProcessStillSendsWhatItHadClosed() {
+  void bytesWrittenBeforeCloseAreDeliveredAfterAKill() {
     crashBeforeTheBytesOfAClosedConnectionHaveLeft(CrashKind.PROCESS_KILL);
 
     assertThat(server.text()).isEqualTo("commit");
@@ -301,7 +301,7 @@ class SimulatedConnectionTest {
 
   /** Red when what the last handler of a life throws leaves the segments behind it unscheduled. */
   @Test
-  void aPeerLearnsOfADeathInTheMidstOfItsBytes() {
+  void aPeerNoticesACrashDuringATransfer() {
     network.conditions(LinkConditions.ofDefaults().withSplitting(0));
     run(1);
     b.listen(
@@ -338,7 +338,7 @@ class SimulatedConnectionTest {
   }
 
   @Test
-  void aWriterGivesUpAfterAWhile() {
+  void aWriterEventuallyTimesOut() {
     SimulatedConnection connection = open();
     network.partition(List.of("a"), List.of("b"));
     connection.send(bytes("nobody hears"));
@@ -416,7 +416,7 @@ class SimulatedConnectionTest {
   }
 
   @Test
-  void aHandlerNeedOnlyTakeBytes() {
+  void aHandlerOnlyHasToImplementOnBytes() {
     run(1);
     b.listen(PORT + 3, connection -> (c, arrived) -> c.close());
     SimulatedConnection connection = a.connect("b", PORT + 3, (c, arrived) -> {});

@@ -153,7 +153,7 @@ class SimulatedExecutorTest {
   }
 
   @Test
-  void finishesWhatWasDelayedAfterShutdown() {
+  void runsDelayedTasksAfterShutdown() {
     executor.schedule(() -> log.add("delayed"), 1, TimeUnit.SECONDS);
     ScheduledFuture<?> periodic =
         executor.scheduleAtFixedRate(() -> log.add("periodic"), 1, 1, TimeUnit.SECONDS);
@@ -190,7 +190,7 @@ class SimulatedExecutorTest {
   }
 
   @Test
-  void givesTheTasksBackOnShutdownNow() throws Exception {
+  void shutdownNowReturnsPendingTasks() throws Exception {
     executor.schedule(() -> log.add("b"), 2, TimeUnit.SECONDS);
     executor.schedule(() -> log.add("a"), 1, TimeUnit.SECONDS);
 
@@ -211,7 +211,7 @@ class SimulatedExecutorTest {
   }
 
   @Test
-  void rejectsWhatWouldBlock() {
+  void rejectsBlockingCalls() {
     Future<?> future = executor.submit(() -> "late");
     List<java.util.concurrent.Callable<String>> tasks = List.of(() -> "x");
 
@@ -231,7 +231,7 @@ class SimulatedExecutorTest {
   }
 
   @Test
-  void standsExtremeDelays() {
+  void handlesExtremeDelays() {
     executor.schedule(() -> log.add("past"), Long.MIN_VALUE, TimeUnit.DAYS);
     executor.schedule(() -> log.add("future"), Long.MAX_VALUE, TimeUnit.DAYS);
 

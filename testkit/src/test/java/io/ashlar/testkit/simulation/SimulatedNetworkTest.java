@@ -38,7 +38,7 @@ class SimulatedNetworkTest {
   }
 
   @Test
-  void losesDoublesAndHoldsBackTheSharesRequested() {
+  void dropsDuplicatesAndDelaysMessagesAtTheConfiguredRates() {
     network.conditions(LinkConditions.ofDefaults().withLoss(0.2));
     network.conditions("a", "c", LinkConditions.ofDefaults().withDuplication(0.2));
     network.conditions(
@@ -62,7 +62,7 @@ class SimulatedNetworkTest {
 
   /** Red when SimulatedNetwork.send hands either delivery an array that it shares. */
   @Test
-  void eachDeliveryOfADoubledMessageIsItsReceiversOwn() {
+  void eachDeliveryOfADuplicatedMessageHasItsOwnArray() {
     network.conditions(LinkConditions.ofDefaults().withDuplication(1));
     simulation.runFor(Duration.ZERO);
     List<Integer> seen = new ArrayList<>();
@@ -98,7 +98,7 @@ class SimulatedNetworkTest {
   }
 
   @Test
-  void messagesOvertakeEachOtherAsTheLatencyIsDrawn() {
+  void randomLatencyReordersMessages() {
     simulation.runFor(Duration.ZERO);
 
     for (int i = 0; i < 50; i++) {
@@ -161,7 +161,7 @@ class SimulatedNetworkTest {
   }
 
   @Test
-  void aSlowLinkTakesTimesAsLong() {
+  void aSlowLinkMultipliesTheLatency() {
     network.conditions(
         LinkConditions.ofDefaults().withLatency(Latency.constant(Duration.ofMillis(10))));
     simulation.runFor(Duration.ZERO);
@@ -199,7 +199,7 @@ class SimulatedNetworkTest {
   }
 
   @Test
-  void messagesQueueForANarrowLink() {
+  void messagesQueueWhenBandwidthIsLimited() {
     network.conditions(
         LinkConditions.ofDefaults()
             .withLatency(Latency.constant(Duration.ZERO))
@@ -216,7 +216,7 @@ class SimulatedNetworkTest {
 
   /** Red when a partition visits the nodes in the order of the collection it was given. */
   @Test
-  void theOrderOfASetOfNodesDecidesNothing() {
+  void nodeOrderDoesNotAffectTheRun() {
     long hash = 0;
     for (List<String> order : List.of(List.of("a", "b", "c"), List.of("c", "b", "a"))) {
       Set<String> names = new LinkedHashSet<>(order);
@@ -236,9 +236,9 @@ class SimulatedNetworkTest {
     }
   }
 
-  /** Red when Link.luck does not reset the stream, so that all links draw from one. */
+  /** Red when Link.reseed does not reset the stream, so that all links draw from one. */
   @Test
-  void theLuckOfAMessageDoesNotDependOnOtherTraffic() {
+  void messageRandomnessIsIndependentOfOtherTraffic() {
     LinkConditions lossy = LinkConditions.ofDefaults().withLoss(0.5);
     network.conditions(lossy);
     simulation.runFor(Duration.ZERO);
@@ -268,7 +268,7 @@ class SimulatedNetworkTest {
   }
 
   @Test
-  void drawsEachLatencyWithinItsLaw() {
+  void sampledLatenciesStayWithinTheirBounds() {
     Latency exponential = Latency.exponential(Duration.ofMillis(1), Duration.ofMillis(2));
     Latency uniform = Latency.uniform(Duration.ofMillis(1), Duration.ofMillis(3));
     long total = 0;

@@ -33,7 +33,7 @@ class SimulatedNodeTest {
   private final List<String> log = new ArrayList<>();
 
   @Test
-  void aCrashEndsTimersAndHandlersAndARestartBeginsANewLife() {
+  void aCrashEndsTimersAndHandlersAndARestartBeginsANewIncarnation() {
     SimulatedNode node =
         simulation.addNode(
             "a",
@@ -69,7 +69,7 @@ class SimulatedNodeTest {
   }
 
   @Test
-  void eachLifeHasItsOwnChance() {
+  void eachIncarnationHasItsOwnRandomStream() {
     List<Long> sampled = new ArrayList<>();
     SimulatedNode node = simulation.addNode("a", self -> sampled.add(self.random().nextLong()));
     simulation.runFor(Duration.ZERO);
@@ -83,7 +83,7 @@ class SimulatedNodeTest {
 
   /** What lets a failing schedule shrink. Red when a life's chance is keyed by its number. */
   @Test
-  void aLifeHasTheSameChanceWhateverLivesWereBefore() {
+  void randomStreamIsIndependentOfEarlierIncarnations() {
     assertThat(lifeFromSecondThree(1)).isEqualTo(lifeFromSecondThree(2));
   }
 
@@ -102,7 +102,7 @@ class SimulatedNodeTest {
   }
 
   @Test
-  void aPausedNodeDoesLaterWhatBecameDueInOrder() {
+  void aResumedNodeRunsOverdueEventsInOrder() {
     SimulatedNode node =
         simulation.addNode(
             "a",
@@ -128,7 +128,7 @@ class SimulatedNodeTest {
   }
 
   @Test
-  void aCrashForgetsWhatAPausedNodeHeldBack() {
+  void aCrashDiscardsThePendingEventsOfAPausedNode() {
     SimulatedNode node =
         simulation.addNode("a", self -> self.onMessage((from, message) -> log.add("message")));
     simulation.runFor(Duration.ofMillis(1));
@@ -165,7 +165,7 @@ class SimulatedNodeTest {
   }
 
   @Test
-  void aNodeWithoutDiskSaysSo() {
+  void fileSystemThrowsIfTheNodeHasNoDisk() {
     SimulatedNode node = simulation.addNode("a", self -> {});
 
     assertThatThrownBy(node::fileSystem).hasMessageContaining("Simulation.Builder.disk");
@@ -257,7 +257,7 @@ class SimulatedNodeTest {
 
   /** Red when afterCrash keeps all of what it knows nothing about. */
   @Test
-  void aFileSystemThatKnowsNoPowerLossSaysSo() {
+  void powerLossFailsOnAFileSystemThatCannotModelIt() {
     NodeDisk disk = node -> FileSystems.getDefault();
     FileSystem before = disk.create("a");
 

@@ -61,7 +61,7 @@ class SimulationCheckTest {
   }
 
   @Test
-  void aFailureWithoutFaultsNeedsNone() {
+  void aFailureThatNeedsNoFaultsReducesToAnEmptySchedule() {
     SimulationCheck check =
         SimulationCheck.of(world -> {
           throw new java.io.IOException("always");
@@ -75,7 +75,7 @@ class SimulationCheckTest {
   }
 
   @Test
-  void doesNotTakeAnotherExceptionForTheSameFailure() {
+  void doesNotMistakeAnotherExceptionForTheSameFailure() {
     SimulationCheck check =
         SimulationCheck.of(world -> {
           NEEDS_TWO_LOSSES.run(world);
@@ -133,7 +133,7 @@ class SimulationCheckTest {
 
   /** Red when checkReproducible looks at the traces only. */
   @Test
-  void aScenarioThatFailsTheSameWayTwiceIsNoSuccess() {
+  void aReproducibleFailureStillFailsTheCheck() {
     SimulationCheck check = SimulationCheck.of(NEEDS_TWO_LOSSES);
     long seed = failingSeed(check);
 

@@ -58,7 +58,7 @@ class SimulationTest {
 
   /** Red when EventQueue.firstTime looks at the head, cancelled or not. */
   @Test
-  void aCancelledTimerBeyondTheLimitIsNothingThatIsLeft() {
+  void aCanceledTimerDoesNotKeepTheSimulationBusy() {
     Simulation simulation = Simulation.of(1);
     simulation.executor().schedule(() -> {}, 1, TimeUnit.MILLISECONDS);
     simulation.executor().schedule(() -> {}, 30, TimeUnit.SECONDS).cancel(false);
@@ -116,7 +116,7 @@ class SimulationTest {
 
   /** As in the JDK, and as {@link Simulation#runFor} says. */
   @Test
-  void anExceptionOfATaskWithAFutureStaysThere() {
+  void aTaskExceptionIsStoredInItsFuture() {
     Simulation simulation = Simulation.of(1);
     ScheduledFuture<?> task =
         simulation
@@ -134,7 +134,7 @@ class SimulationTest {
   }
 
   @Test
-  void doesNotRunWithinItself() {
+  void rejectsReentrantRuns() {
     Simulation simulation = Simulation.of(1);
     simulation.executor().execute(() -> simulation.runFor(Duration.ofSeconds(1)));
 
@@ -143,7 +143,7 @@ class SimulationTest {
   }
 
   @Test
-  void knowsItsNodes() {
+  void looksUpItsNodes() {
     Simulation simulation = Simulation.of(1);
     SimulatedNode node = simulation.addNode("a", n -> {});
 
@@ -155,7 +155,7 @@ class SimulationTest {
 
   /** Red when one of them leaves its text to Object: an address differs between runs. */
   @Test
-  void saysWhatItIsWithoutAnAddress() {
+  void toStringIsDeterministic() {
     Simulation simulation = Simulation.of(255);
     SimulatedNode node = simulation.addNode("a", n -> {});
     simulation.addNode("b", n -> {}).crash(CrashKind.POWER_LOSS);

@@ -35,7 +35,7 @@ class SweepTest {
   }
 
   @Test
-  void addsUpWhatTheRunsHaveDone() {
+  void sumsTheResultsOfAllRuns() {
     SweepResult result =
         SimulationCheck.of(
                 simulation -> {
@@ -54,7 +54,7 @@ class SweepTest {
 
   /** Red when {@code Sweep.run} adds the runs in the order in which they end. */
   @Test
-  void severalThreadsFindTheSameAsOne() {
+  void parallelAndSequentialSweepsAgree() {
     SimulationCheck check =
         SimulationCheck.of(simulation -> {
           faults(simulation, FaultKind.SLOW_LINK);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class TraceTest {
   @Test
-  void tellsWhatHappened() {
+  void describesEvents() {
     Simulation simulation = Simulation.of(1);
     simulation.addNode("a", node -> node.send("b", new byte[3]));
     simulation.addNode("b", node -> node.onMessage((from, message) -> {}));

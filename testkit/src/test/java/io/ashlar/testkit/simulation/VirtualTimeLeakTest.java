@@ -79,10 +79,10 @@ class VirtualTimeLeakTest {
     }
   }
 
-  /** Red when BlockingWatch.look never interrupts. */
+  /** Red when BlockingWatchdog.look never interrupts. */
   @Test
   @Timeout(20)
-  void aTaskThatWaitsForRealIsInterruptedAndFailsTheRun() {
+  void aBlockingTaskIsInterruptedAndFailsTheRun() {
     Simulation watched =
         withATaskThatWaits(interrupted -> {
           throw new IllegalStateException(interrupted);
@@ -111,7 +111,7 @@ class VirtualTimeLeakTest {
     assertThatCode(() -> watched.runFor(Duration.ofSeconds(1))).doesNotThrowAnyException();
   }
 
-  /** Red when BlockingWatch looks at all simulations whenever one begins. */
+  /** Red when BlockingWatchdog looks at all simulations whenever one begins. */
   @Test
   void aShortWaitIsNoLeakHoweverManyOtherSimulationsBegin() throws Exception {
     CountDownLatch waiting = new CountDownLatch(1);
@@ -191,7 +191,7 @@ class VirtualTimeLeakTest {
   }
 
   @Test
-  void whatIsReproducibleIsSaidToBe() {
+  void aDeterministicScenarioPassesTheReproducibilityCheck() {
     SimulationResult result = SimulationCheck.of(SimulationTest::busyCluster).checkReproducible(3);
 
     assertThat(result.passed()).isTrue();

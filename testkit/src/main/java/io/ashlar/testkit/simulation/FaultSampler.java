@@ -7,8 +7,8 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The drawing of single faults of a {@link Swarm}: their nodes, lengths and amounts. */
-final class FaultDrawing {
+/** Samples the nodes, duration and amount of each fault in a {@link Swarm}. */
+final class FaultSampler {
   /** A crash at an operation is sampled among the next 1, 2, 4, ... or 64 of them. */
   private static final int OPERATION_RANGES = 7;
 
@@ -28,7 +28,7 @@ final class FaultDrawing {
    * @param links the nodes whose links may be struck
    * @param roles the roles that every second fault aims at
    */
-  FaultDrawing(FaultBudget budget, List<String> nodes, List<String> links, List<String> roles) {
+  FaultSampler(FaultBudget budget, List<String> nodes, List<String> links, List<String> roles) {
     this.budget = budget;
     this.nodes = nodes;
     this.links = links;

@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The records of a log, and the crash images of a power loss at each moment. */
-final class Witness {
+/**
+ * Tracks the records that are appended to a log, and collects crash images at each file operation.
+ */
+final class CrashRecorder {
   private final CrashFileSystem disk;
   private final List<CrashPolicy> policies;
   private final SplittableRandom random = new SplittableRandom(42);
@@ -21,8 +23,8 @@ final class Witness {
   /**
    * An image after a crash, and the records of the log by then.
    *
-   * @param what when and how, for a message
-   * @param image what was left
+   * @param what a description of the crash for failure messages
+   * @param image the file system after the crash
    * @param appended the records of the current incarnation, the one in progress included
    * @param acknowledged how many of them were certain to be durable
    * @param whileRecycling whether they were about to become obsolete
@@ -41,7 +43,7 @@ final class Witness {
   }
 
   /** Records a crash under each policy at each operation on {@code disk} from now on. */
-  Witness(CrashFileSystem disk, List<CrashPolicy> policies) {
+  CrashRecorder(CrashFileSystem disk, List<CrashPolicy> policies) {
     this.disk = disk;
     this.policies = List.copyOf(policies);
     disk.onOperation(operation -> {

@@ -11,24 +11,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * The contents of stable storage: the state that a machine finds when power comes back.
  *
- * <p>A mutable variable over an immutable tree of {@link Stored} inodes, so a copy is O(1). Not
- * thread-safe.
+ * <p>This is a mutable reference to an immutable tree of {@link Stored} inodes, so a copy is O(1).
+ * Not thread-safe.
  */
-final class Platter {
+final class DurableState {
   private RadixTree<Stored> inodes;
 
-  private Platter(RadixTree<Stored> inodes) {
+  private DurableState(RadixTree<Stored> inodes) {
     this.inodes = inodes;
   }
 
   /** A formatted disk: an empty root directory. */
-  static Platter formatted() {
-    return new Platter(
+  static DurableState formatted() {
+    return new DurableState(
         RadixTree.<Stored>empty().with(Disk.ROOT, Stored.OfDirectory.EMPTY.withLinks(1)));
   }
 
-  Platter copy() {
-    return new Platter(inodes);
+  DurableState copy() {
+    return new DurableState(inodes);
   }
 
   @Nullable Stored get(long inode) {

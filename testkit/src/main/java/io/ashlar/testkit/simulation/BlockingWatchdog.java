@@ -7,21 +7,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The guard against simulated tasks that wait for real: in {@code Thread.sleep}, on a lock, in
- * {@code CompletableFuture.join}.
+ * Detects simulated tasks that block the real thread, for example in {@code Thread.sleep}, on a
+ * lock or in {@code CompletableFuture.join}.
  *
  * <p>No virtual time can pass while the only thread waits, so such a task either leaks real time
- * into the run or never ends. One daemon thread for all simulations of the JVM looks at the running
- * ones a few times per threshold. A thread found waiting at each look of a whole threshold is
- * interrupted, and its run fails with the stack that was seen: one long wait, or short ones again
- * and again. A single short wait may go unseen. A thread that computes is never interrupted,
- * however long it takes.
+ * into the run or never ends. A shared daemon thread samples each running simulation several times
+ * per {@link Simulation.Builder#blockedAfter} interval. If a thread is waiting in every sample of
+ * an interval, it is interrupted, and its run fails with the sampled stack trace. This catches both
+ * a long wait and repeated short ones. A single short wait may go unseen. A thread that computes is
+ * never interrupted, however long it takes.
  *
- * <p>A wait that ignores interrupts ({@code join}) cannot be ended from outside; the stack is then
- * in the log of the build that hangs.
+ * <p>A wait that ignores interrupts ({@code join}) cannot be ended from outside; the build then
+ * hangs, and its log shows the stack trace.
  */
-final class BlockingWatch {
-  private static final System.Logger LOG = System.getLogger(BlockingWatch.class.getName());
+final class BlockingWatchdog {
+  private static final System.Logger LOG = System.getLogger(BlockingWatchdog.class.getName());
   private static final int LOOKS = 8;
   private static final ScheduledThreadPoolExecutor WATCHMAN = watchman();
 
@@ -34,7 +34,7 @@ final class BlockingWatch {
   private int seenWaiting;
   private @Nullable VirtualTimeLeakException finding;
 
-  BlockingWatch(Thread watched, Duration threshold) {
+  BlockingWatchdog(Thread watched, Duration threshold) {
     this.watched = watched;
     this.intervalNanos = Math.max(1_000_000, threshold.toNanos() / LOOKS);
   }

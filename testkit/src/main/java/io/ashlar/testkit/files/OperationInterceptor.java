@@ -10,10 +10,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gate every operation passes before it takes effect: counted, told to the listeners, and given
- * the faults it is to meet. Guarded by the file system's lock, which every caller holds.
+ * Intercepts every operation before it takes effect, in order to count it, notify the listeners and
+ * select the faults to inject. Guarded by the file system's lock, which every caller holds.
  */
-final class Announcer {
+final class OperationInterceptor {
   private final ReentrantLock lock;
   private final LongConsumer sleeper;
   private final FaultPlan faults = new FaultPlan();
@@ -22,7 +22,7 @@ final class Announcer {
   private long operations;
   private boolean notifying;
 
-  Announcer(ReentrantLock lock, LongConsumer sleeper) {
+  OperationInterceptor(ReentrantLock lock, LongConsumer sleeper) {
     this.lock = lock;
     this.sleeper = sleeper;
   }

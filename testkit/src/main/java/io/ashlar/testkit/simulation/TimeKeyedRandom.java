@@ -3,15 +3,15 @@ package io.ashlar.testkit.simulation;
 import io.ashlar.testkit.random.SeededRandom;
 
 /**
- * A source of randomness that is keyed by the instant of each draw, as the luck of messages is
- * ({@link Link}): if a fault is left out, the draws at all other instants stay the same.
+ * A source of randomness that is reseeded from the virtual time of each use, as in {@link Link}.
+ * Removing a fault therefore does not change the values sampled at other instants.
  */
-final class InstantLuck {
+final class TimeKeyedRandom {
   private final long seed;
   private final InstantCounter draws = new InstantCounter();
   private final SeededRandom random = SeededRandom.of(0);
 
-  InstantLuck(long seed) {
+  TimeKeyedRandom(long seed) {
     this.seed = seed;
   }
 

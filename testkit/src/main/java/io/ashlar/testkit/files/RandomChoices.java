@@ -3,13 +3,13 @@ package io.ashlar.testkit.files;
 import java.util.random.RandomGenerator;
 
 /**
- * Draws that come out the same on every JDK: they use nothing of the generator but {@code
- * nextLong()}, because how the bounded methods derive their numbers is left to the JDK.
+ * Makes random choices that are the same on every JDK. It calls only {@code nextLong()}, because
+ * the algorithms of the bounded methods may change between JDK releases.
  */
-final class Chance {
+final class RandomChoices {
   private final RandomGenerator random;
 
-  Chance(RandomGenerator random) {
+  RandomChoices(RandomGenerator random) {
     this.random = random;
   }
 

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class WitnessTest {
+class CrashRecorderTest {
 
   /** A log that acknowledges its last record without syncing it. */
   private record UnforcedLog(Path file) implements RecoverableLog {
@@ -45,18 +45,18 @@ class WitnessTest {
   void theLastCrashComesAfterTheLastOperationWithAllThatWasAcknowledged() throws IOException {
     CrashFileSystem disk = LogDisk.empty();
     Path file = LogDisk.directory(disk).resolve("log");
-    Witness witness =
-        new Witness(disk, List.of(CrashPolicy.LOSE_UNSYNCED, CrashPolicy.PROCESS_KILL));
+    CrashRecorder crashRecorder =
+        new CrashRecorder(disk, List.of(CrashPolicy.LOSE_UNSYNCED, CrashPolicy.PROCESS_KILL));
 
-    witness.append(new UnforcedLog(file), new byte[] {1, 2, 3});
-    witness.sync(new UnforcedLog(file));
+    crashRecorder.append(new UnforcedLog(file), new byte[] {1, 2, 3});
+    crashRecorder.sync(new UnforcedLog(file));
 
     // created and written: a crash before each, and after
-    List<Witness.Crash> crashes = witness.crashesToTheEnd();
+    List<CrashRecorder.Crash> crashes = crashRecorder.crashesToTheEnd();
     assertThat(crashes).hasSize(3 * 2);
     assertThat(crashes.subList(0, 4)).allMatch(crash -> crash.acknowledged() == 0);
-    Witness.Crash unpowered = crashes.get(4);
-    Witness.Crash killed = crashes.get(5);
+    CrashRecorder.Crash unpowered = crashes.get(4);
+    CrashRecorder.Crash killed = crashes.get(5);
     assertThat(unpowered.what()).isEqualTo("LOSE_UNSYNCED at the end");
     assertThat(unpowered.acknowledged()).isOne();
     assertThat(Files.exists(unpowered.image().getPath(file.toString()))).isFalse();
