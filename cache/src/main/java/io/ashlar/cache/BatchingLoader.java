@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A loader that collects the keys requested within a short time and loads them with one call.
  *
- * <p>Intended for {@link AsyncCache#get}. Keys that missed, and with {@link
- * CacheBuilder#refreshAfterWrite} also stale ones, are collected until the batch is full or its
- * first key has waited for the longest delay. No thread blocks meanwhile.
+ * <p>Intended for {@link AsyncCache#get}. Absent keys are collected until the batch is full or its
+ * first key has waited for the maximum delay. With {@link CacheBuilder#refreshAfterWrite}, keys
+ * with stale values join the batch too. No thread blocks meanwhile.
  *
  * <pre>{@code
  * BatchingLoader<Long, User> loader =
@@ -55,12 +55,13 @@ public final class BatchingLoader<K, V extends @Nullable Object> implements Asyn
    * @param loader loads the values of a batch; may block a thread of the executor
    * @param mostKeys the batch size at which the load starts immediately, at least 1
    * @param longestDelay the longest time a key waits for others, at least 0
-   * @param scheduler determines when a key has waited long enough; the loader never blocks its
-   *     threads, which may also have a {@link CoarseTicker} to advance. Never shut down by this
-   *     class. If it is stopped while keys are waiting, their futures never complete
+   * @param scheduler times the delay. The loader does not run in the scheduler's threads unless the
+   *     executor runs it directly, so you can share the scheduler with a {@link CoarseTicker}.
+   *     Never shut down by this class. If it is stopped while keys are waiting, their futures never
+   *     complete
    * @param executor runs the loader, possibly in the calling thread; never shut down by this class.
    *     If it rejects a batch, the keys of the batch fail
-   * @throws IllegalArgumentException if a number is too small
+   * @throws IllegalArgumentException if the batch size is below 1 or the delay is negative
    */
   public BatchingLoader(
       BulkLoader<K, V> loader,

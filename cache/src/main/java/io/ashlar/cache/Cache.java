@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values by key, some of them kept in memory.
+ * A mapping from keys to values that keeps some of the values in memory.
  *
  * <p>This is the type to depend on in code that reads and changes values. It does not matter to
  * that code whether the cache only keeps values ({@link LocalCache}), protects the store behind it
@@ -54,7 +54,7 @@ public interface Cache<K, V> {
   /**
    * Removes the value of a key from memory, because the store has changed. The store is not
    * changed. After this method has returned, {@code get} does not return a value that was read from
-   * the store before.
+   * the store before this call.
    *
    * @param key the key
    */

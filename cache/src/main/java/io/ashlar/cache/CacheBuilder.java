@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A builder of {@link Cache} instances. Exactly one bound is required; everything else has a
  * default. If an option is set twice, the later value applies. An invalid value is rejected
- * immediately, contradictory options by {@link #build}.
+ * immediately. Conflicting options are rejected by {@link #build}.
  *
  * <p>Not thread-safe. One builder may build several caches, which share nothing but the functions
  * given to it.
@@ -65,7 +65,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * Sets the name of the cache, which appears in metrics and messages. Default: {@code "cache"}.
    * Give each cache its own name.
    *
-   * @param name any text that is not blank
+   * @param name a non-blank string
    * @return this builder
    * @throws IllegalArgumentException if the name is blank
    */
@@ -109,8 +109,8 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * Sets the function that determines the weight of an entry. Requires a {@link #maximumWeight}.
    *
    * @param weigher the function; see {@link Weigher} for weight 0
-   * @param <K1> type of the keys from here on
-   * @param <V1> type of the values from here on
+   * @param <K1> the key type of the returned builder
+   * @param <V1> the value type of the returned builder
    * @return this builder
    */
   public <K1 extends K, V1 extends V> CacheBuilder<K1, V1> weigher(
@@ -124,8 +124,8 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * Sets the listener that is notified of every value that leaves the cache. Default: none.
    *
    * @param removalListener the function; see {@link RemovalListener} for when it is called
-   * @param <K1> type of the keys from here on
-   * @param <V1> type of the values from here on
+   * @param <K1> the key type of the returned builder
+   * @param <V1> the value type of the returned builder
    * @return this builder
    */
   public <K1 extends K, V1 extends V> CacheBuilder<K1, V1> removalListener(
@@ -152,8 +152,8 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * Exceptions thrown by the listener are logged and otherwise ignored.
    *
    * @param evictionListener the function
-   * @param <K1> type of the keys from here on
-   * @param <V1> type of the values from here on
+   * @param <K1> the key type of the returned builder
+   * @param <V1> the value type of the returned builder
    * @return this builder
    */
   public <K1 extends K, V1 extends V> CacheBuilder<K1, V1> evictionListener(
@@ -169,8 +169,8 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * entry.
    *
    * @param tagger the function
-   * @param <K1> type of the keys from here on
-   * @param <V1> type of the values from here on
+   * @param <K1> the key type of the returned builder
+   * @param <V1> the value type of the returned builder
    * @return this builder
    */
   public <K1 extends K, V1 extends V> CacheBuilder<K1, V1> tags(
@@ -196,11 +196,11 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /**
    * Expires each entry this long after its value was last put or loaded. Default: entries do not
-   * expire. Together with {@link #expireAfterAccess}, the earlier of the two ends applies.
+   * expire. Together with {@link #expireAfterAccess}, the earlier expiration time applies.
    *
-   * @param duration more than zero; more than 292 years means never
+   * @param duration a positive duration; more than 292 years means never
    * @return this builder
-   * @throws IllegalArgumentException if it is zero or less
+   * @throws IllegalArgumentException if the duration is not positive
    */
   public CacheBuilder<K, V> expireAfterWrite(Duration duration) {
     expireAfterWrite = requirePositive("expireAfterWrite", duration);
@@ -210,11 +210,11 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   /**
    * Expires each entry this long after its key was first put or loaded. Later values of the key do
    * not extend the entry's lifetime. Default: entries do not expire. Together with {@link
-   * #expireAfterAccess}, the earlier of the two ends applies.
+   * #expireAfterAccess}, the earlier expiration time applies.
    *
-   * @param duration more than zero; more than 292 years means never
+   * @param duration a positive duration; more than 292 years means never
    * @return this builder
-   * @throws IllegalArgumentException if it is zero or less
+   * @throws IllegalArgumentException if the duration is not positive
    */
   public CacheBuilder<K, V> expireAfterCreate(Duration duration) {
     expireAfterCreate = requirePositive("expireAfterCreate", duration);
@@ -223,7 +223,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /**
    * Randomizes the time to live of each value, so that values that were loaded together do not
-   * expire together and burden the store at one instant. Applies to {@link #expireAfterWrite},
+   * expire together and cause a load spike at the store. Applies to {@link #expireAfterWrite},
    * {@link #expireAfterCreate} and {@link #timeToLive}. Default: 0.
    *
    * @param share the maximum deviation in either direction, as a fraction of the duration, from 0
@@ -237,18 +237,20 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   }
 
   /**
-   * Refreshes stale values: a {@link LocalCache#get(Object, CacheLoader)} that finds a value of
-   * this age or older returns it and reloads it in the background, with its own loader. {@link
-   * LocalCache#getAll} reloads all values of this age with one call. Other callers also get the old
-   * value until the new one is stored. At most one refresh per key is in flight. If it fails, the
-   * failure is logged, the old value stays and the next such {@code get} tries again. If it returns
-   * null, the entry is removed. A change of the key made meanwhile takes precedence. If the old
-   * value expires first, callers wait for the refresh, but no longer than ten seconds after its
-   * start: then one of them loads the value itself. Default: values are not refreshed.
+   * Reloads values in the background once they reach the given age. A {@link LocalCache#get(Object,
+   * CacheLoader)} that finds such a stale value returns it immediately, and starts a refresh with
+   * the loader passed to that call. {@link LocalCache#getAll} reloads all values of this age with
+   * one call. Other callers also get the old value until the new one is stored.
    *
-   * @param duration more than zero, less than {@link #expireAfterWrite} if that is set
+   * <p>At most one refresh per key is in flight. If it fails, the failure is logged, the old value
+   * stays and the next such {@code get} tries again. If it returns null, the entry is removed. A
+   * change of the key made meanwhile takes precedence. If the old value expires first, callers wait
+   * for the refresh, but no longer than ten seconds after its start: then one of them loads the
+   * value itself. Default: values are not refreshed.
+   *
+   * @param duration a positive duration, less than {@link #expireAfterWrite} if that is set
    * @return this builder
-   * @throws IllegalArgumentException if it is zero or less
+   * @throws IllegalArgumentException if the duration is not positive
    */
   public CacheBuilder<K, V> refreshAfterWrite(Duration duration) {
     refreshAfterWrite = requirePositive("refreshAfterWrite", duration);
@@ -263,8 +265,8 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    *
    * @param timeToRefresh the function; zero or less means that the next {@code get} refreshes the
    *     value
-   * @param <K1> type of the keys from here on
-   * @param <V1> type of the values from here on
+   * @param <K1> the key type of the returned builder
+   * @param <V1> the value type of the returned builder
    * @return this builder
    */
   public <K1 extends K, V1 extends V> CacheBuilder<K1, V1> timeToRefresh(
@@ -309,14 +311,14 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /**
    * Expires each entry this long after it was last put, loaded or read. Default: entries do not
-   * expire. A read within a thousandth of the duration after the last one does not extend the
-   * entry's lifetime, which saves frequently read entries a write; so an entry may expire that much
-   * too early, but never too late. Together with {@link #expireAfterWrite} or {@link #timeToLive},
-   * the earlier of the two ends applies.
+   * expire. To keep hot entries cheap to read, an access is not recorded if it follows the previous
+   * recorded one within a thousandth of the duration. An entry may therefore expire that much too
+   * early, but never too late. Together with {@link #expireAfterWrite} or {@link #timeToLive}, the
+   * earlier expiration time applies.
    *
-   * @param duration more than zero; more than 292 years means never
+   * @param duration a positive duration; more than 292 years means never
    * @return this builder
-   * @throws IllegalArgumentException if it is zero or less
+   * @throws IllegalArgumentException if the duration is not positive
    */
   public CacheBuilder<K, V> expireAfterAccess(Duration duration) {
     expireAfterAccess = requirePositive("expireAfterAccess", duration);
@@ -325,11 +327,11 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /**
    * Sets a function that determines for each value how long after its write it expires. Together
-   * with {@link #expireAfterAccess}, the earlier of the two ends applies.
+   * with {@link #expireAfterAccess}, the earlier expiration time applies.
    *
    * @param timeToLive the function
-   * @param <K1> type of the keys from here on
-   * @param <V1> type of the values from here on
+   * @param <K1> the key type of the returned builder
+   * @param <V1> the value type of the returned builder
    * @return this builder
    */
   public <K1 extends K, V1 extends V> CacheBuilder<K1, V1> timeToLive(

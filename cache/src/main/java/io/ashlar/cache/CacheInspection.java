@@ -31,6 +31,7 @@ public final class CacheInspection<K> {
    *
    * @param most the maximum number of keys, at least 0
    * @return a new list
+   * @throws IllegalArgumentException if {@code most} is negative
    */
   public List<K> hottest(int most) {
     List<K> keys = keys();
@@ -44,6 +45,7 @@ public final class CacheInspection<K> {
    *
    * @param most the maximum number of keys, at least 0
    * @return a new list
+   * @throws IllegalArgumentException if {@code most} is negative
    */
   public List<K> coldest(int most) {
     return first(most, keys());

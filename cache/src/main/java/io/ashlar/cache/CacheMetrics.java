@@ -64,7 +64,8 @@ import org.jspecify.annotations.Nullable;
  * served by the remote level</td></tr>
  * <tr><td>{@code cache.tier.failures}</td><td></td><td>failed reads and writes of the remote
  * level</td></tr>
- * <tr><td>{@code cache.tier.invalidations}</td><td></td><td>keys changed by others</td></tr>
+ * <tr><td>{@code cache.tier.invalidations}</td><td></td><td>key invalidations reported by the
+ *     remote level</td></tr>
  * <tr><td>{@code cache.tier.flushes}</td><td></td><td>times when all copies were dropped</td></tr>
  * <tr><td>{@code cache.tier.staleness}</td><td></td><td>how long changes may have gone unnoticed;
  * set an alert on it</td></tr>
@@ -80,7 +81,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code cache.write.calls}</td><td>calls of the writer</td></tr>
  * <tr><td>{@code cache.write.failures}</td><td>calls that failed</td></tr>
  * <tr><td>{@code cache.write.written}</td><td>changes that the store has acknowledged</td></tr>
- * <tr><td>{@code cache.write.given.up}</td><td>changes that were given up</td></tr>
+ * <tr><td>{@code cache.write.given.up}</td><td>changes abandoned after their last attempt</td></tr>
  * </table>
  *
  * <p>The caches that also write keep their values in a {@link LocalCache}. Bind that one, too.
@@ -108,7 +109,7 @@ public final class CacheMetrics implements MeterBinder {
    * tags, and are removed when the cache is closed.
    *
    * @param cache the cache to measure
-   * @param tags further tags of all meters
+   * @param tags additional tags for all meters
    */
   public CacheMetrics(Cache<?, ?> cache, Iterable<Tag> tags) {
     this.cache = Objects.requireNonNull(cache, "cache");

@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>What is saved</h2>
  *
- * A snapshot contains keys, values and the remaining time to live of each entry. Entries keep
- * ageing while a snapshot is stored: it records when it was written, and the wall-clock time that
- * has passed since is subtracted on restoring (nothing is subtracted if the clock was set back).
- * The eviction order is preserved, though not the policy's access counts. The entries that would be
+ * A snapshot contains keys, values and the remaining time to live of each entry. Entries keep aging
+ * while a snapshot is stored: it records when it was written, and the wall-clock time that has
+ * passed since is subtracted on restoring (nothing is subtracted if the clock was set back). The
+ * eviction order is preserved, though not the policy's access counts. The entries that would be
  * evicted first come first, so a smaller cache ends up with the most popular ones.
  *
- * <h2>Why a format of its own</h2>
+ * <h2>Why a dedicated format</h2>
  *
  * With a plain stream of entries, every user would have to solve the same problems: detect
  * truncated or corrupted files before using their contents, keep entries that expired overnight
@@ -83,7 +83,7 @@ public final class CacheSnapshot<K, V> {
 
   /**
    * Writes all entries of a cache. O(n log n), because entries are sorted in eviction order. The
-   * cache is locked while they are sorted, but not while they are encoded and written.
+   * cache is locked while they are collected, but not while they are sorted, encoded and written.
    *
    * @param cache the cache to write
    * @param out the destination; flushed but not closed

@@ -3,7 +3,7 @@ package io.ashlar.cache;
 /**
  * Thrown when a thread is interrupted while it waits for another thread's load. Its interrupt flag
  * is set. The load itself continues, and its result will be stored. The message contains the key's
- * text.
+ * {@code toString()}.
  */
 public final class LoadInterruptedException extends CacheException {
   private static final long serialVersionUID = 1L;

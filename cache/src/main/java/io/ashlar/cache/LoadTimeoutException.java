@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * Thrown when another thread's load takes longer than the caller is willing to wait. The load
- * itself continues, and its result will be stored. The message contains the key's text.
+ * itself continues, and its result will be stored. The message contains the key's {@code
+ * toString()}.
  */
 public final class LoadTimeoutException extends CacheException {
   private static final long serialVersionUID = 1L;

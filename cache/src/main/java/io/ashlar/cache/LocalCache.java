@@ -260,7 +260,8 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    *       value. So a function that causes such a call in another thread each time it runs never
    *       ends.
    *   <li>{@code removeAll}, {@code removeIf} and {@code retainAll} of the views also discard loads
-   *       in flight: those of the removed keys, or all loads if the values decide.
+   *       in flight: only the loads of the removed keys for the key set, and all loads if the
+   *       condition depends on the values.
    *   <li>Iterators are weakly consistent: they return every entry that is present throughout the
    *       iteration exactly once, with its value at the time it is reached. {@code remove} removes
    *       only the value that was returned, not one that has replaced it.

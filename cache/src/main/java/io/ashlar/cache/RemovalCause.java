@@ -9,8 +9,8 @@ public enum RemovalCause {
   REPLACED(false),
 
   /**
-   * The cache was full: the policy chose the entry, it was heavier than the maximum, or too many
-   * keys had the same hash.
+   * The entry was evicted to keep the cache within its maximum size or weight. This includes a new
+   * entry that was too heavy to be admitted.
    */
   SIZE(true),
 

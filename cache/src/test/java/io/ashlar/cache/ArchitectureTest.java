@@ -24,7 +24,7 @@ class ArchitectureTest extends ModuleArchitecture {
   }
 
   @Test
-  void touchesLettuceOnlyForItsRemoteLevel() {
+  void onlyTheRemoteTierDependsOnLettuce() {
     noClasses()
         .that()
         .resideOutsideOfPackage("io.ashlar.cache.tier")

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Loads that no thread waits in: the test ends each of them when it wants to. */
+/** Tests asynchronous loads. Each test completes the loads explicitly. */
 @Tag("jdk")
 class AsyncCacheTest {
   /** A map whose {@code get} throws, as that of a TreeMap does for a key of another type. */
@@ -190,7 +190,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void letsOneCallerGiveUpAlone() {
+  void oneCallerCanGiveUpWithoutAffectingOthers() {
     CompletableFuture<String> impatient = async.get("k", this::later);
     CompletableFuture<String> patient = async.get("k", this::later);
 
@@ -202,7 +202,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void tellsEveryFailureInOneShape() {
+  void wrapsEveryFailureInCacheLoadException() {
     CompletableFuture<String> failing = async.get("a", this::later);
     loads.get(0).completeExceptionally(new CompletionException(new IOException("down")));
     CompletableFuture<String> thrown =
@@ -224,7 +224,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void returnsANullAndKeepsNone() {
+  void returnsNullWithoutCachingIt() {
     CompletableFuture<String> future = async.get("k", this::later);
 
     loads.get(0).complete(null);
@@ -234,7 +234,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void letsWhatIsPutMeanwhileWin() {
+  void putDuringALoadTakesPrecedence() {
     CompletableFuture<String> future = async.get("k", this::later);
 
     cache.put("k", "newer");
@@ -326,7 +326,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void letsALoadNeedTheSameKeyInTwoWays() {
+  void diamondDependencyIsNotACycle() {
     CompletableFuture<String> future =
         async.get(
             "a",

@@ -51,7 +51,7 @@ class BatchingLoaderTest {
   }
 
   @Test
-  void asksOnceForWhatIsMissedWithinTheDelay() {
+  void batchesAllMissesWithinTheDelay() {
     List<CompletableFuture<String>> results = ask(1, 2, 1);
     world.runFor(Duration.ofMillis(4));
     assertThat(questions).isEmpty();
@@ -86,7 +86,7 @@ class BatchingLoaderTest {
   }
 
   @Test
-  void tellsAllOfABatchThatItFailed() {
+  void batchFailureReachesEveryCaller() {
     List<CompletableFuture<String>> results = ask(12, 13);
 
     world.runFor(Duration.ofMillis(5));

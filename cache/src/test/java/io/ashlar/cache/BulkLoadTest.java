@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Many keys with one load, and waiters with a limit. Latches decide which thread is where. */
+/** Tests bulk loads and wait timeouts. Latches control the order of the threads. */
 @Tag("jdk")
 class BulkLoadTest {
   private final AtomicLong nanos = new AtomicLong();
@@ -56,7 +56,7 @@ class BulkLoadTest {
   }
 
   @Test
-  void loadsWhatIsMissingWithOneCallAndKeepsIt() {
+  void loadsAndCachesAllAbsentKeysWithOneCall() {
     cache.put("a", 10);
 
     Map<String, Integer> values = cache.getAll(List.of("a", "bb", "ccc", "bb"), this::lengths);
@@ -167,7 +167,7 @@ class BulkLoadTest {
 
   /** Red when {@code getAll} loads what another thread is loading, or waits before it loads. */
   @Test
-  void waitsForWhatOthersLoadAfterItsOwnLoad() {
+  void joinsOtherLoadsAfterFinishingItsOwn() {
     CountDownLatch release = new CountDownLatch(1);
     Background<Integer> other = loadA(release);
     Background<Map<String, Integer>> bulk =
@@ -181,7 +181,9 @@ class BulkLoadTest {
     assertThat(asked).containsExactly(Set.of("bb"));
   }
 
-  /** Two threads that each load what the other waits for: neither may wait before it has landed. */
+  /**
+   * Two threads that each load what the other waits for: neither may wait before it has completed.
+   */
   @Test
   void doesNotWaitInACycleWithAnotherBulkLoad() {
     CountDownLatch bothBegan = new CountDownLatch(2);
@@ -210,7 +212,7 @@ class BulkLoadTest {
 
   /** Hangs when {@code runTogether} does not make the others need the first. */
   @Test
-  void namesACycleThroughAKeyOfItsOwn() {
+  void reportsACycleThroughAKeyOfTheSameBatch() {
     assertThatThrownBy(() ->
             cache.getAll(
                 List.of("a", "b"),
@@ -225,7 +227,7 @@ class BulkLoadTest {
   }
 
   @Test
-  void letsAPutDuringTheLoadWin() {
+  void putDuringABulkLoadTakesPrecedence() {
     cache.getAll(
         List.of("a", "bb"),
         keys -> {
@@ -238,7 +240,7 @@ class BulkLoadTest {
   }
 
   @Test
-  void letsAnErrorThrough() {
+  void rethrowsAnErrorUnwrapped() {
     Error error = new StackOverflowError();
 
     assertThatThrownBy(() ->
@@ -263,7 +265,7 @@ class BulkLoadTest {
         .hasMessage("loader");
   }
 
-  /** Red when the flights claimed before the failure are not landed: the next get would wait. */
+  /** Red when the flights claimed before the failure are not completed: the next get would wait. */
   @Test
   void leavesNoWaiterIfAKeyThrowsWhileTheKeysAreSorted() {
     record Touchy(int id, boolean broken) {
@@ -293,7 +295,7 @@ class BulkLoadTest {
   }
 
   @Test
-  void waitsForAnotherThreadsLoadNoLongerThanTheCallerCan() {
+  void waitForAnotherThreadsLoadTimesOut() {
     CountDownLatch release = new CountDownLatch(1);
     Background<Integer> loading = loadA(release);
 

@@ -46,7 +46,7 @@ class CacheBuilderTest {
   }
 
   @Test
-  void insistsOnABound() {
+  void requiresABound() {
     assertThatThrownBy(() -> Cache.builder().build())
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("maximumSize or maximumWeight");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The promises of {@link Cache}, kept by every kind of cache. */
+/** Tests the {@link Cache} contract against every implementation. */
 class CacheContractTest {
 
   /** The source of all caches. */

@@ -29,7 +29,7 @@ class CacheExceptionTest {
 
   /** Red when {@code MessageText} lets through what a {@code toString} throws. */
   @Test
-  void tellsWhatFailedEvenIfTheKeyCannotTellItsName() {
+  void reportsTheFailureEvenIfTheKeysToStringThrows() {
     LocalCache<Nameless, Integer> cache = Cache.builder().maximumSize(10).build();
     IOException failure = new IOException("down");
 
@@ -57,7 +57,7 @@ class CacheExceptionTest {
   }
 
   @Test
-  void tellsWhatFailedEvenIfTheFailureCannotTellItsName() {
+  void reportsTheFailureEvenIfTheCausesToStringThrows() {
     class Mute extends RuntimeException {
       private static final long serialVersionUID = 1L;
 

@@ -81,7 +81,7 @@ class CacheInspectionTest {
   }
 
   @Test
-  void leavesOutWhatIsPinned() {
+  void omitsPinnedEntries() {
     LocalCache<Integer, Integer> cache =
         Cache.builder().maximumWeight(10).weigher((Integer key, Integer value) -> value).build();
     cache.put(1, 0);
@@ -92,7 +92,7 @@ class CacheInspectionTest {
   }
 
   @Test
-  void tellsAgeAndRemainingLifeWithoutUsingTheEntry() {
+  void reportsAgeAndTimeToLiveWithoutRecordingAnAccess() {
     LocalCache<Integer, String> cache =
         Cache.builder()
             .maximumSize(10)
@@ -115,7 +115,7 @@ class CacheInspectionTest {
   }
 
   @Test
-  void saysNothingWhereNothingIsKnown() {
+  void returnsEmptyForTimesThatAreNotTracked() {
     LocalCache<Integer, String> immortal = Cache.builder().maximumSize(10).build();
     LocalCache<Integer, String> each =
         Cache.builder()
@@ -137,7 +137,7 @@ class CacheInspectionTest {
   }
 
   @Test
-  void rejectsLessThanNoKeys() {
+  void rejectsANegativeKeyCount() {
     LocalCache<Integer, String> cache = Cache.builder().maximumSize(1).build();
 
     assertThatThrownBy(() -> cache.inspection().coldest(-1))

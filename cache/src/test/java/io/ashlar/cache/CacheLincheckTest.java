@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 /**
  * Every outcome of concurrent operations must be that of some sequential order of them: three keys
  * in a cache for two, so the order of uses (LRU) is part of what is checked. Loads are not: a get
- * that loads takes effect at two instants, by contract. Threads that really run are {@link
- * CacheStressTest}'s subject; here they are scheduled by the model checker. Red when {@code
- * EntryReader.read} does not take the lock for it.
+ * that loads takes effect at two instants, by contract. {@link CacheStressTest} uses real threads,
+ * whereas here the model checker schedules them. This test fails if {@code EntryReader.read} does
+ * not take the lock for it.
  */
 @Tag("jdk")
 @Order(1)
@@ -46,7 +46,7 @@ public class CacheLincheckTest {
   }
 
   @Test
-  void explainsEveryInterleavingTriedBySomeSequentialOrder() {
+  void isLinearizable() {
     new ModelCheckingOptions()
         .iterations(Tier.select(2, 8, 50))
         .invocationsPerIteration(Tier.select(8, 40, 1_000))

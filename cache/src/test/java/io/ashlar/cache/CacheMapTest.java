@@ -20,7 +20,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The view as a map, where it is more than a map: loads, removals, time, other threads. */
+/**
+ * Tests how the map view interacts with loads, removal notifications, expiration and other threads.
+ */
 @Tag("jdk")
 class CacheMapTest {
   private final AtomicLong nanos = new AtomicLong();
@@ -43,7 +45,7 @@ class CacheMapTest {
   }
 
   @Test
-  void showsAndChangesTheCache() {
+  void readsAndWritesThroughToTheCache() {
     assertThat(map.put("a", 1)).isNull();
     assertThat(map.put("a", 2)).isEqualTo(1);
     assertThat(cache.getIfPresent("a")).isEqualTo(2);
@@ -80,7 +82,7 @@ class CacheMapTest {
   }
 
   @Test
-  void letsThroughWhatAFunctionThrows() {
+  void rethrowsAFunctionsExceptionUnwrapped() {
     IllegalStateException down = new IllegalStateException("down");
 
     assertThatThrownBy(() ->
@@ -146,7 +148,7 @@ class CacheMapTest {
    * not here is invalidated.
    */
   @Test
-  void keepsNothingThatWasComputedWhileItWasInvalidated() {
+  void invalidationDiscardsAConcurrentComputation() {
     List<Runnable> invalidations =
         List.of(
             cache::invalidateAll,
@@ -173,7 +175,7 @@ class CacheMapTest {
 
   /** Red when a function that changes its own key begins again indefinitely. */
   @Test
-  void prefersWhatAFunctionDoesToItsKeyToWhatItReturns() {
+  void functionsOwnWriteTakesPrecedenceOverItsResult() {
     Integer computed =
         map.compute(
             "a",
@@ -240,7 +242,7 @@ class CacheMapTest {
 
   /** What is computed is for one caller. Red when others share a null, or a failure. */
   @Test
-  void letsALoaderFindWhatAFunctionDidNot() {
+  void waitingLoaderRunsAfterAFunctionFails() {
     CountDownLatch began = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     Background<Integer> computing =
@@ -265,7 +267,7 @@ class CacheMapTest {
   }
 
   @Test
-  void overtakesALoadInProgress() {
+  void supersedesAnInFlightLoad() {
     Integer loaded =
         cache.get(
             "a",
@@ -280,7 +282,7 @@ class CacheMapTest {
 
   /** Red when {@code valueUnderLock} or {@code liveValue} does not look at the time. */
   @Test
-  void doesNotShowWhatHasExpired() {
+  void hidesExpiredEntries() {
     map.put("a", 1);
     map.put("b", 2);
     Iterator<Integer> values = map.values().iterator();
@@ -299,7 +301,7 @@ class CacheMapTest {
 
   /** Red when {@code collect} takes a position for a bucket: entries show twice, or not at all. */
   @Test
-  void showsEachEntryOnceThoughTheTableDoubles() {
+  void iteratorReturnsEachEntryOnceDuringAResize() {
     LocalCache<Integer, Integer> growing =
         Cache.builder().maximumWeight(1_000_000).weigher((Integer key, Integer value) -> 1).build();
     for (int key = 0; key < 1_000; key++) {
@@ -323,7 +325,7 @@ class CacheMapTest {
 
   /** Red when the iterator removes by key. */
   @Test
-  void removesThroughAnIteratorOnlyWhatItHasShown() {
+  void iteratorRemovesOnlyTheValueItReturned() {
     map.put("a", 1);
     Iterator<Map.Entry<String, Integer>> entries = map.entrySet().iterator();
     assertThatThrownBy(entries::remove).isInstanceOf(IllegalStateException.class);

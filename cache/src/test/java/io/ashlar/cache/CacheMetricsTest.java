@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class CacheMetricsTest {
 
   @Test
-  void publishesTheUsualNames() {
+  void usesMicrometersStandardMeterNames() {
     AtomicLong nanos = new AtomicLong();
     LocalCache<Integer, Integer> cache =
         Cache.builder()
@@ -69,7 +69,7 @@ class CacheMetricsTest {
   }
 
   @Test
-  void publishesHowManyRemovalsTheListenerHasNotHeardOf() {
+  void publishesPendingRemovals() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     List<Double> pending = new ArrayList<>();
     LocalCache<Integer, Integer> cache =

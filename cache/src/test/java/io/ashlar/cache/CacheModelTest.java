@@ -238,7 +238,7 @@ class CacheModelTest {
 
   /** The instrument itself must notice: a model with another bound has to disagree. */
   @Test
-  void wouldNoticeAWrongBound() {
+  void modelDetectsAWrongBound() {
     Model model = new Model(1);
     model.put(new Key(1, 1), new Value(1, 1));
     model.put(new Key(2, 1), new Value(2, 1));

@@ -76,7 +76,7 @@ class CacheSnapshotTest {
   }
 
   @Test
-  void bringsBackWhatWasThere() throws IOException {
+  void restoresAllEntriesFromASnapshot() throws IOException {
     LocalCache<String, String> before = lru(10);
     before.put("a", "1");
     before.put("b", "");
@@ -121,7 +121,7 @@ class CacheSnapshotTest {
 
   /** Red when what has passed by the wall clock is not taken off. */
   @Test
-  void letsTimeGoOnBetweenWritingAndReading() throws IOException {
+  void entriesAgeWhileTheSnapshotIsStored() throws IOException {
     LocalCache<String, String> before = mortal(Duration.ofSeconds(60));
     before.put("a", "1");
     nanos.addAndGet(Duration.ofSeconds(30).toNanos());
@@ -178,7 +178,7 @@ class CacheSnapshotTest {
   }
 
   @Test
-  void letsNothingLiveLongerThanTheCacheWould() throws IOException {
+  void capsRestoredLifetimesAtTheCachesTimeToLive() throws IOException {
     LocalCache<String, String> before = lru(10);
     before.put("a", "1");
     LocalCache<String, String> after = mortal(Duration.ofSeconds(5));
@@ -189,7 +189,7 @@ class CacheSnapshotTest {
   }
 
   @Test
-  void leavesAloneWhatTheCacheKnowsAlreadyOrIsLoading() throws IOException {
+  void skipsKeysThatArePresentOrLoading() throws IOException {
     LocalCache<String, String> before = lru(10);
     before.put("a", "old");
     before.put("b", "old");
@@ -260,7 +260,7 @@ class CacheSnapshotTest {
   }
 
   @Test
-  void rejectsWhatACarelessCodecMakes() {
+  void rejectsAnOversizedEncodedKey() {
     SnapshotCodec<String, String> careless =
         new SnapshotCodec<>() {
           @Override

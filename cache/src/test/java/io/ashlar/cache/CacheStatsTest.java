@@ -37,7 +37,7 @@ class CacheStatsTest {
   }
 
   @Test
-  void addsUpTheTimeOfLoadsThatEndWellOrNot() {
+  void loadTimeIncludesSuccessfulAndFailedLoads() {
     AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 2); // the ticker may wrap
     LocalCache<Integer, Integer> cache = Cache.builder().maximumSize(10).ticker(nanos::get).build();
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Threads that do whatever they like, and what must be true when they stop. */
+/** Runs random operations in several threads, and checks the invariants afterwards. */
 @Tag("jdk")
 class CacheStressTest {
   private static final int THREADS = 4;

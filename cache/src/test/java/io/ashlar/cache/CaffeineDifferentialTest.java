@@ -20,10 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The same random history for this cache and for Caffeine, under one clock: the same results, the
  * same contents after each step, and in the end the same removals with the same causes.
  *
- * <p>Nothing is evicted for want of space, for the two choose differently. Time moves by two
- * seconds at least, for Caffeine does not write down what happens within one second of the last
- * time. A failure names its seed; {@code -Dashlar.cache.seed=N} runs that one alone. Red when
- * {@code putIfAbsent} only peeks at the value it finds.
+ * <p>The test avoids size evictions, because the two caches choose different victims. Time advances
+ * by at least two seconds, because Caffeine does not record timestamps that are within a second of
+ * the previous one. A failure names its seed; {@code -Dashlar.cache.seed=N} runs that one alone.
+ * This test fails if {@code putIfAbsent} only peeks at the value it finds.
  */
 class CaffeineDifferentialTest {
   private static final int OPERATIONS = 400;

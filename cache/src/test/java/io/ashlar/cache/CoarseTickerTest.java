@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class CoarseTickerTest {
 
   @Test
-  void standsStillBetweenTwoIntervals() {
+  void doesNotAdvanceBetweenUpdates() {
     Simulation world = Simulation.of(1);
     long begin = world.ticker().getAsLong();
     CoarseTicker ticker =
@@ -30,7 +30,7 @@ class CoarseTickerTest {
   }
 
   @Test
-  void letsEntriesExpireAtAnInterval() {
+  void entriesExpireWhenTheTickerIsUpdated() {
     Simulation world = Simulation.of(1);
     LocalCache<Integer, String> cache =
         Cache.builder()
@@ -47,7 +47,7 @@ class CoarseTickerTest {
   }
 
   @Test
-  void showsTheSystemsTime() {
+  void followsTheSystemClock() {
     ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     try {
       CoarseTicker ticker = CoarseTicker.every(Duration.ofMillis(1), scheduler);
@@ -71,7 +71,7 @@ class CoarseTickerTest {
   }
 
   @Test
-  void rejectsAnIntervalThatIsNone() {
+  void rejectsANonPositiveInterval() {
     Simulation world = Simulation.of(1);
 
     assertThatThrownBy(() -> CoarseTicker.every(Duration.ZERO, world.executor()))

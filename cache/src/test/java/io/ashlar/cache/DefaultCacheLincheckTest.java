@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Hits without a lock, alongside everything that changes the table under it: a cache for more keys
- * than there are, so it must be a map. A weight that changes with the value replaces the entry, and
- * a table that begins with one bucket grows. Red when {@code EntryReader.present} takes an entry
- * without a value for an absent key, or {@code store} removes the old entry before it adds the new
- * one and does not let readers wait.
+ * Checks that lock-free hits are linearizable while the table changes. The cache is larger than the
+ * key space, so it must behave like a map. A weight that changes with the value replaces the entry,
+ * and a table that begins with one bucket grows. This test fails if {@code EntryReader.present}
+ * takes an entry without a value for an absent key, or {@code store} removes the old entry before
+ * it adds the new one and does not let readers wait.
  */
 @Tag("jdk")
 @Order(2)
@@ -50,7 +50,7 @@ public class DefaultCacheLincheckTest {
   }
 
   @Test
-  void explainsEveryInterleavingTriedBySomeSequentialOrder() {
+  void isLinearizable() {
     new ModelCheckingOptions()
         .iterations(Tier.select(2, 10, 50))
         .invocationsPerIteration(Tier.select(12, 60, 3_000))

@@ -34,7 +34,7 @@ class EvictionListenerTest {
   }
 
   @Test
-  void hearsOfEvictionsOnlyAndOfTheirCause() {
+  void receivesOnlyEvictionsWithTheirCause() {
     AtomicLong nanos = new AtomicLong();
     LocalCache<Integer, String> cache =
         Cache.builder()
@@ -56,7 +56,7 @@ class EvictionListenerTest {
   }
 
   @Test
-  void hearsBeforeTheRemovalListenerAndWithoutTheLock() {
+  void runsBeforeTheRemovalListenerAndWithoutTheLock() {
     List<BoundedCache<Integer, String>> holder = new ArrayList<>();
     BoundedCache<Integer, String> cache =
         (BoundedCache<Integer, String>)
@@ -83,7 +83,7 @@ class EvictionListenerTest {
    * when {@code EvictionNotices.tell} returns immediately if the lock is taken.
    */
   @Test
-  void isToldBeforeTheOperationThatEvictedReturns() {
+  void runsBeforeTheEvictingOperationReturns() {
     CountDownLatch slow = new CountDownLatch(1);
     CountDownLatch began = new CountDownLatch(1);
     AtomicBoolean first = new AtomicBoolean(true);
@@ -119,7 +119,7 @@ class EvictionListenerTest {
   }
 
   @Test
-  void hearsOfItsOwnEvictionsAfterItReturns() {
+  void evictionsCausedByTheListenerAreReportedAfterItReturns() {
     List<BoundedCache<Integer, String>> holder = new ArrayList<>();
     AtomicBoolean first = new AtomicBoolean(true);
     BoundedCache<Integer, String> cache =
@@ -142,7 +142,7 @@ class EvictionListenerTest {
 
   /** Red when what the listener throws is not caught: the put would fail that succeeded. */
   @Test
-  void mayThrow() {
+  void listenerExceptionDoesNotReachTheCaller() {
     BoundedCache<Integer, String> cache =
         cache(
             1,
@@ -159,7 +159,7 @@ class EvictionListenerTest {
 
   /** What a second level needs: for each key the last value evicted is the last one told. */
   @Test
-  void hearsOfAKeysEvictionsInTheirOrder() {
+  void reportsAKeysEvictionsInOrder() {
     Map<Integer, Integer> last = new HashMap<>(); // the listener is never called twice at a time
     AtomicLong outOfOrder = new AtomicLong();
     LocalCache<Integer, Integer> cache =

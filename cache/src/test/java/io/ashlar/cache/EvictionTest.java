@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When an entry goes and what a weight does, with LRU. The value of an entry is its weight. */
+/** Tests eviction and weights with the LRU policy. The value of an entry is its weight. */
 class EvictionTest {
   private final List<String> removed = new ArrayList<>();
 
@@ -81,7 +81,7 @@ class EvictionTest {
   }
 
   @Test
-  void evictsAsManyAsTheNewcomerNeeds() {
+  void evictsEnoughEntriesToFitANewOne() {
     BoundedCache<Integer, Integer> cache = weighted(10);
     cache.put(1, 3);
     cache.put(2, 3);

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Random operations and random time, compared with a map of values and their ends. A failure names
- * its seed; {@code -Dashlar.cache.seed=N} runs that one alone.
+ * Random operations and random time, compared with a map of values and their expiration times. A
+ * failure names its seed; {@code -Dashlar.cache.seed=N} runs that one alone.
  */
 class ExpirationModelTest {
   private static final int OPERATIONS = 500;
@@ -82,7 +82,7 @@ class ExpirationModelTest {
     "ARC, access, 7, 1, 20",
     "ARC, each, 30, 8, 20",
   })
-  void isABoundedMapWhoseEntriesEnd(
+  void behavesLikeABoundedMapWithExpiration(
       String policy, String rule, long maximum, int heaviest, int keys) {
     Long only = Long.getLong("ashlar.cache.seed");
     for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {

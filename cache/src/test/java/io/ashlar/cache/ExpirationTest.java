@@ -48,7 +48,7 @@ class ExpirationTest {
 
   /** Red when {@code ExpirationPolicy.isOver} compares with less-than. */
   @Test
-  void isThereUntilExactlyItsTime() {
+  void entryExpiresAtTheExactNanosecond() {
     writeExpiry(10);
     cache.put(1, "a");
 
@@ -82,7 +82,7 @@ class ExpirationTest {
 
   /** Red when a new value extends the entry's lifetime. */
   @Test
-  void countsFromTheFirstWriteIfThatIsWanted() {
+  void expireAfterCreateCountsFromTheFirstWrite() {
     for (boolean refreshes : new boolean[] {false, true}) {
       CacheBuilder<Object, Object> builder =
           Cache.builder().expireAfterCreate(Duration.ofSeconds(10));
@@ -144,7 +144,7 @@ class ExpirationTest {
 
   /** Red when jitter makes a lifetime of zero longer. */
   @Test
-  void neverShowsAValueWithoutALifeAlsoWithJitter() {
+  void neverReturnsAValueWithZeroTimeToLiveEvenWithJitter() {
     cache =
         build(Cache.builder().jitter(0.5).timeToLive((Object key, Object value) -> Duration.ZERO));
 
@@ -154,7 +154,7 @@ class ExpirationTest {
   }
 
   @Test
-  void countsALoadAsAWriteAtItsEnd() {
+  void timeToLiveStartsWhenTheLoadCompletes() {
     writeExpiry(10);
     cache.get(
         1,
@@ -172,7 +172,7 @@ class ExpirationTest {
 
   /** Red when {@code Loads.removeIfExpired} leaves the report to the end of the load. */
   @Test
-  void isGoneBeforeItsKeyIsReloaded() {
+  void expiredEntryIsRemovedBeforeItsKeyIsReloaded() {
     writeExpiry(10);
     cache.put(1, "a");
     nanos.addAndGet(10 * SECOND);
@@ -190,7 +190,7 @@ class ExpirationTest {
 
   /** Red when {@code ExpirationPolicy.renew} sets the time without comparing: the put's is lost. */
   @Test
-  void isNotShortenedByAUseWhoseClockWasReadBefore() {
+  void accessWithAnOldTimestampDoesNotShortenTheLifetime() {
     ExpirationPolicy<Integer, String> lifetimes =
         new ExpirationPolicy<>(nanos::get, null, ExpirationPolicy.FOREVER, 1_000, null, 0, false);
     Entry<Integer, String> entry =
@@ -214,7 +214,7 @@ class ExpirationTest {
   }
 
   @Test
-  void livesAsLongAsItIsUsed() {
+  void accessExtendsTheLifetime() {
     accessExpiry(10);
     cache.put(1, "a");
     cache.put(2, "b");
@@ -234,7 +234,7 @@ class ExpirationTest {
    * lifetime.
    */
   @Test
-  void losesAtMostAThousandthOfItsLifeToUsesThatAreNotWritten() {
+  void unrecordedAccessesShortenTheLifetimeByAtMostAThousandth() {
     accessExpiry(1024);
     cache.put(1, "a");
     for (int i = 0; i < 4 * 1024 * 10; i++) {
@@ -247,7 +247,7 @@ class ExpirationTest {
   }
 
   @Test
-  void givesEachValueALifeOfItsOwn() {
+  void supportsATimeToLivePerValue() {
     cache =
         build(
             Cache.builder()
@@ -275,7 +275,7 @@ class ExpirationTest {
    * late.
    */
   @Test
-  void removesAValuePromptlyThatReplacedOneWithALongerLife() {
+  void replacementWithAShorterTimeToLiveIsRemovedPromptly() {
     cache =
         build(
             Cache.builder()
@@ -290,7 +290,7 @@ class ExpirationTest {
   }
 
   @Test
-  void tellsAnExpiredValueFromAReplacedOrInvalidatedOne() {
+  void distinguishesExpirationFromReplacementAndInvalidation() {
     writeExpiry(10);
     cache.put(1, "a");
     cache.put(2, "b");
@@ -306,7 +306,7 @@ class ExpirationTest {
   }
 
   @Test
-  void evictsWhatHasExpiredBeforeWhatHasNot() {
+  void evictsExpiredEntriesFirst() {
     cache =
         (BoundedCache<Integer, String>)
             Cache.builder()
@@ -329,7 +329,7 @@ class ExpirationTest {
   }
 
   @Test
-  void cleansUpALittleWithEachWriteAndAllThatIsCounted() {
+  void writeRemovesSomeExpiredEntriesAndSizeRemovesAll() {
     cache =
         (BoundedCache<Integer, String>)
             Cache.builder()
@@ -398,7 +398,7 @@ class ExpirationTest {
   }
 
   @Test
-  void failsTheLoadIfItsLifeCannotBeTold() {
+  void loadFailsIfTheTimeToLiveFunctionThrows() {
     cache =
         build(
             Cache.builder()
@@ -412,7 +412,7 @@ class ExpirationTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, -1})
-  void rejectsADurationThatIsNone(long seconds) {
+  void rejectsANonPositiveDuration(long seconds) {
     Duration none = Duration.ofSeconds(seconds);
 
     assertThatThrownBy(() -> Cache.builder().expireAfterWrite(none))
@@ -424,7 +424,7 @@ class ExpirationTest {
   }
 
   @Test
-  void rejectsTwoRulesForOneEnd() {
+  void rejectsConflictingExpirationOptions() {
     Duration second = Duration.ofSeconds(1);
 
     assertThatThrownBy(() ->

@@ -11,10 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What has expired and was not swept yet, alongside everything that may come by it: a 0 is out of
- * date the moment it is put, all other values never are. So the clock can stand still; that it
- * moves while an operation runs would only tell which of two instants the operation belongs to. Red
- * when {@code replaceExactly} does not compare.
+ * Checks that operations on expired entries are linearizable before those entries are removed. The
+ * value 0 expires as soon as it is put, and other values never expire, so the clock does not have
+ * to advance. This test fails if {@code replaceExactly} does not compare.
  */
 @Tag("jdk")
 @Order(3)
@@ -59,7 +58,7 @@ public class ExpiredEntriesLincheckTest {
   }
 
   @Test
-  void explainsEveryInterleavingTriedBySomeSequentialOrder() {
+  void isLinearizable() {
     new ModelCheckingOptions()
         .iterations(Tier.select(2, 8, 50))
         .invocationsPerIteration(Tier.select(8, 40, 3_000))

@@ -13,7 +13,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Entries that leave though no thread comes by. Clock and scheduler are simulated. */
+/** Tests the removal of expired entries from an idle cache. Clock and scheduler are simulated. */
 class ExpiryTimerTest {
   private static final Duration LATE = Duration.ofNanos(1L << 27);
 
@@ -41,7 +41,7 @@ class ExpiryTimerTest {
 
   /** Red when {@code EntryStore.store} does not tell the timer of the newcomer. */
   @Test
-  void removesAndTellsWithoutACall() {
+  void removesAndReportsExpiredEntriesWhileTheCacheIsIdle() {
     cache.put(1, Duration.ofSeconds(10));
     cache.put(2, Duration.ofDays(30));
 
@@ -57,7 +57,7 @@ class ExpiryTimerTest {
 
   /** Red when {@code expect} only looks whether any task is outstanding. */
   @Test
-  void wakesEarlierForANewcomerThatEndsEarlier() {
+  void reschedulesForANewEntryThatExpiresEarlier() {
     cache.put(1, Duration.ofHours(1));
     cache.put(2, Duration.ofSeconds(1));
     cache.put(3, Duration.ofMinutes(1));
@@ -71,7 +71,7 @@ class ExpiryTimerTest {
   }
 
   @Test
-  void removesManyThatEndTogether() {
+  void removesManyEntriesThatExpireTogether() {
     for (int key = 0; key < 5_000; key++) {
       cache.put(key, Duration.ofSeconds(3));
     }
@@ -100,7 +100,7 @@ class ExpiryTimerTest {
   }
 
   @Test
-  void leavesAUsedEntryAndComesBackForIt() {
+  void reschedulesAnEntryWhoseLifetimeWasExtended() {
     BoundedCache<Integer, Integer> used =
         (BoundedCache<Integer, Integer>)
             Cache.builder()
@@ -125,7 +125,7 @@ class ExpiryTimerTest {
 
   /** Red when the task is taken off the stack only after the clock was read. */
   @Test
-  void goesOnWithTheNextWriteAfterTheClockHasFailed() {
+  void nextWriteRestartsTheTimerAfterAClockFailure() {
     boolean[] broken = {false};
     LocalCache<Integer, Integer> moody =
         Cache.builder()
@@ -153,7 +153,7 @@ class ExpiryTimerTest {
   }
 
   @Test
-  void livesWithASchedulerThatIsShutDown() {
+  void toleratesASchedulerThatIsShutDown() {
     ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     scheduler.shutdown();
     cache = build(Cache.builder(), scheduler);

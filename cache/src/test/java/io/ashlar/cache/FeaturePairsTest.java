@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Features that are right by themselves, and went wrong when they met. */
+/** Regression tests for interactions between features. */
 @Timeout(60)
 class FeaturePairsTest {
   private final AtomicLong nanos = new AtomicLong();

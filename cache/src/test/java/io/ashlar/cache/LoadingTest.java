@@ -56,7 +56,7 @@ class LoadingTest {
   }
 
   @Test
-  void handsOutALoadedValueThatIsTooHeavyToKeep() {
+  void returnsALoadedValueThatIsTooHeavyToCache() {
     assertThat(cache.get("k", key -> 11)).isEqualTo(11);
 
     assertThat(cache.size()).isZero();
@@ -65,7 +65,7 @@ class LoadingTest {
 
   /** Red when {@code Flight.run} weighs or keeps a null. */
   @Test
-  void returnsTheNullOfALoaderAndKeepsNothing() {
+  void returnsNullFromTheLoaderWithoutCachingIt() {
     AtomicInteger calls = new AtomicInteger();
     CacheLoader<String, Integer> loader =
         key -> {
@@ -82,7 +82,7 @@ class LoadingTest {
   }
 
   @Test
-  void wrapsWhatTheLoaderThrowsWithTheKeyAndKeepsNothing() {
+  void wrapsALoaderExceptionWithTheKeyAndCachesNothing() {
     RuntimeException unchecked = new IllegalStateException("down");
     IOException checked = new IOException("cut off");
 
@@ -112,7 +112,7 @@ class LoadingTest {
 
   /** Red when {@code Flight.run} catches exceptions only: the load is not counted then. */
   @Test
-  void letsAnErrorThroughToTheThreadThatLoads() {
+  void rethrowsAnErrorUnwrappedInTheLoadingThread() {
     Error error = new StackOverflowError();
 
     assertThatThrownBy(() ->
@@ -306,7 +306,7 @@ class LoadingTest {
 
   /** Red when {@code Flight.fail} replaces a failure. */
   @Test
-  void tellsWhatTheLoaderThrewEvenIfTheTickerFailsThen() {
+  void reportsTheLoaderExceptionEvenIfTheTickerAlsoFails() {
     AtomicBoolean noTime = new AtomicBoolean();
     BoundedCache<Integer, Integer> broken =
         (BoundedCache<Integer, Integer>)
@@ -377,7 +377,7 @@ class LoadingTest {
 
   /** Red when the keys of flights are hashed in {@code get}'s, or {@code put}'s, locked section. */
   @Test
-  void asksNoKeyForItsHashWhileTheCacheIsLocked() {
+  void neverCallsHashCodeUnderTheLock() {
     List<BoundedCache<?, ?>> watched = new ArrayList<>();
     List<Boolean> locked = new ArrayList<>();
     record Spy(int id, List<BoundedCache<?, ?>> watched, List<Boolean> locked) {

@@ -30,7 +30,7 @@ class MaximumTest {
   }
 
   @Test
-  void evictsWhatIsTooMuchBeforeItReturns() {
+  void loweringTheMaximumEvictsBeforeReturning() {
     BoundedCache<Integer, Integer> cache = lru(5);
     IntStream.range(0, 5).forEach(key -> cache.put(key, key));
     cache.getIfPresent(0);
@@ -45,7 +45,7 @@ class MaximumTest {
   }
 
   @Test
-  void keepsMoreFromThenOn() {
+  void raisingTheMaximumAllowsMoreEntries() {
     BoundedCache<Integer, Integer> cache = lru(1);
     cache.setMaximum(3);
 
@@ -56,7 +56,7 @@ class MaximumTest {
   }
 
   @Test
-  void keepsNothingButWhatIsPinnedAtZero() {
+  void maximumOfZeroKeepsOnlyPinnedEntries() {
     BoundedCache<Integer, Integer> cache =
         (BoundedCache<Integer, Integer>)
             Cache.builder()
@@ -75,7 +75,7 @@ class MaximumTest {
   }
 
   @Test
-  void rejectsLessThanNothing() {
+  void rejectsANegativeMaximum() {
     BoundedCache<Integer, Integer> cache = lru(1);
 
     assertThatThrownBy(() -> cache.setMaximum(-1))
@@ -107,7 +107,7 @@ class MaximumTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
   @Tag("ci")
-  void servesAsWellAsOneThatBeganSo(String name, PolicyFactory policy) {
+  void resizedCacheMatchesTheHitRateOfACacheBuiltAtThatSize(String name, PolicyFactory policy) {
     double expected = hitRate(policy, 100, 100);
 
     assertThat(hitRate(policy, 1_000, 100)).isGreaterThan(expected - 0.02);

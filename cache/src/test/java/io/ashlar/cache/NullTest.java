@@ -36,7 +36,7 @@ class NullTest {
   }
 
   @Test
-  void rejectsToMeasureNothing() {
+  void metricsRejectANullCacheOrRegistry() {
     assertRejected("cache", () -> new CacheMetrics(null));
     assertRejected("registry", () -> new CacheMetrics(cache).bindTo(null));
   }

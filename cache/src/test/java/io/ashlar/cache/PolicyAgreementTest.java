@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the simulator promises of a policy, a cache that was given the policy keeps. */
+/** Checks that a cache achieves the hit count that the simulator predicts for its policy. */
 @Tag("ci")
 class PolicyAgreementTest {
   private static final int CAPACITY = 200;
@@ -21,7 +21,7 @@ class PolicyAgreementTest {
   /** Red when prepare and add are told different fingerprints of a key: ghosts are not known. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
-  void hasAsManyHitsAsItsPolicyAlone(String name, PolicyFactory policy) {
+  void hitCountMatchesTheSimulator(String name, PolicyFactory policy) {
     LocalCache<Long, Long> cache =
         Cache.builder().policy(policy).maximumSize(CAPACITY).seed(1).build();
     PolicySimulator alone = new PolicySimulator(policy, CAPACITY);

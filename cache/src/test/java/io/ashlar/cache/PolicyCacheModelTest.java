@@ -14,9 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What must hold whatever the policy chooses: the cache is a map from which only what is reported
- * disappears, nothing disappears for want of space while there is space, and the bound is kept. A
- * failure names its seed; {@code -Dashlar.cache.seed=N} runs that one alone.
+ * Checks the invariants that hold with every policy: each removal is reported, nothing is evicted
+ * while there is free capacity, and the bound is never exceeded. A failure names its seed; {@code
+ * -Dashlar.cache.seed=N} runs that one alone.
  */
 class PolicyCacheModelTest {
   private static final int OPERATIONS = 600;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Loads that would wait for themselves. Red (hanging until a limit) when {@code LoadNode.connect}
- * adds its arrow without looking.
+ * adds an edge without checking for a cycle.
  */
 @Tag("jdk")
 class RecursiveLoadTest {
@@ -33,7 +33,7 @@ class RecursiveLoadTest {
   }
 
   @Test
-  void namesAKeyWhoseLoaderAsksForIt() {
+  void reportsALoaderThatRequestsItsOwnKey() {
     assertThatThrownBy(() -> cache.get("a", a -> cache.get("a", again -> "x")))
         .isInstanceOf(CacheLoadException.class)
         .satisfies(e -> assertThat(circleIn(e).cycle()).containsExactly("a", "a"))
@@ -74,7 +74,7 @@ class RecursiveLoadTest {
   }
 
   @Test
-  void letsALoaderHandleTheReportAndGoOn() {
+  void loaderCanCatchTheCycleExceptionAndContinue() {
     String value =
         cache.get(
             "a",
@@ -125,7 +125,7 @@ class RecursiveLoadTest {
 
   /** Nothing orders the threads here: whichever closes the cycle is told, and no other. */
   @RepeatedTest(20)
-  void tellsExactlyOneOfThreeThreadsAndThreeCaches() throws Exception {
+  void exactlyOneThreadDetectsACycleAcrossThreeCaches() throws Exception {
     int threads = 3;
     List<LocalCache<Integer, Integer>> caches = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
@@ -195,7 +195,7 @@ class RecursiveLoadTest {
 
   /** An interrupted waiter's arrow must be gone, or the next one to look sees a false cycle. */
   @Test
-  void forgetsTheArrowOfAWaiterThatWasInterrupted() {
+  void removesTheWaitEdgeOfAnInterruptedThread() {
     CountDownLatch aBegan = new CountDownLatch(1);
     CountDownLatch bBegan = new CountDownLatch(1);
     CountDownLatch aGaveUp = new CountDownLatch(1);
@@ -240,7 +240,7 @@ class RecursiveLoadTest {
 
   /** Red when {@code LoadNode.connect} makes its report before it unlocks. */
   @Test
-  void asksKeysForTheirTextWithoutHoldingUpOtherLoads() {
+  void keysToStringDoesNotBlockOtherLoads() {
     List<Background<String>> others = new ArrayList<>();
     Object key =
         new Object() {

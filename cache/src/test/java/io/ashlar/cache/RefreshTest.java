@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** Values loaded again while the old one is still good. Tasks run when the test says so. */
+/** Tests background refreshes. Each test runs the executor's tasks explicitly. */
 class RefreshTest {
   private final AtomicLong nanos = new AtomicLong();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -74,7 +74,7 @@ class RefreshTest {
   }
 
   @Test
-  void returnsTheOldValueUntilTheNewOneIsHere() {
+  void returnsTheOldValueUntilTheRefreshCompletes() {
     assertThat(get()).isEqualTo("v1");
     nanos.addAndGet(9);
     assertThat(get()).isEqualTo("v1");
@@ -94,7 +94,7 @@ class RefreshTest {
 
   /** The pitfall: a load that takes longer than the interval must land nevertheless. */
   @Test
-  void landsThoughTheLoadTakesLongerThanTheInterval() {
+  void storesARefreshThatTakesLongerThanTheInterval() {
     get();
     nanos.addAndGet(10);
     get();
@@ -109,7 +109,7 @@ class RefreshTest {
 
   /** Red when {@code Flights.keep} does not ask whether the refresh was overtaken. */
   @Test
-  void letsWhatHappensMeanwhileWin() {
+  void changeDuringARefreshTakesPrecedence() {
     get();
     nanos.addAndGet(10);
     get();
@@ -143,7 +143,7 @@ class RefreshTest {
   }
 
   @Test
-  void removesTheEntryIfThereIsNothingAnyMore() {
+  void removesTheEntryIfTheLoaderReturnsNull() {
     get();
     nanos.addAndGet(10);
     cache.get(1, key -> null);
@@ -177,7 +177,7 @@ class RefreshTest {
 
   /** Red when only exceptions are noticed: no thread would ever refresh the value again. */
   @Test
-  void triesAgainAfterAnExecutorHadNoThreadForIt() {
+  void retriesAfterAnExecutorHadNoThreadForIt() {
     AtomicInteger submissions = new AtomicInteger();
     cache =
         (BoundedCache<Integer, String>)
@@ -207,7 +207,7 @@ class RefreshTest {
    * others away indefinitely.
    */
   @Test
-  void triesAgainIfTheExecutorHasDroppedTheTask() {
+  void retriesIfTheExecutorHasDroppedTheTask() {
     get();
     nanos.addAndGet(10);
     get();
@@ -562,7 +562,7 @@ class RefreshTest {
    * get. Red when a refresh that has not begun counts as a load that can be waited for.
    */
   @Test
-  void leavesTheLoadToACallerThatNeedsItBeforeTheExecutorBegins() {
+  void callerTakesOverARefreshThatHasNotStarted() {
     cache = build(Cache.builder().expireAfterWrite(Duration.ofNanos(20)));
     get();
     nanos.addAndGet(15);
@@ -579,7 +579,7 @@ class RefreshTest {
   }
 
   @Test
-  void rejectsRulesThatDoNotGoTogether() {
+  void rejectsConflictingOptions() {
     Duration second = Duration.ofSeconds(1);
 
     assertThatThrownBy(() ->

@@ -49,7 +49,7 @@ class RemovalListenerTest {
   }
 
   @Test
-  void tellsTheCause() {
+  void reportsTheRemovalCause() {
     BoundedCache<Integer, String> cache = cache(2, this::note);
     cache.put(1, "a");
     cache.put(1, "b");
@@ -80,7 +80,7 @@ class RemovalListenerTest {
 
   /** Red when {@code RemovalDispatcher} does not catch what the listener throws. */
   @Test
-  void logsWhatTheListenerThrowsAndGoesOn() {
+  void logsAListenerExceptionAndContinues() {
     Logger logger = (Logger) LoggerFactory.getLogger(RemovalListener.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
@@ -120,7 +120,7 @@ class RemovalListenerTest {
 
   /** Red when {@code RemovalDispatcher.report} does not reset its count on the way out. */
   @Test
-  void goesOnReportingAfterEvenTheLoggingFailed() {
+  void continuesReportingEvenIfLoggingFails() {
     Logger logger = (Logger) LoggerFactory.getLogger(RemovalListener.class);
     TurboFilter fullDisk =
         new TurboFilter() {
@@ -154,7 +154,7 @@ class RemovalListenerTest {
   }
 
   @Test
-  void letsTheListenerUseTheCacheAndReportsWhatThatRemovesAfterwards() {
+  void removalsCausedByTheListenerAreReportedAfterItReturns() {
     AtomicReference<LocalCache<Integer, String>> self = new AtomicReference<>();
     BoundedCache<Integer, String> cache =
         cache(
@@ -225,7 +225,7 @@ class RemovalListenerTest {
    * Red when {@code RemovalDispatcher} lowers its count only after a listener that did not throw.
    */
   @Test
-  void tellsHowManyRemovalsAreStillToBeReported() {
+  void countsPendingRemovals() {
     List<Long> pending = new ArrayList<>();
     AtomicReference<LocalCache<Integer, String>> self = new AtomicReference<>();
     BoundedCache<Integer, String> cache =

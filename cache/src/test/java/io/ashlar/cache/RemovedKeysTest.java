@@ -47,7 +47,7 @@ class RemovedKeysTest {
   /** Red when a queue, a timer or an index keeps the key of an entry that was removed. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("removals")
-  void theGarbageCollectorCanReclaimAKeyThatWas(String name, Consumer<RemovedKeysTest> removal) {
+  void removedKeyCanBeGarbageCollected(String name, Consumer<RemovedKeysTest> removal) {
     cache.put("other", "v");
     WeakReference<Object> key = put();
     if (name.equals("invalidated")) {

@@ -107,7 +107,7 @@ class SingleFlightTest {
 
   /** Red when {@code Loads.complete} does not land the flight whatever happens. */
   @Test
-  void wakesTheWaitersWhenTheLoaderDiesOfAnError() {
+  void wakesWaitersWhenTheLoaderThrowsAnError() {
     Error error = new OutOfMemoryError("as if");
     Background<Integer> loading =
         beginLoad(key -> {
@@ -265,7 +265,7 @@ class SingleFlightTest {
   }
 
   @Test
-  void letsAPutDuringALoadWin() {
+  void putDuringALoadTakesPrecedence() {
     Background<Integer> loading = beginLoad(key -> 1);
     Background<Integer> waiter = join();
 
@@ -280,7 +280,7 @@ class SingleFlightTest {
 
   /** Red when each load that a waiter has to wait for gives it its whole limit again. */
   @Test
-  void limitsTogetherAllThatAWaiterWaitsFor() {
+  void timeoutCoversAllWaitsOfOneCall() {
     AtomicLong nanos = new AtomicLong();
     AtomicReference<@Nullable Thread> waiting = new AtomicReference<>();
     AtomicReference<@Nullable Runnable> onceAwake = new AtomicReference<>();

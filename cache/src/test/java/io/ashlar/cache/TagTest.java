@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Values that are invalidated by what they have to do with: each word of a text is a tag. */
+/** Tests invalidation by tag. Each word of a value is one of its tags. */
 @Tag("jdk")
 class TagTest {
   private final List<String> removed = Collections.synchronizedList(new ArrayList<>());
@@ -54,7 +54,7 @@ class TagTest {
 
   /** Red when {@code EntryStore.mayStay} lets a tagged entry take another value. */
   @Test
-  void knowsAnEntryByTheTagsOfItsPresentValue() {
+  void usesTheTagsOfTheCurrentValue() {
     cache.put(1, "red");
     cache.put(1, "blue");
 
@@ -65,7 +65,7 @@ class TagTest {
   }
 
   @Test
-  void tagsWhatIsLoadedOneOrMany() {
+  void tagsValuesFromSingleAndBulkLoads() {
     cache.get(1, key -> "red");
     cache.getAll(List.of(2, 3), keys -> Map.of(2, "red", 3, "blue"));
 
@@ -74,9 +74,9 @@ class TagTest {
     assertThat(cache.asMap()).containsOnlyKeys(3);
   }
 
-  /** Red when {@code Flights.keep} does not ask whether the flight is spoiled. */
+  /** Red when {@code Flights.keep} does not ask whether the flight is outdated. */
   @Test
-  void doesNotKeepWhatWasBeingLoadedWhenItsTagWasInvalidated() {
+  void discardsALoadWhoseTagWasInvalidated() {
     String old =
         cache.get(
             1,
@@ -160,7 +160,7 @@ class TagTest {
 
   /** "There is nothing" carries no tag that could tell whether it is still true. */
   @Test
-  void asksAgainAfterAnInvalidationIfTheLoadFoundNothing() {
+  void reloadsAfterAnInvalidationIfTheLoadReturnedNull() {
     CountDownLatch began = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     Background<String> loading =
@@ -184,7 +184,7 @@ class TagTest {
 
   /** Red when {@code invalidateTag} does not overtake the refresh of an entry it removes. */
   @Test
-  void endsARefreshOfWhatItRemoves() {
+  void tagInvalidationDiscardsAnInFlightRefresh() {
     List<Runnable> refreshes = new ArrayList<>();
     long[] nanos = {0};
     BoundedCache<Integer, String> refreshing =
@@ -222,7 +222,7 @@ class TagTest {
   }
 
   @Test
-  void rejectsToInvalidateByTagWhereNothingIsTagged() {
+  void invalidateTagRequiresATagger() {
     LocalCache<Integer, String> untagged = Cache.builder().maximumSize(1).build();
 
     assertThatThrownBy(() -> untagged.invalidateTag("red"))
@@ -233,7 +233,7 @@ class TagTest {
 
   /** Red when {@code TagIndex.removed} never searches: references to what is gone pile up. */
   @Test
-  void forgetsTheTagsOfWhatIsGone() {
+  void removedEntriesLeaveTheTagIndex() {
     for (int i = 0; i < 10_000; i++) {
       cache.put(i, "tag" + i);
     }

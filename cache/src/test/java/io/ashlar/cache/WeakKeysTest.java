@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Keys that the cache does not hold. Where a test says so, one is collected immediately. */
+/** Tests weak keys. Some tests simulate the garbage collection of a key. */
 class WeakKeysTest {
 
   /** Two of a name are equal. */
@@ -86,7 +86,7 @@ class WeakKeysTest {
 
   /** Red when {@code Hashing.OfIdentity} and {@code WeakKey.equals} ask the keys. */
   @Test
-  void knowsAKeyByItsIdentity() {
+  void comparesKeysByIdentity() {
     Key one = key("k");
     Key other = key("k");
 
@@ -118,7 +118,7 @@ class WeakKeysTest {
 
   /** Red when {@code Departures.evict} tells the cause it was given. */
   @Test
-  void tellsThatAKeyWasCollectedThoughItsEntryHasToGoForAnotherReason() {
+  void collectedTakesPrecedenceOverOtherRemovalCauses() {
     cache = build(Cache.builder().maximumSize(2));
     cache.put(key("a"), 1);
     cache.put(key("b"), 2);
@@ -135,7 +135,7 @@ class WeakKeysTest {
 
   /** Red when {@code store} does not remove what was collected: nothing would. */
   @Test
-  void removesALittleWithEachWriteAndAllThatIsCounted() {
+  void writeRemovesSomeCollectedEntriesAndSizeRemovesAll() {
     cache = build(Cache.builder().maximumSize(10_000));
     for (int i = 0; i < 1_000; i++) {
       cache.put(key("" + i), i);
@@ -152,7 +152,7 @@ class WeakKeysTest {
    * Red when {@code invalidateTag} looks for the load by what the entry has in place of its key.
    */
   @Test
-  void endsARefreshOfWhatATagRemoves() {
+  void tagInvalidationDiscardsAnInFlightRefresh() {
     Queue<Runnable> tasks = new ArrayDeque<>();
     AtomicLong nanos = new AtomicLong();
     cache =
@@ -176,7 +176,7 @@ class WeakKeysTest {
   }
 
   @Test
-  void takesEqualKeysForOneInABulkLoad() {
+  void bulkLoadTreatsEqualKeysAsOne() {
     Key one = key("k");
     Key other = key("k");
 
@@ -187,7 +187,7 @@ class WeakKeysTest {
   }
 
   @Test
-  void rejectsWhatComparesKeysByEquals() {
+  void rejectsRestoringASnapshot() {
     assertThatThrownBy(() ->
             CacheSnapshot.of(new Codec()).restore(cache, new ByteArrayInputStream(new byte[0])))
         .isInstanceOf(IllegalArgumentException.class)

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
  * the number of its recent uses, whether every use has to be reported, and the next node in its
  * queue.
  *
- * <p><b>Who writes which field.</b> The hash never changes. The link belongs to the queue and is
- * guarded by the owner's lock. The threads that use an entry count the uses, without any lock: two
- * threads that count at the same time may count only one use, and a concurrent change by the hand
- * may be lost. One use more or less makes no difference. Hash and uses share an int, so a single
- * read answers both "may this be the key?" and "does this use have to be reported?" ({@link
+ * <p><b>Concurrency.</b> The hash never changes. The link belongs to the queue and is guarded by
+ * the owner's lock. The threads that use an entry count the uses, without any lock: two threads
+ * that count at the same time may count only one use, and a concurrent change by the hand may be
+ * lost. One use more or less makes no difference. Hash and uses share an int, so a single read
+ * answers both "may this be the key?" and "does this use have to be reported?" ({@link
  * #noticesUse}). A lost update never corrupts the hash, because every write contains the same one.
  * It may lose the mark of a watched entry, whose uses are then missing from a sample.
  *

@@ -15,9 +15,9 @@ import java.util.Arrays;
  * 55(1), section 3). All four are in one block of 64 bytes, which is a cache line, so a key costs
  * one memory access instead of four.
  *
- * <p>After ten times as many counts as entries fit, all counters are halved. This makes the past
- * fade, so that a key that was popular once does not remain so (Einziger, Friedman and Manes 2017,
- * section 3.3, "reset").
+ * <p>Once the number of increments reaches ten times the cache's capacity, all counters are halved.
+ * This aging ensures that a key that was popular long ago does not stay popular forever (Einziger,
+ * Friedman and Manes 2017, section 3.3, "reset").
  *
  * <h2>Growing</h2>
  *

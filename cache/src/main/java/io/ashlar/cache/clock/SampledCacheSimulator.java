@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 final class SampledCacheSimulator {
 
   /** The node of a sampled key. */
-  private static final class Place extends ClockNode<Place> {
-    @Nullable Place nextInBucket;
+  private static final class Node extends ClockNode<Node> {
+    @Nullable Node nextInBucket;
 
-    Place(int hash) {
+    Node(int hash) {
       super(hash);
     }
 
@@ -24,8 +24,8 @@ final class SampledCacheSimulator {
   }
 
   private final int entries;
-  private final TinyLfuClocks<Place> clocks;
-  private final @Nullable Place[] buckets;
+  private final TinyLfuClocks<Node> clocks;
+  private final @Nullable Node[] buckets;
   private final int shift;
   private int size;
   private int hits;
@@ -34,14 +34,14 @@ final class SampledCacheSimulator {
     this.entries = entries;
     clocks = new TinyLfuClocks<>(entries, seed, windowShare);
     int bits = 32 - Integer.numberOfLeadingZeros(entries);
-    buckets = new Place[1 << bits];
+    buckets = new Node[1 << bits];
     shift = 32 - bits;
   }
 
   /** Requests a key and adds it if it is absent. */
   void request(int hash) {
     int bucket = bucket(hash);
-    for (Place place = buckets[bucket]; place != null; place = place.nextInBucket) {
+    for (Node place = buckets[bucket]; place != null; place = place.nextInBucket) {
       if (place.hasHash(hash)) {
         hits++;
         place.use();
@@ -49,9 +49,9 @@ final class SampledCacheSimulator {
       }
     }
     clocks.prepare(hash);
-    Place newcomer = size == entries ? evict() : null;
+    Node newcomer = size == entries ? evict() : null;
     if (newcomer == null) {
-      newcomer = new Place(hash);
+      newcomer = new Node(hash);
     } else {
       newcomer.becomeNodeOf(hash); // a full trial allocates nothing
     }
@@ -72,14 +72,14 @@ final class SampledCacheSimulator {
   }
 
   /** Evicts an entry and returns it, or null if there is none. */
-  private @Nullable Place evict() {
-    Place victim = clocks.evict(1);
+  private @Nullable Node evict() {
+    Node victim = clocks.evict(1);
     if (victim == null) {
       return null;
     }
     int bucket = bucket(victim.hash());
-    Place before = null;
-    for (Place place = buckets[bucket]; place != victim && place != null; ) {
+    Node before = null;
+    for (Node place = buckets[bucket]; place != victim && place != null; ) {
       before = place;
       place = place.nextInBucket;
     }

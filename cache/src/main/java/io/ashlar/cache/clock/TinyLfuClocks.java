@@ -36,14 +36,14 @@ import org.jspecify.annotations.Nullable;
  * <h2>Admission</h2>
  *
  * A candidate is admitted if its estimated frequency is strictly higher than the victim's. In
- * addition, a warm candidate, with a frequency of at least {@value #WARM}, wins one lost contest in
- * {@value #LUCKY_ONE_IN}. Otherwise an attacker who knows a key that shares the counters of main's
- * oldest entries could keep all other keys out.
+ * addition, a warm candidate, with a frequency of at least {@value #WARM}, is admitted anyway with
+ * a probability of 1 in {@value #LUCKY_ONE_IN}. Otherwise an attacker who knows a key that shares
+ * the counters of main's oldest entries could keep all other keys out.
  *
  * <h2>The window's size</h2>
  *
  * If old keys return (loops, scans), a window of 1 % is best. If new keys are popular for a while,
- * one of 50 or 80 % is best. No fixed size is good everywhere. {@link WindowSizeTuner} determine
+ * one of 50 or 80 % is best. No fixed size is good everywhere. {@link WindowSizeTuner} determines
  * which one would have had the most hits recently, and the window moves there in small steps. No
  * entries are moved at that time. If the window is too large, its candidates enter main's free
  * space without a contest. If it is too small, it grows, because main gives up victims without a
@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * <h2>Heavy entries</h2>
  *
  * An entry that is heavier than the window may replace many others at once, before it has been
- * requested a second time. One of them it may always replace, as any new entry does. It is compared
+ * requested a second time. It may always replace one of them, as any new entry does. It is compared
  * with the rest together: it is added only if it was requested at least as often as they were, not
  * counting the first request of each (after Einziger, Eytan, Friedman and Manes 2022, "Lightweight
  * robust size aware cache management", ACM Transactions on Storage 18(3), "aggregated victims").
@@ -153,11 +153,11 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   public void use(N node) {
     node.use();
     if (node.isWatched()) {
-      showShadows(node.hash());
+      recordInWindowTuner(node.hash());
     }
   }
 
-  private void showShadows(int hash) {
+  private void recordInWindowTuner(int hash) {
     WindowSizeTuner trials = windowTuner;
     if (trials != null && trials.samples(hash)) {
       trials.request(hash);
@@ -178,7 +178,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
               : Math.min(2 * liveCount() + 1, 1 + (maximum - 1) / (SKETCHED_PART / 2)));
     }
     sketch.increment(hash);
-    showShadows(hash);
+    recordInWindowTuner(hash);
   }
 
   /**
@@ -190,7 +190,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     watchIfSampled(node);
     window.add(node);
     if (windowTuner == null && held() > maximum >>> 1) {
-      castShadows(Math.min(maximum, 2 * liveCount()));
+      createWindowTuner(Math.min(maximum, 2 * liveCount()));
     }
   }
 
@@ -208,8 +208,8 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
 
   /**
    * Changes the maximum. If the present entries exceed it, the owner calls {@link #evict} until
-   * they fit. The learned frequencies are kept. The next eviction creates new shadows if the cache
-   * has become much larger or smaller.
+   * they fit. The learned frequencies are kept. The next eviction creates new miniature caches if
+   * the cache has become much larger or smaller.
    *
    * @param newMaximum the maximum total weight, at least 0
    */
@@ -395,14 +395,15 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     if (trials != null && trials.fits(liveCount())) {
       aimAt(trials.windowShare());
     } else {
-      castShadows(liveCount());
+      createWindowTuner(liveCount());
     }
   }
 
   /**
-   * Creates new shadows. O(n), but needed only when the size of the cache has doubled or halved.
+   * Creates new miniature caches. O(n), but needed only when the size of the cache has doubled or
+   * halved.
    */
-  private void castShadows(long entries) {
+  private void createWindowTuner(long entries) {
     if (!adapts) {
       return;
     }

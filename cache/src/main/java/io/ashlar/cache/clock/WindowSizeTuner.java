@@ -19,12 +19,12 @@ import java.lang.invoke.VarHandle;
  *
  * <h2>How the results are used</h2>
  *
- * The hits of each trial are counted. An evaluation takes place whenever the number of sampled
- * requests reaches {@value #PERIOD} times the number of entries in a trial. The window's share then
- * moves towards that of the best trial, by at most {@value #STEP} of the cache, and all counts are
- * halved, so that the recent past counts most. Small differences are not significant: the best
- * trial must lead the one closest to the present window by {@value #NOISE} times the square root of
- * its hits, which is about the effect of chance.
+ * Each miniature cache, called a trial, counts its hits. An evaluation takes place whenever the
+ * number of sampled requests reaches {@value #PERIOD} times the number of entries in a trial. The
+ * window's share then moves towards that of the best trial, by at most {@value #STEP} of the cache,
+ * and all counts are halved, so that the recent past counts most. Small differences are not
+ * significant: the best trial must lead the one closest to the present window by {@value #NOISE}
+ * times the square root of its hits, which is about the effect of chance.
  *
  * <h2>What was tried and rejected</h2>
  *

@@ -22,7 +22,7 @@ public final class DurationOptions {
    * @param option the name of the option, for the message
    * @param value the duration
    * @return the duration in nanoseconds, from 1 to {@link #MAX_NANOS}
-   * @throws IllegalArgumentException if it is zero or less
+   * @throws IllegalArgumentException if the duration is not positive
    */
   public static long positive(String option, Duration value) {
     Objects.requireNonNull(value, option);
@@ -38,7 +38,7 @@ public final class DurationOptions {
    * @param option the name of the option, for the message
    * @param value the duration
    * @return the duration in nanoseconds, from 0 to {@link #MAX_NANOS}
-   * @throws IllegalArgumentException if it is less than zero
+   * @throws IllegalArgumentException if the duration is negative
    */
   public static long notNegative(String option, Duration value) {
     Objects.requireNonNull(value, option);

@@ -108,11 +108,11 @@ public final class TimerWheel<E extends Timed> {
    *
    * @param now nanoseconds since the wheel's creation, at least 0; if it is earlier than in a
    *     previous call, nothing has expired
-   * @param patience the maximum number of entries to examine
+   * @param scanLimit the maximum number of entries to examine
    * @return an entry, or null if none was found within that limit
    */
-  public @Nullable E poll(long now, int patience) {
-    return poll(now, (now >>> TICK_BITS) - 1, patience);
+  public @Nullable E poll(long now, int scanLimit) {
+    return poll(now, (now >>> TICK_BITS) - 1, scanLimit);
   }
 
   /**
@@ -142,9 +142,9 @@ public final class TimerWheel<E extends Timed> {
     return Long.MAX_VALUE;
   }
 
-  private @Nullable E poll(long now, long lastTick, int patience) {
+  private @Nullable E poll(long now, long lastTick, int scanLimit) {
     long tick = now >>> TICK_BITS;
-    int looks = patience;
+    int looks = scanLimit;
     int level = 0;
     while (level < LEVELS) {
       Level slots = levels[level];

@@ -118,7 +118,7 @@ public final class BulkLoadCoordinator<K, V extends @Nullable Object> {
       found.put(key, value);
       return;
     }
-    Registration<K, V> registration = loads.boardNow(key, hash, now, counts);
+    Registration<K, V> registration = loads.registerNow(key, hash, now, counts);
     InFlightLoad<K, V> flight = registration.flight();
     if (flight == null) {
       putIfLoaded(key, registration.value(), found);

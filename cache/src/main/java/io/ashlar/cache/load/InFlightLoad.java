@@ -31,21 +31,21 @@ import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One load of one key, in flight or completed. The thread that started it runs the loader; other
- * threads that miss the same key join it and share its outcome.
+ * One load of one key, in flight or completed, called a flight for short. The thread that started
+ * it runs the loader; other threads that miss the same key join it and share its outcome.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
  */
 final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
-  private static final long NOT_SPOILED = Long.MAX_VALUE;
+  private static final long NOT_OUTDATED = Long.MAX_VALUE;
   private static final long FIRST_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** The number of nested causes that are searched for an interrupt. */
   private static final int MAX_CAUSES = 16;
 
   private final K key;
-  private final CountDownLatch landed = new CountDownLatch(1);
+  private final CountDownLatch completed = new CountDownLatch(1);
 
   /**
    * The entry of this flight in the table of {@link LoadRegistry}. Written once, before any thread
@@ -57,7 +57,7 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
    * Completed after the latch opens. Dependent stages may run in the thread that completes the
    * load.
    */
-  private final CompletableFuture<@Nullable Void> landing = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Void> completion = new CompletableFuture<>();
 
   /** Whether a thread runs this flight or is about to. Guarded by the cache's lock. */
   private boolean claimed;
@@ -74,7 +74,7 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
   private boolean keyHasChanged;
 
   /** The number of the first invalidation that outdated the value while it was being loaded. */
-  private long spoiledBy = NOT_SPOILED;
+  private long outdatedBy = NOT_OUTDATED;
 
   /**
    * The tags that were invalidated while this flight was in progress, each with the number of its
@@ -350,7 +350,7 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
 
   /**
    * Marks this flight as failed. An earlier failure is kept, because the exception of the loader is
-   * the one that matters. Only for the thread that runs this flight, before it lands.
+   * the one that matters. Only for the thread that runs this flight, before it completes.
    */
   void fail(Throwable cause) {
     if (failure == null) {
@@ -391,20 +391,20 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
 
   /**
    * Determines whether an invalidation has outdated the value. A null has no tags, so any
-   * invalidation outdates it. Only for the thread that runs this flight, before it lands, with the
-   * cache locked.
+   * invalidation outdates it. Only for the thread that runs this flight, before it completes, with
+   * the cache locked.
    *
    * @return true if the value is outdated
    */
-  boolean isSpoiled() {
+  boolean isOutdated() {
     if (invalidated != null && failure == null) {
       for (Map.Entry<Object, Long> tag : invalidated.entrySet()) {
         if (value == null || tags.contains(tag.getKey())) {
-          spoiledBy = Math.min(spoiledBy, tag.getValue());
+          outdatedBy = Math.min(outdatedBy, tag.getValue());
         }
       }
     }
-    return spoiledBy != NOT_SPOILED;
+    return outdatedBy != NOT_OUTDATED;
   }
 
   /**
@@ -412,7 +412,7 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
    * invalidations it knew of when it joined.
    */
   boolean isFreshFor(long invalidations) {
-    return hasLanded() && !abandoned && !isPrivate && spoiledBy > invalidations;
+    return hasCompleted() && !abandoned && !isPrivate && outdatedBy > invalidations;
   }
 
   /**
@@ -436,26 +436,26 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
 
   /** Wakes the threads that wait, without running dependent stages. */
   void releaseThreads() {
-    landed.countDown();
+    completed.countDown();
   }
 
   /** Completes the flight: every caller that joined, or joins later, sees the outcome. */
   void completeLoad() {
-    landed.countDown();
-    landing.complete(null);
+    completed.countDown();
+    completion.complete(null);
   }
 
   /**
-   * Returns a future that completes when this flight has landed. It never fails, and callers must
-   * not complete it.
+   * Returns a future that completes when this flight has completed. It never fails, and callers
+   * must not complete it.
    */
-  CompletableFuture<@Nullable Void> landing() {
-    return hasLanded() ? CompletableFuture.completedFuture(null) : landing;
+  CompletableFuture<@Nullable Void> completion() {
+    return hasCompleted() ? CompletableFuture.completedFuture(null) : completion;
   }
 
   /**
    * Returns the outcome as a future, for callers that did not wait. Valid after the flight has
-   * landed.
+   * completed.
    */
   CompletableFuture<V> asFuture() {
     return failure == null
@@ -464,20 +464,20 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
   }
 
   @Override
-  boolean hasLanded() {
-    return landed.getCount() == 0;
+  boolean hasCompleted() {
+    return completed.getCount() == 0;
   }
 
   /**
-   * Waits until another thread's flight has landed, or until it is a refresh that takes so long
+   * Waits until another thread's flight has completed, or until it is a refresh that takes so long
    * that the caller should check whether to wait any longer.
    *
    * @param longestWait the longest time to wait, or null for no limit
    * @param waitedNanos the part of that time that has already passed
    */
   void join(@Nullable Duration longestWait, long waitedNanos) {
-    if (!hasLanded()) {
-      awaitLanding(longestWait, waitedNanos);
+    if (!hasCompleted()) {
+      awaitCompletion(longestWait, waitedNanos);
     }
   }
 
@@ -503,20 +503,20 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
     return value;
   }
 
-  private void awaitLanding(@Nullable Duration longestWait, long waitedNanos) {
+  private void awaitCompletion(@Nullable Duration longestWait, long waitedNanos) {
     LoadNode waiting = joined();
     try {
       if (longestWait == null) {
         if (refreshes) {
-          landed.await(LOST_AFTER_NANOS, TimeUnit.NANOSECONDS);
+          completed.await(LOST_AFTER_NANOS, TimeUnit.NANOSECONDS);
         } else {
-          landed.await();
+          completed.await();
         }
         return;
       }
       long left = Math.max(0, Durations.saturatedNanos(longestWait)) - waitedNanos;
       long wait = refreshes ? Math.min(left, LOST_AFTER_NANOS) : left;
-      if (!landed.await(wait, TimeUnit.NANOSECONDS) && wait == left) {
+      if (!completed.await(wait, TimeUnit.NANOSECONDS) && wait == left) {
         throw new LoadTimeoutException(key, longestWait);
       }
     } catch (InterruptedException e) {

@@ -86,7 +86,7 @@ public final class LoadCoordinator<K, V extends @Nullable Object> {
   /** Finds the flight of a key or registers a new one, unless the key is present by now. */
   Registration<K, V> register(K key, int hash, long now, RequestCounts counts) {
     removeIfExpired(key, hash, now);
-    Registration<K, V> registration = boardNow(key, hash, now, counts);
+    Registration<K, V> registration = registerNow(key, hash, now, counts);
     if (registration.flight != null && !registration.begins) {
       releaseIfItHangs(registration.flight);
     }
@@ -95,7 +95,7 @@ public final class LoadCoordinator<K, V extends @Nullable Object> {
 
   /** Does the same for a caller that looks for expired values and hanging refreshes itself. */
   @SuppressWarnings("NullAway") // there is no value if there is a flight
-  Registration<K, V> boardNow(K key, int hash, long now, RequestCounts counts) {
+  Registration<K, V> registerNow(K key, int hash, long now, RequestCounts counts) {
     store.lock.lock();
     try {
       V value = store.reader().presentUnderLock(key, hash, now);
@@ -208,7 +208,7 @@ public final class LoadCoordinator<K, V extends @Nullable Object> {
   }
 
   /**
-   * Completes a load. Whatever goes wrong, its flights are removed and land.
+   * Completes a load. Whatever goes wrong, its flights are removed and completed.
    *
    * @param outcome determines the outcome of each flight, and returns when the load began
    */

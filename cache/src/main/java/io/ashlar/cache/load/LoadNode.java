@@ -62,7 +62,7 @@ public abstract sealed class LoadNode permits InFlightLoad {
   abstract Object key();
 
   /** Returns whether the load has ended. */
-  abstract boolean hasLanded();
+  abstract boolean hasCompleted();
 
   /** Makes this the innermost load of the calling thread and returns the previous one, or null. */
   final @Nullable LoadNode enter() {
@@ -143,7 +143,7 @@ public abstract sealed class LoadNode permits InFlightLoad {
       neededLater = new ArrayList<>();
     }
     if (neededLater.size() >= pruneAt) {
-      neededLater.removeIf(LoadNode::hasLanded); // They would keep their values in memory.
+      neededLater.removeIf(LoadNode::hasCompleted); // They would keep their values in memory.
       pruneAt = 2 * neededLater.size();
     }
     neededLater.add(other);
@@ -189,7 +189,7 @@ public abstract sealed class LoadNode permits InFlightLoad {
   private boolean leadsTo(LoadNode other, List<Object> path, Set<LoadNode> seen) {
     int before = path.size();
     for (LoadNode next = this;
-        next != null && !next.hasLanded() && seen.add(next);
+        next != null && !next.hasCompleted() && seen.add(next);
         next = next.needs) {
       path.add(next.key());
       if (next == other) {

@@ -11,13 +11,13 @@ import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loads that are in flight, at most one for each key, and the fate of their results. Functions
- * of the map view count as loads here.
+ * Tracks the in-flight loads, at most one for each key, and decides whether their results are
+ * stored. Functions of the map view count as loads here.
  *
  * <p>Flights are registered in a table of their own, under the same lock as the entries. So no key
  * is present and in flight at the same time, unless its value is being refreshed or changed by a
- * function. A flight that is no longer in the table has been overtaken: a change of its key removed
- * it, and its result will not be stored.
+ * function. A flight that is no longer in the table has been superseded: a change of its key
+ * removed it, and its result will not be stored.
  *
  * <p>{@link #claim}, {@link #settle} and {@link #fail} take the lock. All other methods are called
  * with the lock held.
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> type of the values
  */
 public final class LoadRegistry<K, V extends @Nullable Object> {
-  /** The fate of a function of the map view whose key another thread changes while it runs. */
+  /** What happens to a function of the map view whose key another thread changes while it runs. */
   public enum ConflictAction {
     /** Its result is returned but not stored, as if the change came right after the function. */
     ENDS,
@@ -62,7 +62,7 @@ public final class LoadRegistry<K, V extends @Nullable Object> {
   public @Nullable InFlightLoad<K, V> find(K key, int hash) {
     Entry<K, InFlightLoad<K, V>> entry = table.findUnderLock(key, hash);
     InFlightLoad<K, V> flight = entry == null ? null : flight(entry);
-    if (flight != null && flight.hasLanded()) {
+    if (flight != null && flight.hasCompleted()) {
       remove(flight); // its thread ran out of stack before it could do this
       return null;
     }
@@ -82,7 +82,7 @@ public final class LoadRegistry<K, V extends @Nullable Object> {
     return flight;
   }
 
-  /** Discards the result of a flight. Returns false if it was overtaken earlier. */
+  /** Discards the result of a flight. Returns false if it was superseded earlier. */
   boolean remove(InFlightLoad<K, V> flight) {
     return table.remove(flight.place());
   }
@@ -197,15 +197,18 @@ public final class LoadRegistry<K, V extends @Nullable Object> {
 
   private void keep(InFlightLoad<K, V> flight, long now) {
     boolean superseded = !remove(flight);
-    boolean spoiled = flight.isSpoiled();
-    if (superseded || flight.failed() || flight.keyHasChanged() || (spoiled && !flight.updates())) {
+    boolean outdated = flight.isOutdated();
+    if (superseded
+        || flight.failed()
+        || flight.keyHasChanged()
+        || (outdated && !flight.updates())) {
       return;
     }
     K key = flight.key();
     int hash = flight.place().hash();
     recordChange(hash);
     V value = flight.loaded();
-    if (value != null && !spoiled) {
+    if (value != null && !outdated) {
       store.store(key, hash, value, flight.weight(), flight.tags(), now, flight.lifetime());
     } else if (flight.refreshes() || flight.updates()) {
       store.removeUnderLock(key, hash, now); // there is no value any more

@@ -103,8 +103,8 @@ public final class LocalAsyncCache<K, V extends @Nullable Object> implements Asy
       }
     }
     return flight
-        .landing()
-        .thenCompose(landed ->
+        .completion()
+        .thenCompose(completed ->
             flight.serves(registration.begins(), registration.known())
                 ? flight.asFuture()
                 // The load began before an invalidation that this request came after, so its value

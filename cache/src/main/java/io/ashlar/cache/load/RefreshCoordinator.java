@@ -116,9 +116,9 @@ public final class RefreshCoordinator<K, V extends @Nullable Object> {
       }
     }
     return flight
-        .landing()
-        .thenCompose(
-            landed -> flight.serves(isNew, known) ? flight.asFuture() : refresh(key, hash, loader));
+        .completion()
+        .thenCompose(completed ->
+            flight.serves(isNew, known) ? flight.asFuture() : refresh(key, hash, loader));
   }
 
   /** Returns a refresh that the caller has to start, or null if none is needed. */
@@ -222,7 +222,7 @@ public final class RefreshCoordinator<K, V extends @Nullable Object> {
     }
     LoadNode.runApart(() -> loads.begin(refresh, loader)); // callers have the old value
     refresh
-        .landing()
+        .completion()
         .thenRun(() -> {
           if (refresh.failed()) {
             warn(refresh.key(), refresh.failure());

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class AdaptiveTinyLfu implements EvictionPolicy {
 
   /** The node of an entry in the clocks. */
-  private static final class Place extends ClockNode<Place> {
+  private static final class Node extends ClockNode<Node> {
     final int id;
     final int weight;
     boolean gone;
 
-    Place(int id, int hash, int weight) {
+    Node(int id, int hash, int weight) {
       super(hash);
       this.id = id;
       this.weight = weight;
@@ -37,8 +37,8 @@ final class AdaptiveTinyLfu implements EvictionPolicy {
     }
   }
 
-  private final TinyLfuClocks<Place> clocks;
-  private @Nullable Place[] places = new Place[16];
+  private final TinyLfuClocks<Node> clocks;
+  private @Nullable Node[] places = new Node[16];
 
   /**
    * Creates a policy without entries.
@@ -66,7 +66,7 @@ final class AdaptiveTinyLfu implements EvictionPolicy {
 
   @Override
   public int evict() {
-    Place victim = clocks.evict(1); // the weight of the new entry is not known yet
+    Node victim = clocks.evict(1); // the weight of the new entry is not known yet
     if (victim == null) {
       throw new IllegalStateException("nothing to evict");
     }
@@ -79,7 +79,7 @@ final class AdaptiveTinyLfu implements EvictionPolicy {
     if (id >= places.length) {
       places = Arrays.copyOf(places, Math.max(id + 1, places.length + (places.length >> 1)));
     }
-    Place place = new Place(id, hash(fingerprint), weight);
+    Node place = new Node(id, hash(fingerprint), weight);
     places[id] = place;
     clocks.add(place);
   }
@@ -102,7 +102,7 @@ final class AdaptiveTinyLfu implements EvictionPolicy {
 
   @Override
   public void clear() {
-    for (Place place : places) {
+    for (Node place : places) {
       if (place != null) {
         place.gone = true;
       }
@@ -110,8 +110,8 @@ final class AdaptiveTinyLfu implements EvictionPolicy {
     clocks.clear();
   }
 
-  private Place place(int id) {
-    Place place = places[id];
+  private Node place(int id) {
+    Node place = places[id];
     if (place == null) {
       throw new IllegalStateException("id=" + id + ", not here");
     }

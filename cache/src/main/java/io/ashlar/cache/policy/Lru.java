@@ -25,9 +25,9 @@ import java.util.function.IntConsumer;
  *
  * <ul>
  *   <li><b>use</b> unlinks the entry and links it again at the newest end. The entry itself
- *       references its neighbours, so there is no search, and at most six references are written.
+ *       references its neighbors, so there is no search, and at most six references are written.
  *   <li><b>evict</b> removes the entry at the oldest end.
- *   <li><b>add</b> and <b>remove</b> change one end of the list, or two neighbours.
+ *   <li><b>add</b> and <b>remove</b> change one end of the list, or two neighbors.
  * </ul>
  *
  * A list alone needs O(n) to find an entry, and a table alone has no order. The list costs 8 bytes

@@ -2,8 +2,8 @@ package io.ashlar.cache.protection;
 
 /**
  * The outcomes of the requests to a {@link GuardedCache}. Each request is counted in exactly one of
- * the first six. The last two also include background loads. Exact once the threads that use the
- * cache have paused.
+ * the first six components. {@code loads} and {@code failures} also include background loads. The
+ * counts are exact once the threads that use the cache have paused.
  *
  * @param fresh served with a fresh value
  * @param stale served with a stale value while it is refreshed
@@ -26,7 +26,7 @@ public record GuardStats(
   /**
    * Returns the number of requests.
    *
-   * @return the sum of the first six
+   * @return the sum of all components except {@code loads} and {@code failures}
    */
   public long requests() {
     return fresh + stale + staleOnError + absent + impossible + waited;

@@ -43,9 +43,10 @@ import org.slf4j.LoggerFactory;
  *       caller waits, or {@linkplain GuardedCacheBuilder#earlyRefresh the value is refreshed before
  *       it expires}.
  *   <li><b>Avalanche</b>: many values expire at the same time, or the store is down and every
- *       request hangs. {@linkplain GuardedCacheBuilder#jitter Randomized lifetimes}, {@linkplain
- *       GuardedCacheBuilder#build a concurrency limit or a circuit breaker in the loader}, and
- *       {@linkplain GuardedCacheBuilder#staleIfError old values while the store fails} help.
+ *       request hangs. The remedies are {@linkplain GuardedCacheBuilder#jitter randomized
+ *       lifetimes}, {@linkplain GuardedCacheBuilder#build a concurrency limit or a circuit breaker
+ *       in the loader}, and {@linkplain GuardedCacheBuilder#staleIfError serving stale values while
+ *       the store fails}.
  *   <li><b>Penetration</b>: keys that do not exist are requested repeatedly. {@linkplain
  *       GuardedCacheBuilder#negative Their absence is cached}, in a separate table, so that they
  *       evict no values. {@linkplain GuardedCacheBuilder#mightExist A filter} rejects most of them
@@ -196,7 +197,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
       renew(key, kept, now);
       return kept.value;
     }
-    if (kept.isResting(now) && kept.isBetterThanAFailure(now)) {
+    if (kept.isBackingOff(now) && kept.isBetterThanAFailure(now)) {
       staleOnError.increment();
       return kept.value;
     }
@@ -214,7 +215,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
         waited.increment();
         throw e;
       }
-      boolean isFirst = !old.isResting(now) && isTimeToWarn(now);
+      boolean isFirst = !old.isBackingOff(now) && isTimeToWarn(now);
       old.restUntil(now + restNanos);
       if (isFirst) { // not for each caller that has waited for the same load
         LOG.atWarn()
@@ -263,7 +264,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   @SuppressWarnings("NullAway") // a loader may return null, which is not stored
   private void renewNow(K key, TimestampedValue<V> old) {
     long begun = ticker.getAsLong();
-    if (old.isResting(begun)) {
+    if (old.isBackingOff(begun)) {
       old.release(begun); // another load has failed while the task was waiting
       return;
     }

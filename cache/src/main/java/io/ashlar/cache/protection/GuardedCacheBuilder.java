@@ -50,7 +50,7 @@ public final class GuardedCacheBuilder<K> {
   /**
    * Sets the name of the cache, which appears in messages. Default: {@code "cache"}.
    *
-   * @param name any text that is not blank
+   * @param name a non-blank string
    * @return this builder
    * @throws IllegalArgumentException if the name is blank
    */
@@ -76,9 +76,9 @@ public final class GuardedCacheBuilder<K> {
   /**
    * Sets how long a value is fresh, that is, served without a refresh. Required.
    *
-   * @param duration more than zero
+   * @param duration a positive duration
    * @return this builder
-   * @throws IllegalArgumentException if it is zero or less
+   * @throws IllegalArgumentException if the duration is not positive
    */
   public GuardedCacheBuilder<K> freshFor(Duration duration) {
     capped(DurationOptions.positive("freshFor", duration));
@@ -101,12 +101,12 @@ public final class GuardedCacheBuilder<K> {
   }
 
   /**
-   * Sets for how long a value that is no longer fresh is still served while it is refreshed in the
+   * Sets how long a value that is no longer fresh is still served while it is refreshed in the
    * background, so that callers do not wait. Default: zero, callers wait for the load.
    *
    * @param duration zero or more
    * @return this builder
-   * @throws IllegalArgumentException if it is less than zero
+   * @throws IllegalArgumentException if the duration is negative
    */
   public GuardedCacheBuilder<K> staleWhileRevalidate(Duration duration) {
     staleNanos = capped(DurationOptions.notNegative("staleWhileRevalidate", duration));
@@ -114,12 +114,12 @@ public final class GuardedCacheBuilder<K> {
   }
 
   /**
-   * Sets for how long a value that is no longer fresh is still served if loading a new one fails.
+   * Sets how long a value that is no longer fresh is still served if loading a new one fails.
    * Default: zero, callers get the failure.
    *
    * @param duration zero or more
    * @return this builder
-   * @throws IllegalArgumentException if it is less than zero
+   * @throws IllegalArgumentException if the duration is negative
    */
   public GuardedCacheBuilder<K> staleIfError(Duration duration) {
     errorNanos = capped(DurationOptions.notNegative("staleIfError", duration));
@@ -132,7 +132,7 @@ public final class GuardedCacheBuilder<K> {
    *
    * @param duration zero or more
    * @return this builder
-   * @throws IllegalArgumentException if it is less than zero
+   * @throws IllegalArgumentException if the duration is negative
    */
   public GuardedCacheBuilder<K> backoffAfterError(Duration duration) {
     restNanos = capped(DurationOptions.notNegative("backoffAfterError", duration));
@@ -158,10 +158,10 @@ public final class GuardedCacheBuilder<K> {
   }
 
   /**
-   * Caches the absence of keys, in a separate table, so that a flood of nonexistent keys evicts
-   * only other absent keys and no values. Default: absences are not cached. When a key is created,
-   * {@linkplain GuardedCache#invalidate invalidate} it; otherwise it may appear absent for up to
-   * {@code duration}.
+   * Enables negative caching. Absent keys are remembered in a separate table, so that a flood of
+   * nonexistent keys evicts only other absent keys and no values. Default: absences are not cached.
+   * When a key is created, {@linkplain GuardedCache#invalidate invalidate} it; otherwise it may
+   * appear absent for up to {@code duration}.
    *
    * @param duration how long an absence is cached, more than zero
    * @param share the maximum number of absences, as a fraction of {@link #maximumSize} (rounded up
@@ -184,7 +184,7 @@ public final class GuardedCacheBuilder<K> {
    * if neither a value nor an absence is cached. Default: every key might exist.
    *
    * @param mightExist returns false only if the store certainly has no value; called by any thread
-   * @param <K1> type of the keys from here on
+   * @param <K1> the key type of the returned builder
    * @return this builder
    */
   @SuppressWarnings("unchecked") // a filter that accepts a K accepts any subtype of K

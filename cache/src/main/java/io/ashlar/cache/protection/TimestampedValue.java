@@ -27,7 +27,7 @@ final class TimestampedValue<V> {
   private final long staleUntil;
   private final long errorUntil;
 
-  /** The time from which on a thread may acquire the right to refresh this value. */
+  /** The time from which a thread may acquire the right to refresh this value. */
   private final AtomicLong claimableAt;
 
   /**
@@ -71,7 +71,7 @@ final class TimestampedValue<V> {
   }
 
   /** Returns whether a load failed so recently that it is not retried yet. */
-  boolean isResting(long now) {
+  boolean isBackingOff(long now) {
     return now - retryAt < 0;
   }
 
@@ -84,7 +84,7 @@ final class TimestampedValue<V> {
    */
   boolean claim(long now, long nanos) {
     long from = claimableAt.get();
-    return now - from >= 0 && !isResting(now) && claimableAt.compareAndSet(from, now + nanos);
+    return now - from >= 0 && !isBackingOff(now) && claimableAt.compareAndSet(from, now + nanos);
   }
 
   /** Keeps the right to refresh this value until it is released. */

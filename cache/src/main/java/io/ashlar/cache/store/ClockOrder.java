@@ -13,7 +13,7 @@ final class ClockOrder<K, V> implements EvictionOrder<K, V> {
 
   /**
    * Determines with the next two fields which kind of entry is created: whether entries expire,
-   * whether they store two ends, and whether each stores when it becomes stale.
+   * whether they store two expiration times, and whether each stores when it becomes stale.
    */
   private final boolean ending;
 

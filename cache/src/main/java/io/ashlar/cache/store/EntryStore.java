@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * The entries of a cache and everything that determines how long they stay: a {@link HashTable}, an
  * {@link EvictionOrder}, {@link ExpirationPolicy}, and one lock.
  *
- * <p>Every change is one critical section: it makes room, changes the table and queues the notices.
- * So no other thread ever observes more entries than the bound. Methods whose names end in {@code
- * UnderLock}, and those documented that way, are called with {@link #lock} held; all others by any
- * thread.
+ * <p>Every change is one critical section: it makes room, changes the table and queues the removal
+ * notifications. So no other thread ever observes more entries than the bound. Methods whose names
+ * end in {@code UnderLock}, and those documented that way, are called with {@link #lock} held; all
+ * others by any thread.
  *
  * <h2>Why one lock is enough on many cores</h2>
  *
@@ -64,7 +64,7 @@ public final class EntryStore<K, V> {
   private static final int EXPIRED_IN_BATCH = 1024;
 
   /** The number of entries that a search for one expired entry examines. */
-  private static final int PATIENCE = 256;
+  private static final int EXPIRY_SCAN_LIMIT = 256;
 
   public final ReentrantLock lock = new SpinThenParkLock();
 
@@ -311,7 +311,7 @@ public final class EntryStore<K, V> {
     expireAll(now);
     table.clear(entry -> {
       removalRecorder.remove(entry, RemovalCause.EXPLICIT);
-      entry.expel();
+      entry.markRemoved();
       entry.releaseKey();
     });
     order.clear();
@@ -515,7 +515,7 @@ public final class EntryStore<K, V> {
       removalRecorder.evict(
           victim, reader.isOver(victim, now) ? RemovalCause.EXPIRED : RemovalCause.SIZE);
       weight -= victim.weight();
-      victim.expel();
+      victim.markRemoved();
       if (lifetimes != null) {
         lifetimes.removed();
       }
@@ -536,13 +536,13 @@ public final class EntryStore<K, V> {
     int removed = 0;
     while (removed < most) {
       Entry<K, V> entry =
-          most == ALL_EXPIRED ? lifetimes.pollExactly(now) : lifetimes.poll(now, PATIENCE);
+          most == ALL_EXPIRED ? lifetimes.pollExactly(now) : lifetimes.poll(now, EXPIRY_SCAN_LIMIT);
       if (entry == null) {
         break;
       }
       removed++;
       removalRecorder.evict(entry, RemovalCause.EXPIRED);
-      entry.expel();
+      entry.markRemoved();
       if (entry.weight() > 0) {
         order.removed(entry);
         weight -= entry.weight();
@@ -589,7 +589,7 @@ public final class EntryStore<K, V> {
 
   /** Marks an entry as removed, but leaves it in its chain. */
   private void forget(Entry<K, V> entry) {
-    entry.expel();
+    entry.markRemoved();
     if (entry.weight() > 0) {
       order.removed(entry);
       weight -= entry.weight();

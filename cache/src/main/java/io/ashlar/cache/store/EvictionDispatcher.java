@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * The evictions that have not been reported to the listener yet, in the order in which they
  * happened.
  *
- * <p>Notices are queued while the cache is locked, which fixes their order. After the cache is
- * unlocked, they are reported under a lock of their own, whose holder reports everything in the
+ * <p>Notifications are queued while the cache is locked, which fixes their order. After the cache
+ * is unlocked, they are reported under a lock of their own, whose holder reports everything in the
  * queue. So once a thread gets that lock after its own eviction, that eviction has been reported,
  * or the thread reports it itself. This makes the listener synchronous. {@link RemovalDispatcher}
  * needs no such lock because no thread waits for them.
@@ -33,8 +33,8 @@ public final class EvictionDispatcher<K, V> {
   private final Queue<Notice<K, V>> notices = new ConcurrentLinkedQueue<>();
 
   /**
-   * Notices that have not been fully reported. One that was taken from the queue may still be in
-   * progress.
+   * Notifications that have not been fully reported. One that was taken from the queue may still be
+   * in progress.
    */
   private final AtomicLong pending = new AtomicLong();
 
@@ -43,15 +43,15 @@ public final class EvictionDispatcher<K, V> {
     this.listener = listener;
   }
 
-  /** Queues a notice. Called with the cache locked. */
+  /** Queues a notification. Called with the cache locked. */
   void add(K key, V value, RemovalCause cause) {
     pending.incrementAndGet();
     notices.add(new Notice<>(key, value, cause));
   }
 
   /**
-   * Reports all queued notices, and returns once every notice queued before the call has been
-   * reported. Called without the cache's lock.
+   * Reports all queued notifications, and returns once every notification queued before the call
+   * has been reported. Called without the cache's lock.
    */
   void tell() {
     // If this thread holds the lock, the listener itself caused this call. The outer call continues

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * 292 years, whatever value the ticker begins with. An entry expires at its exact nanosecond,
  * because readers compare the time. The wheel only cleans up.
  *
- * <p>An entry expires a certain time after its last write or after its last use. If both apply, the
- * earlier end counts. Only then does an entry store both ({@link Entry.Capped}), since a use
- * extends its lifetime up to the end that counts from the write.
+ * <p>An entry expires a certain time after its last write or after its last use. If both are set,
+ * the earlier expiration time applies. Only then does an entry store both ({@link Entry.Capped}),
+ * since a use extends its lifetime up to the expire-after-write time.
  *
  * <p>{@link #now}, {@link #isOver} and {@link #renew} may be called by any thread; everything else
  * is called with the cache's lock held.
@@ -52,7 +52,7 @@ public final class ExpirationPolicy<K, V> {
   /** The lifetime of every value for which no rule applies. */
   private final Lifetime common;
 
-  /** Whether a new value of a present key keeps the end of the old one. */
+  /** Whether a new value of a present key keeps the expiration time of the old one. */
   private final boolean fromCreation;
 
   private final ExpiryLayout ends;
@@ -94,7 +94,7 @@ public final class ExpirationPolicy<K, V> {
     origin = ticker.getAsLong();
   }
 
-  /** Returns the number of ends that an entry stores. */
+  /** Returns the number of expiration times that an entry stores. */
   ExpiryLayout ends() {
     return ends;
   }
@@ -140,7 +140,7 @@ public final class ExpirationPolicy<K, V> {
     return nanosToLive > Long.MAX_VALUE - now ? Long.MAX_VALUE : now + nanosToLive;
   }
 
-  /** Sets the ends of an entry when it is written. */
+  /** Sets the expiration times of an entry when it is written. */
   public void date(Entry<K, V> entry, long now, Lifetime lifetime) {
     long latest = expiry(now, lifetime.nanosToLive());
     entry.capAt(latest);
@@ -182,7 +182,7 @@ public final class ExpirationPolicy<K, V> {
 
   /**
    * Returns the time since an entry was written. Empty unless all entries have the same time to
-   * live, since the age is derived from the end.
+   * live, since the age is derived from the expiration time.
    */
   Optional<Duration> age(Entry<K, V> entry, long now) {
     return rule != null || fromCreation || common.nanosToLive() == FOREVER
@@ -201,8 +201,8 @@ public final class ExpirationPolicy<K, V> {
   }
 
   /**
-   * Returns the end that counts from the write. If uses do not extend an entry's lifetime, it is
-   * the only end.
+   * Returns the expire-after-write time. Without expire-after-access, this is the entry's only
+   * expiration time.
    */
   private long endOfWrite(Entry<K, V> entry) {
     return idleNanos == FOREVER ? entry.expiresAt() : entry.latestEnd();
@@ -236,10 +236,10 @@ public final class ExpirationPolicy<K, V> {
 
   /**
    * Removes and returns an entry that expired about a millisecond ago or earlier. Returns null if
-   * none is found after examining {@code patience} entries.
+   * none is found after examining {@code scanLimit} entries.
    */
-  @Nullable Entry<K, V> poll(long now, int patience) {
-    return wheel.poll(now, patience);
+  @Nullable Entry<K, V> poll(long now, int scanLimit) {
+    return wheel.poll(now, scanLimit);
   }
 
   /** Removes and returns an entry that has expired, to the nanosecond; null if there is none. */

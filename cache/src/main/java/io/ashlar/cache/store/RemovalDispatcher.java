@@ -17,20 +17,22 @@ import org.slf4j.LoggerFactory;
  * The removals that have not been reported to the listener yet, in the order in which they
  * happened.
  *
- * <p>Notices are queued while the cache is locked, which fixes their order. After the cache is
- * unlocked, the first thread to call {@link #report} reports them; a thread that finds another one
- * reporting leaves its own notices to it. A count of calls decides which thread reports: the one
- * that raised it from 0 continues until it can lower it to 0 again. So a notice queued before a
- * call is always reported, either by that call or by the thread that was reporting at the time.
+ * <p>Notifications are queued while the cache is locked, which fixes their order. After the cache
+ * is unlocked, the first thread to call {@link #report} reports them; a thread that finds another
+ * one reporting leaves its own notifications to it. A count of calls decides which thread reports:
+ * the one that raised it from 0 continues until it can lower it to 0 again. So a notification
+ * queued before a call is always reported, either by that call or by the thread that was reporting
+ * at the time.
  *
  * <p>A reporting thread continues until the queue is empty, or until it has reported a number of
- * removals that it did not cause. If other threads queue notices faster than the listener processes
- * them, it hands the rest over to the cache's executor and returns to its own work. An executor may
- * drop the task. If it has not started after ten seconds, the next operation reports the rest.
+ * removals that it did not cause. If other threads queue notifications faster than the listener
+ * processes them, it hands the rest over to the cache's executor and returns to its own work. An
+ * executor may drop the task. If it has not started after ten seconds, the next operation reports
+ * the rest.
  *
  * <p>The queue is unbounded. A removing thread cannot be made to wait for the listener, since the
- * listener may itself be waiting for that thread. A notice cannot be dropped either, since it may
- * be the only chance to close the removed value. So the length of the queue is reported ({@link
+ * listener may itself be waiting for that thread. A notification cannot be dropped either, since it
+ * may be the only chance to close the removed value. So the length of the queue is reported ({@link
  * #pending}), not limited.
  *
  * @param <K> type of the keys
@@ -39,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class RemovalDispatcher<K, V> {
   private static final Logger LOG = LoggerFactory.getLogger(RemovalListener.class);
 
-  /** The number of notices that a caller reports even if it has not caused them. */
+  /** The number of notifications that a caller reports even if it has not caused them. */
   public static final int MAX_FOR_OTHERS = 64;
 
   private record Notice<K, V>(@Nullable K key, V value, RemovalCause cause) {}
@@ -51,8 +53,8 @@ public final class RemovalDispatcher<K, V> {
   private final Queue<Notice<K, V>> notices = new ConcurrentLinkedQueue<>();
 
   /**
-   * The number of notices not yet reported. Counted separately, because the queue's own size takes
-   * O(n).
+   * The number of notifications not yet reported. Counted separately, because the queue's own size
+   * takes O(n).
    */
   private final AtomicLong pending = new AtomicLong();
 
@@ -73,7 +75,10 @@ public final class RemovalDispatcher<K, V> {
     this.ticker = ticker;
   }
 
-  /** Queues a notice; the key is null if it was garbage-collected. Called with the cache locked. */
+  /**
+   * Queues a notification; the key is null if it was garbage-collected. Called with the cache
+   * locked.
+   */
   void add(@Nullable K key, V value, RemovalCause cause) {
     pending.incrementAndGet(); // first, or a fast reporter would make the count negative
     notices.add(new Notice<>(key, value, cause));
@@ -84,8 +89,8 @@ public final class RemovalDispatcher<K, V> {
   }
 
   /**
-   * Reports the queued notices, unless another thread is reporting or this call comes from the
-   * listener.
+   * Reports the queued notifications, unless another thread is reporting or this call comes from
+   * the listener.
    */
   void report() {
     if (notices.isEmpty() || (calls.getAndIncrement() > 0 && !takesOver())) {
@@ -140,8 +145,8 @@ public final class RemovalDispatcher<K, V> {
   }
 
   /**
-   * Reports notices until none is left, or until a number of them was reported. In the latter case,
-   * the caller is still the one that has to report.
+   * Reports notifications until none is left, or until a number of them was reported. In the latter
+   * case, the caller is still the one that has to report.
    *
    * @return whether none is left
    */
@@ -163,7 +168,7 @@ public final class RemovalDispatcher<K, V> {
     }
   }
 
-  /** Reports queued notices and returns how many more may be reported. */
+  /** Reports queued notifications and returns how many more may be reported. */
   @SuppressWarnings("NullAway") // the key is null only if the cause is COLLECTED
   private long reportQueued(long most) {
     long left = most;

@@ -65,8 +65,8 @@ public final class RemovalRecorder<K, V> {
   }
 
   /**
-   * Queues a notice. If the key was collected, the cause is always COLLECTED, since the collection
-   * came first.
+   * Queues a notification. If the key was collected, the cause is always COLLECTED, since the
+   * collection came first.
    */
   private void remove(@Nullable K key, Entry<K, V> entry, RemovalCause cause) {
     if (removals != null) {

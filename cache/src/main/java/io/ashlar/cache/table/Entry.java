@@ -77,7 +77,7 @@ public class Entry<K, V> extends ClockNode<Entry<K, V>> implements Timed {
   }
 
   /** Marks the entry as removed. */
-  public final void expel() {
+  public final void markRemoved() {
     VALUE.setRelease(this, (Object) null);
   }
 
@@ -113,8 +113,8 @@ public class Entry<K, V> extends ClockNode<Entry<K, V>> implements Timed {
   }
 
   /**
-   * Sets the end that uses cannot extend. It must not move to an earlier time. Does nothing in
-   * entries without one.
+   * Sets the expiration time that uses cannot extend. It must not move to an earlier time. Does
+   * nothing in entries without one.
    */
   public void capAt(long nanos) {}
 
@@ -184,8 +184,8 @@ public class Entry<K, V> extends ClockNode<Entry<K, V>> implements Timed {
   }
 
   /**
-   * An entry whose lifetime is extended by uses, but not beyond an end that counts from its write:
-   * 48 bytes.
+   * An entry whose lifetime is extended by uses, but not beyond its expire-after-write time: 48
+   * bytes.
    */
   public static class Capped<K, V> extends Expiring<K, V> {
     private static final VarHandle LATEST_END;

@@ -72,10 +72,13 @@ import org.slf4j.LoggerFactory;
  * @param <V> type of the values
  */
 public final class HashTable<K, V> {
-  /** The number of keys with one hash from which on further ones are kept elsewhere. */
+  /**
+   * The maximum number of keys with the same hash in one chain. Additional keys go to the collision
+   * index.
+   */
   static final int MAX_IN_CHAIN = 8;
 
-  /** The number of keys with one hash from which on a search is slow enough for a warning. */
+  /** The number of keys with the same hash at which a slow-lookup warning is logged. */
   private static final int SLOW_CHAIN = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger("io.ashlar.cache.Cache");

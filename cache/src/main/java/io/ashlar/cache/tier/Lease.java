@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * The right to store a value that is missing remotely, represented by bytes stored in the value's
- * place.
+ * A token that entitles one process to store a value that is missing from the remote level. The
+ * token is stored under the key, in place of the value.
  *
  * <p>A process that misses a key and queries the source behind the cache may return with a value
  * that has changed meanwhile. So it first stores a lease in the value's place, and later replaces

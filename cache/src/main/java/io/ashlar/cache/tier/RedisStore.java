@@ -144,7 +144,7 @@ public final class RedisStore implements RemoteStore {
   }
 
   /**
-   * {@return a builder for a store with further options}
+   * {@return a builder for a store with custom options}
    *
    * @param uris one address or, for a cluster, any number of addresses, one of which has to respond
    * @throws IllegalArgumentException if there is no address, or one is invalid

@@ -50,9 +50,9 @@ public final class RedisStoreBuilder {
   /**
    * Sets the longest time to wait for a response. Default: one second.
    *
-   * @param duration more than zero
+   * @param duration a positive duration
    * @return this builder
-   * @throws IllegalArgumentException if it is zero or less
+   * @throws IllegalArgumentException if the duration is not positive
    */
   public RedisStoreBuilder timeout(Duration duration) {
     DurationOptions.positive("timeout", duration);

@@ -5,7 +5,7 @@ import io.ashlar.cache.CacheException;
 /**
  * Thrown when a request to the remote level fails: it was unreachable, too slow, or rejected the
  * request. A failed change may still have taken effect; the local copy of the key has been dropped.
- * The message contains the key's text.
+ * The message contains the key's {@code toString()}.
  */
 public final class RemoteStoreException extends CacheException {
   private static final long serialVersionUID = 1L;

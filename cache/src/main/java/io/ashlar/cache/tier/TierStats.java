@@ -7,7 +7,8 @@ package io.ashlar.cache.tier;
  * @param remoteHits requests for which the remote level had a value
  * @param remoteMisses requests for which the remote level had no value
  * @param remoteFailures failed reads and writes of the remote level
- * @param invalidations keys changed by others, as reported by the remote level
+ * @param invalidations key invalidations reported by the remote level, which can include this
+ *     process's own writes
  * @param flushes times when all copies were dropped because any of them might have been outdated
  */
 public record TierStats(

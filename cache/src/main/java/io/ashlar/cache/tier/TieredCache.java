@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A two-level cache: copies in this process, in front of values that several processes share.
+ * A two-level cache: a near cache of local copies, in front of a remote store that several
+ * processes share.
  *
  * <pre>{@code
  * TieredCache<Long, User> users =
@@ -37,16 +38,16 @@ import org.slf4j.LoggerFactory;
  * <p><b>Consistency.</b> A copy is dropped when any process changes its value, because the remote
  * level sends a notification. Until that arrives, after about as long as a request takes, the old
  * value may be returned. It is never returned indefinitely, whatever the order of events ({@code
- * NearCache} contains the argument). A thread that has {@linkplain #put put} a value never gets an
- * older one. While the connection is lost, there are no notifications. Copies are then served for
- * {@link TieredCacheBuilder#staleWhenLost}, by default not at all, and all of them are dropped when
- * the connection is restored.
+ * NearCache} explains why). A thread that has {@linkplain #put put} a value never gets an older
+ * one. While the connection is lost, there are no notifications. Copies are then served for {@link
+ * TieredCacheBuilder#staleWhenLost}, by default not at all, and all of them are dropped when the
+ * connection is restored.
  *
  * <p><b>Expiration.</b> A copy expires no later than the remote value.
  *
  * <p><b>Threads.</b> All methods are thread-safe, but they must not be called in the threads in
- * which the remote store completes its stages, since those would wait for themselves. The codec is
- * also called there, so it must be fast. Concurrent requests for one key share one remote request.
+ * which the remote store completes its stages, because that would deadlock. The codec is also
+ * called there, so it must be fast. Concurrent requests for one key share one remote request.
  *
  * <p><b>Cost.</b> A local hit costs as much as {@link LocalCache#getIfPresent} with a time to live,
  * and allocates nothing. Everything else costs a round trip.
@@ -63,7 +64,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
   private final LocalCache<K, NearCacheEntry<V>> local;
   private final NearCache<K, V> copies;
 
-  /** The time from which on the next warning may be logged. */
+  /** The time from which the next warning may be logged. */
   private final AtomicLong nextWarningNanos;
 
   private final SharedLoads<K, V> loads;
@@ -123,7 +124,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
   }
 
   /**
-   * {@return a builder for a cache with further options}
+   * {@return a builder for a cache with custom options}
    *
    * @param local the builder of the local level, as in {@link #of}
    * @param remote the level that several processes share; closed together with the cache

@@ -42,9 +42,9 @@ public final class TieredCacheBuilder<K, V> {
    * Sets the time to live of values in the remote level, which also limits that of local copies.
    * Default: values do not expire.
    *
-   * @param duration more than zero
+   * @param duration a positive duration
    * @return this builder
-   * @throws IllegalArgumentException if it is zero or less
+   * @throws IllegalArgumentException if the duration is not positive
    */
   public TieredCacheBuilder<K, V> remoteTimeToLive(Duration duration) {
     DurationOptions.positive("remoteTimeToLive", duration);
@@ -56,9 +56,9 @@ public final class TieredCacheBuilder<K, V> {
    * Sets the longest time for which a value is kept locally, even if it lives longer in the remote
    * level. Default: as long as it lives in the remote level.
    *
-   * @param duration more than zero
+   * @param duration a positive duration
    * @return this builder
-   * @throws IllegalArgumentException if it is zero or less
+   * @throws IllegalArgumentException if the duration is not positive
    */
   public TieredCacheBuilder<K, V> localTimeToLive(Duration duration) {
     localNanos = DurationOptions.positive("localTimeToLive", duration);
@@ -66,8 +66,8 @@ public final class TieredCacheBuilder<K, V> {
   }
 
   /**
-   * Bounds the local level by size, in place of a bound on its own builder. Each entry counts with
-   * its encoded value and 100 bytes.
+   * Bounds the local level by its size in bytes. Use this instead of setting a bound on the local
+   * level's builder. Each entry weighs the length of its encoded value plus 100 bytes of overhead.
    *
    * @param bytes at least 0
    * @return this builder
@@ -99,14 +99,14 @@ public final class TieredCacheBuilder<K, V> {
   }
 
   /**
-   * Sets for how long local copies are served after the connection to the remote level is lost,
-   * while changes go unnoticed. Default: zero. No copies are served until the connection is
-   * restored, so that callers get an error, or the result of the loader, rather than a value that
-   * may be outdated.
+   * Sets how long local copies are served after the connection to the remote level is lost, while
+   * changes go unnoticed. Default: zero, which means that no copies are served until the connection
+   * is restored, so that callers get an error, or the result of the loader, rather than a value
+   * that may be outdated.
    *
    * @param duration zero or more
    * @return this builder
-   * @throws IllegalArgumentException if it is less than zero
+   * @throws IllegalArgumentException if the duration is negative
    */
   public TieredCacheBuilder<K, V> staleWhenLost(Duration duration) {
     staleNanos = DurationOptions.notNegative("staleWhenLost", duration);
@@ -117,9 +117,9 @@ public final class TieredCacheBuilder<K, V> {
    * Sets the longest time that a loader may take. After that, its result is no longer stored
    * remotely, and another process may store its own. Default: ten seconds.
    *
-   * @param duration more than zero
+   * @param duration a positive duration
    * @return this builder
-   * @throws IllegalArgumentException if it is zero or less
+   * @throws IllegalArgumentException if the duration is not positive
    */
   public TieredCacheBuilder<K, V> leaseTime(Duration duration) {
     DurationOptions.positive("leaseTime", duration);

@@ -1,5 +1,6 @@
 /**
- * A two-level cache: copies in this process, in front of values that several processes share.
+ * A two-level cache: a near cache of local copies, in front of a remote store that several
+ * processes share.
  *
  * <p>Start with {@link io.ashlar.cache.tier.TieredCache}. {@link io.ashlar.cache.tier.RedisStore}
  * is a ready-made second level, and {@link io.ashlar.cache.tier.RemoteStore} is the interface for

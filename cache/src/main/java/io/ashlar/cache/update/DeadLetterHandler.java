@@ -3,9 +3,9 @@ package io.ashlar.cache.update;
 /**
  * A function that handles changes that are no longer retried. Called without any lock, by the
  * thread that made the last attempt. By then the cache has dropped the key. {@link
- * WriteBehindCache#close} waits for the handler, which must therefore not call it ({@link
- * WriteBehindCache#closeAsync} is allowed). Its own changes to the cache may exceed the limit of
- * dirty keys. Exceptions it throws are logged.
+ * WriteBehindCache#close} waits for the handler, so the handler must not call {@code close} ({@link
+ * WriteBehindCache#closeAsync} is allowed). The handler's own changes to the cache may exceed the
+ * limit of dirty keys. Exceptions it throws are logged.
  *
  * @param <K> type of the keys
  * @param <V> type of the values

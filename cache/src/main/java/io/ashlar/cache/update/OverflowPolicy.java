@@ -1,9 +1,9 @@
 package io.ashlar.cache.update;
 
 /**
- * Determines what happens to a change of a key that is not dirty yet when the maximum number of
- * keys is dirty ({@link WriteBehindCacheBuilder#maxDirty}). In every case, dirty keys are then
- * written without waiting for their delay.
+ * Determines what happens when a caller changes a clean key while the cache already holds the
+ * maximum number of dirty keys ({@link WriteBehindCacheBuilder#maxDirty}). In every case, dirty
+ * keys are then written without waiting for their delay.
  */
 public enum OverflowPolicy {
   /**

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown when a write that its caller waited for fails. The cause is the exception thrown by the
  * {@link StoreWriter}. It is unknown whether the store has the old or the new value, so the cache
- * has dropped the key. The message contains the key's text.
+ * has dropped the key. The message contains the key's {@code toString()}.
  */
 public final class StoreWriteException extends CacheException {
   private static final long serialVersionUID = 1L;

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <p>A key is written {@link WriteBehindCacheBuilder#delay} after it became dirty, which gives
  * changes time to coalesce. Due keys are written in batches. When the store has acknowledged a
  * batch, its values are put into the cache (or removed from it, if they were deleted), and only
- * then do the keys stop being dirty. A load that read the old value meanwhile is overtaken by this
+ * then do the keys stop being dirty. A load that read the old value meanwhile is superseded by this
  * put, and no load that begins later can read the old value.
  *
  * <h2>Order</h2>
@@ -58,10 +58,10 @@ import org.slf4j.LoggerFactory;
  *
  * <h2>Failures</h2>
  *
- * A failed batch is retried after a pause that doubles with each failure. Retries and new keys are
- * written in the order in which they become due. With each failure, the keys are retried in batches
- * of half the size, so a change that the store rejects is soon written alone. Once retries succeed,
- * their batches grow again. By default changes are retried indefinitely. With {@link
+ * A failed batch is retried with exponential backoff. Retries and new keys are written in the order
+ * in which they become due. With each failure, the keys are retried in batches of half the size, so
+ * a change that the store rejects is soon written alone. Once retries succeed, their batches grow
+ * again. By default changes are retried indefinitely. With {@link
  * WriteBehindCacheBuilder#onDeadLetter}, a change that has failed a given number of times is passed
  * to a handler. The number of dirty keys is limited, and {@link OverflowPolicy} determines what
  * happens to changes beyond that limit.
@@ -200,7 +200,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
    *     {@link OverflowPolicy#BLOCK}, in which case its interrupt flag is set. Nothing has changed
    * @throws StoreWriteException if the limit of dirty keys is reached and the store failed, with
    *     {@link OverflowPolicy#WRITE_NOW}
-   * @throws IllegalStateException if this write-behind is closed
+   * @throws IllegalStateException if this write-behind cache is closed
    */
   @Override
   public void put(K key, V value) {
@@ -213,7 +213,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
    * @param key the key
    * @throws DirtyLimitException as for {@link #put}
    * @throws StoreWriteException as for {@link #put}
-   * @throws IllegalStateException if this write-behind is closed
+   * @throws IllegalStateException if this write-behind cache is closed
    */
   @Override
   public void delete(K key) {
@@ -231,7 +231,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
     values.invalidate(key);
   }
 
-  /** Returns the name of the cache that keeps the values. */
+  /** Returns the name of the underlying local cache. */
   @Override
   public String name() {
     return cache.name();
@@ -529,8 +529,8 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
 
   /**
    * Rejects further changes and writes all remaining ones without delay. Failed changes are retried
-   * immediately and then after their usual pauses, but at most a quarter of the timeout. Does not
-   * block, which makes it suitable for simulated time.
+   * immediately and then with the usual backoff, which is capped at a quarter of the close timeout.
+   * Does not block, which makes it suitable for simulated time.
    *
    * @return a future that completes when everything is written. It fails with an {@link
    *     UnwrittenChangesException} if a change was given up meanwhile or is not written after

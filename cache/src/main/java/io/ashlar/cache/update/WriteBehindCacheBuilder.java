@@ -55,7 +55,7 @@ public final class WriteBehindCacheBuilder<K, V> {
    *
    * @param delay zero or more; with zero a key is written as soon as a writer is free
    * @return this builder
-   * @throws IllegalArgumentException if it is less than zero
+   * @throws IllegalArgumentException if the duration is negative
    */
   public WriteBehindCacheBuilder<K, V> delay(Duration delay) {
     delayNanos = DurationOptions.notNegative("delay", delay);
@@ -88,8 +88,8 @@ public final class WriteBehindCacheBuilder<K, V> {
   }
 
   /**
-   * Sets what happens to a change of a further key when the maximum number of keys is dirty.
-   * Default: {@link OverflowPolicy#BLOCK}.
+   * Sets what happens when a caller changes a clean key while the cache already holds the maximum
+   * number of dirty keys. Default: {@link OverflowPolicy#BLOCK}.
    *
    * @param overflow the rule
    * @return this builder
@@ -113,8 +113,9 @@ public final class WriteBehindCacheBuilder<K, V> {
   }
 
   /**
-   * Sets the pauses between attempts. They double from the first to the longest, and each is
-   * shortened by a random fraction of up to a half. Default: 100 milliseconds and 1 minute.
+   * Sets the exponential backoff between write attempts. The delays double from the first to the
+   * longest, and each is shortened by a random fraction of up to a half. Default: 100 milliseconds
+   * and 1 minute.
    *
    * @param first the pause after the first failure, more than zero
    * @param longest the maximum pause, not less than the first
@@ -154,7 +155,7 @@ public final class WriteBehindCacheBuilder<K, V> {
    *
    * @param timeout more than zero
    * @return this builder
-   * @throws IllegalArgumentException if it is zero or less
+   * @throws IllegalArgumentException if the duration is not positive
    */
   public WriteBehindCacheBuilder<K, V> closeTimeout(Duration timeout) {
     closeNanos = DurationOptions.positive("closeTimeout", timeout);
@@ -162,8 +163,8 @@ public final class WriteBehindCacheBuilder<K, V> {
   }
 
   /**
-   * Sets the scheduler that writes the changes. The write-behind never shuts it down. Default:
-   * daemon threads of its own, which end when it is closed.
+   * Sets the scheduler that writes the changes. The write-behind cache never shuts it down.
+   * Default: daemon threads of its own, which end when it is closed.
    *
    * @param scheduler runs writes, which may block
    * @return this builder
@@ -197,10 +198,10 @@ public final class WriteBehindCacheBuilder<K, V> {
   }
 
   /**
-   * Builds the write-behind. It must be {@linkplain WriteBehindCache#close closed}; otherwise
+   * Builds the write-behind cache. It must be {@linkplain WriteBehindCache#close closed}; otherwise
    * changes that are still dirty when the process ends are lost.
    *
-   * @return a new write-behind
+   * @return a new write-behind cache
    */
   public WriteBehindCache<K, V> build() {
     return new WriteBehindCache<>(this);

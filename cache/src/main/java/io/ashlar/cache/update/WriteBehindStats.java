@@ -8,7 +8,7 @@ package io.ashlar.cache.update;
  * @param calls calls of the {@link StoreWriter}
  * @param failedCalls calls that failed
  * @param written changes that the store has acknowledged
- * @param deadLettered changes that were given up
+ * @param deadLettered changes abandoned after their last attempt failed
  * @param dirty keys whose latest change is currently not written
  */
 public record WriteBehindStats(

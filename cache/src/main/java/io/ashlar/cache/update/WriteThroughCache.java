@@ -112,7 +112,7 @@ public final class WriteThroughCache<K, V> implements Cache<K, V> {
     values.invalidate(key);
   }
 
-  /** Returns the name of the cache that keeps the values. */
+  /** Returns the name of the underlying local cache. */
   @Override
   public String name() {
     return cache.name();

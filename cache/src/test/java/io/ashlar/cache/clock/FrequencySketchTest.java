@@ -19,14 +19,14 @@ class FrequencySketchTest {
   }
 
   @Test
-  void countsNothingBeforeItHasSpace() {
+  void countsNothingBeforeItIsSized() {
     count(1, 3);
 
     assertThat(sketch.frequency(hash(1))).isZero();
   }
 
   @Test
-  void estimatesNeverTooLow() {
+  void neverUnderestimates() {
     sketch.ensureCapacity(1_000);
     for (int key = 0; key < 1_000; key++) {
       count(key, key % 5);
@@ -38,7 +38,7 @@ class FrequencySketchTest {
   }
 
   @Test
-  void estimatesSeldomTooHigh() {
+  void rarelyOverestimates() {
     sketch.ensureCapacity(1_000);
     for (int key = 0; key < 500; key++) {
       count(key, 4);
@@ -67,7 +67,7 @@ class FrequencySketchTest {
   }
 
   @Test
-  void halvesEverythingAfterTenCountsAnEntry() {
+  void halvesAllCountersAfterTenIncrementsPerEntry() {
     sketch.ensureCapacity(1_000);
     count(1, 12);
     SplittableRandom random = new SplittableRandom(1);

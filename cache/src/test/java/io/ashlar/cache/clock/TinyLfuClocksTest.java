@@ -49,7 +49,7 @@ class TinyLfuClocksTest {
   }
 
   @Test
-  void sparesTheOneThatWasUsed() {
+  void givesAnAccessedEntryASecondChance() {
     TinyLfuClocks<Node> clocks = new TinyLfuClocks<>(4, 1, 1.0);
     List<Node> nodes = fill(clocks, 4);
 
@@ -61,7 +61,7 @@ class TinyLfuClocksTest {
 
   /** Red when {@code unused} forgets to pass over entries that are gone: one would leave twice. */
   @Test
-  void neverEvictsAnEntryThatIsGone() {
+  void neverEvictsARemovedEntry() {
     TinyLfuClocks<Node> clocks = new TinyLfuClocks<>(10, 1);
     List<Node> nodes = fill(clocks, 10);
     for (int i = 0; i < 10; i += 2) {
@@ -82,7 +82,7 @@ class TinyLfuClocksTest {
 
   /** Red when {@code removed} never sweeps: the queues would hold every entry ever removed. */
   @Test
-  void keepsFewPlacesOfEntriesThatAreGone() {
+  void retainsFewRemovedNodes() {
     TinyLfuClocks<Node> clocks = new TinyLfuClocks<>(1_000_000, 1);
     List<Node> nodes = fill(clocks, 1_000);
 
@@ -96,10 +96,10 @@ class TinyLfuClocksTest {
     assertThat(linked).isLessThan(70);
   }
 
-  /** Red when {@code unused} has no end of patience: it never returns. */
+  /** Red when {@code unused} has no end of scanLimit: it never returns. */
   @Test
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void evictsEvenIfEverybodyIsUsedWheneverTheHandComesBy() {
+  void evictsEvenIfAllEntriesAreConstantlyAccessed() {
     final class Tireless extends ClockNode<Tireless> {
       Tireless(int hash) {
         super(hash);
@@ -166,13 +166,13 @@ class TinyLfuClocksTest {
 
   /** In a loop larger than the cache, nothing that is new deserves a place. */
   @Test
-  void findsThatALoopWantsTheSmallestWindow() {
+  void choosesTheSmallestWindowForALoop() {
     assertThat(windowShareAfter(i -> i % 1_400)).isLessThan(0.05);
   }
 
   /** Where each key is requested twice, the second time after 400 others, and never again. */
   @Test
-  void findsThatKeysWhichReturnOnceWantALargeWindow() {
+  void choosesALargeWindowForKeysThatAreReusedOnce() {
     assertThat(windowShareAfter(i -> i % 2 == 0 ? i / 2 : Math.max(0, i / 2 - 400)))
         .isGreaterThanOrEqualTo(0.5);
   }

@@ -12,7 +12,7 @@ class WindowSizeTunerTest {
    * sample is then all there is in some buckets.
    */
   @Test
-  void takesItsSampleFromAllBucketsAlike() {
+  void samplesAllBucketsUniformly() {
     WindowSizeTuner windowTuner = new WindowSizeTuner(4_096, 0.02, 1);
     SplittableRandom random = new SplittableRandom(1);
     int[] sampledByBucket = new int[64];

@@ -47,7 +47,7 @@ class TimerWheelTest {
   }
 
   @Test
-  void givesAnEntryWhenItsTimeIsOverAndNotBefore() {
+  void returnsAnEntryOnlyOnceItHasExpired() {
     Timer timer = add(5 * TICK);
 
     assertThat(wheel.pollExactly(5 * TICK - 1)).isNull();
@@ -74,7 +74,7 @@ class TimerWheelTest {
         Long.MAX_VALUE / 2,
         Long.MAX_VALUE
       })
-  void givesAnEntryAtTheBorderOfALevelInItsNanosecond(long expiresAt) {
+  void expiresAnEntryExactlyAtALevelBoundary(long expiresAt) {
     Timer timer = add(expiresAt);
 
     assertThat(wheel.poll(expiresAt - 1, ALL)).isNull();
@@ -83,7 +83,7 @@ class TimerWheelTest {
   }
 
   @Test
-  void laysOutAgainWhatWasPutOff() {
+  void reschedulesAPostponedEntry() {
     Timer timer = add(5 * TICK);
     timer.expiresAt = 700 * TICK;
 
@@ -93,7 +93,7 @@ class TimerWheelTest {
   }
 
   @Test
-  void looksAtNoMoreEntriesThanItIsGivenPatienceFor() {
+  void examinesNoMoreEntriesThanTheScanLimit() {
     Timer timer = add(100 * TICK + 1);
     for (int i = 0; i < 10; i++) {
       add(100 * TICK).gone = true;
@@ -161,7 +161,7 @@ class TimerWheelTest {
 
   /** A time that is over when it comes, and a clock that stands still or goes back. */
   @Test
-  void takesTimeAsItComes() {
+  void toleratesPastDeadlinesAndTimeGoingBackwards() {
     assertThat(wheel.poll(1_000 * TICK, ALL)).isNull();
     Timer late = add(3);
 
@@ -221,7 +221,7 @@ class TimerWheelTest {
    * What a timer sleeps by: never later than the first end, and a wake in vain brings it closer.
    */
   @Test
-  void knowsBeforeWhenItWillFindNothing() {
+  void nothingExpiresBeforeFirstDue() {
     assertThat(wheel.firstDue()).isEqualTo(Long.MAX_VALUE);
     Timer timer = add(1L << 50);
     add(Long.MAX_VALUE);

@@ -17,9 +17,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random requests: each rule against its textbook form, hit by hit, and against what the owner of
- * any policy relies on. A failure names its seed; {@code -Dashlar.cache.seed=N} runs that one
- * alone.
+ * Compares each policy with its textbook implementation on random requests, and checks the policy
+ * contract. A failure names its seed; {@code -Dashlar.cache.seed=N} runs that one alone.
  */
 class PolicyModelTest {
   private static final int SEEDS = Tier.select(30, 150, 5_000);
@@ -58,7 +57,7 @@ class PolicyModelTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("textbooks")
-  void hitsExactlyWhenTheTextbookDoes(
+  void matchesTheTextbookImplementationOnEveryRequest(
       String name, PolicyFactory policy, IntFunction<TextbookPolicy> textbook) {
     forEachSeed(seed -> {
       Random random = new Random(seed);
@@ -92,7 +91,7 @@ class PolicyModelTest {
   /** Weights, removals and clearing: the policy names entries that are here, each once. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
-  void evictsEachEntryAtMostOnceAndOnlyWhileItIsHere(String name, PolicyFactory factory) {
+  void evictsOnlyPresentEntriesAndEachAtMostOnce(String name, PolicyFactory factory) {
     forEachSeed(seed -> {
       Random random = new Random(seed);
       int capacity = 1 + random.nextInt(60);

@@ -39,7 +39,7 @@ class PolicySimulatorTest {
   }
 
   @Test
-  void saysWhatMisuseItNotices() {
+  void policiesReportProtocolViolations() {
     assertThatThrownBy(() -> new Lfu(1).evict()).hasMessage("nothing to evict");
     assertThatThrownBy(() -> new AdaptiveTinyLfu(1).evict()).hasMessage("nothing to evict");
     Lfu lfu = new Lfu(1);
@@ -49,7 +49,7 @@ class PolicySimulatorTest {
   }
 
   @Test
-  void namesEachRuleAsTheFieldDoes() {
+  void policiesHaveTheirStandardNames() {
     assertThat(new Lru(1).name()).isEqualTo("LRU");
     assertThat(new Lfu(1).name()).isEqualTo("LFU");
     assertThat(new Arc(1).name()).isEqualTo("ARC");

@@ -45,19 +45,19 @@ class PolicyVectorsTest {
   }
 
   @Test
-  void lruEvictsWhatWasNotUsedForLongest() {
+  void lruEvictsTheLeastRecentlyUsedEntry() {
     assertThat(new Owner(PolicyFactory.LRU, 2).request(1, 2, 1, 3, 4).evicted)
         .containsExactly(2L, 1L);
   }
 
   @Test
-  void lfuEvictsWhatWasUsedLeastAndOfEqualsTheOneNotUsedForLongest() {
+  void lfuEvictsTheLeastFrequentlyUsedEntryAndBreaksTiesByRecency() {
     assertThat(new Owner(PolicyFactory.LFU, 2).request(1, 2, 1, 3, 3, 4).evicted)
         .containsExactly(2L, 1L);
   }
 
   @Test
-  void sieveSparesTheUsedOneInItsPlace() {
+  void sieveKeepsAVisitedEntryInPlace() {
     Owner owner = new Owner(PolicyFactory.SIEVE, 3).request('A', 'B', 'C', 'A', 'D');
 
     assertThat(owner.evicted).containsExactly((long) 'B');
@@ -67,7 +67,7 @@ class PolicyVectorsTest {
   }
 
   @Test
-  void s3FifoLetsNothingIntoMainThatIsRequestedOnce() {
+  void s3FifoKeepsOneHitWondersOutOfTheMainQueue() {
     Owner owner = new Owner(PolicyFactory.S3_FIFO, 10);
     for (long key = 1; key <= 20; key++) {
       owner.request(key);
@@ -83,7 +83,7 @@ class PolicyVectorsTest {
   }
 
   @Test
-  void twoQueueTakesABurstForOneUseAndAReturnForAReason() {
+  void twoQueuePromotesOnAGhostHitButNotOnABurst() {
     Owner owner = new Owner(PolicyFactory.TWO_QUEUE, 4);
 
     // A burst of 1 does not keep it; when it returns from the ghosts, it goes to the main queue.
@@ -98,7 +98,7 @@ class PolicyVectorsTest {
   }
 
   @Test
-  void arcKeepsWhatWasSeenTwiceThroughAScan() {
+  void arcKeepsReusedEntriesDuringAScan() {
     Owner owner = new Owner(PolicyFactory.ARC, 4).request(1, 2, 1, 2);
 
     owner.request(10, 11, 12, 13, 14, 15, 16);
@@ -108,7 +108,7 @@ class PolicyVectorsTest {
   }
 
   @Test
-  void arcGivesMoreRoomToTheNewWhenAGhostOfItReturns() {
+  void arcGrowsItsRecencyListOnAGhostHit() {
     Owner owner = new Owner(PolicyFactory.ARC, 4).request(1, 2, 1, 2, 10, 11, 12, 13);
 
     // 10 left too early: it is fetched from the ghosts, and the border moves towards what is new.
@@ -119,7 +119,7 @@ class PolicyVectorsTest {
   }
 
   @Test
-  void wTinyLfuLetsOnlyThePopularPastItsWindow() {
+  void wTinyLfuAdmitsOnlyPopularEntriesFromItsWindow() {
     Owner owner = new Owner(capacity -> new WTinyLfu(capacity, 0.2), 10);
     for (int round = 0; round < 3; round++) {
       owner.request(1, 2, 3, 4, 5, 6, 7, 8);
@@ -133,7 +133,7 @@ class PolicyVectorsTest {
   }
 
   @Test
-  void adaptiveTinyLfuKeepsThePopularThroughAScan() {
+  void adaptiveTinyLfuKeepsPopularEntriesDuringAScan() {
     Owner owner = new Owner(PolicyFactory.ADAPTIVE_TINY_LFU, 10);
     for (int round = 0; round < 4; round++) {
       owner.request(1, 2, 3, 4, 5, 6, 7, 8);

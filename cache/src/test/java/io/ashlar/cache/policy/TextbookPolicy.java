@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The rules as their papers print them, on plain lists (first is oldest), slow and without the
- * interface: what the real classes are compared with. Capacity in entries.
+ * Slow reference implementations of the policies, which follow the papers and use plain lists,
+ * oldest entry first. The capacity is a number of entries.
  */
 abstract class TextbookPolicy {
   final int capacity;

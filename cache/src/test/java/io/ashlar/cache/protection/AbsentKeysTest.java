@@ -30,7 +30,7 @@ class AbsentKeysTest {
   }
 
   @Test
-  void keepsForAWhileThatThereIsNothing() {
+  void cachesAnAbsenceUntilItExpires() {
     GuardedCache<String, Integer> values =
         builder().negative(Duration.ofNanos(5), 0.2).build(this::find);
 
@@ -46,7 +46,7 @@ class AbsentKeysTest {
   }
 
   @Test
-  void doesNotKeepAbsenceUnlessToldSo() {
+  void negativeCachingIsOffByDefault() {
     GuardedCache<String, Integer> values = builder().build(this::find);
 
     values.get("x");
@@ -57,7 +57,7 @@ class AbsentKeysTest {
   }
 
   @Test
-  void findsAKeyThatWasCreatedOnceItIsToldSo() {
+  void findsANewKeyOnceTheCacheIsNotified() {
     GuardedCache<String, Integer> values =
         builder().negative(Duration.ofNanos(5), 0.2).build(this::find);
     values.get("x");
@@ -79,7 +79,7 @@ class AbsentKeysTest {
 
   /** The pitfall: a flood of absent keys takes its own share of space and pushes out no value. */
   @Test
-  void givesUpNoValueForAFloodOfAbsentKeys() {
+  void floodOfAbsentKeysEvictsNoValues() {
     GuardedCache<String, Integer> values =
         builder().negative(Duration.ofDays(1), 0.2).build(this::find);
     for (int i = 0; i < 10; i++) {
@@ -95,7 +95,7 @@ class AbsentKeysTest {
   }
 
   @Test
-  void doesNotAskForWhatCannotExist() {
+  void doesNotLoadKeysThatTheFilterRejects() {
     GuardedCache<String, Integer> values =
         builder().mightExist(key -> !key.equals("x")).build(this::find);
 

@@ -19,13 +19,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which keys might exist: sizes, errors, and the race of rebuilding. */
+/** Tests the filter's size, its false-positive rate and concurrent rebuilds. */
 @Tag("jdk")
 class BloomGuardTest {
 
   /** The vector everybody knows. */
   @Test
-  void sizesAPlainFilterAsInTheBooks() {
+  void sizesAPlainFilterByTheStandardFormula() {
     assertThat(BloomSizing.plainBits(1_000_000, 0.01)).isEqualTo(9_585_059);
     assertThat(BloomSizing.plainHashes(1_000_000, 9_585_059)).isEqualTo(7);
   }
@@ -41,7 +41,7 @@ class BloomGuardTest {
   }
 
   @Test
-  void letsEveryAddedKeyPassAndOneInAHundredOthers() {
+  void hasNoFalseNegativesAndOnePercentFalsePositives() {
     int keys = 100_000;
     BloomGuard<Integer> guard = BloomGuard.of(keys, 0.01);
     IntStream.range(0, keys).forEach(guard::add);
@@ -57,7 +57,7 @@ class BloomGuardTest {
   }
 
   @Test
-  void knowsNothingAtFirstAndGrowsWithARebuild() {
+  void startsEmptyAndGrowsWithARebuild() {
     BloomGuard<Integer> guard = BloomGuard.of(0, 0.01);
     assertThat(guard.test(1)).isFalse();
     assertThat(guard.bits()).isEqualTo(512);
@@ -172,7 +172,7 @@ class BloomGuardTest {
   }
 
   @Test
-  void takesAHashFunctionOfItsOwn() {
+  void acceptsACustomHashFunction() {
     BloomGuard<String> guard = BloomGuard.of(10, 0.01, String::length);
 
     guard.add("abc");
@@ -182,7 +182,7 @@ class BloomGuardTest {
   }
 
   @Test
-  void rejectsWhatMakesNoSense() {
+  void rejectsInvalidArguments() {
     assertThatThrownBy(() -> BloomGuard.of(-1, 0.01))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("expectedKeys=-1, must be >= 0");

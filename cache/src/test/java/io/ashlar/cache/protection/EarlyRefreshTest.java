@@ -8,13 +8,13 @@ import io.ashlar.cache.expiry.Jitter;
 import io.ashlar.testkit.random.SeededRandom;
 import org.junit.jupiter.api.Test;
 
-/** Chance: when a value is renewed, and how long it lives. */
+/** Tests the random distributions of early refresh and jitter. */
 class EarlyRefreshTest {
   private static final long LIFE = 1_000_000;
 
   /** The pitfall: with delta 0 there is no gap, whatever u is, and no NaN. */
   @Test
-  void neverComesEarlyForAValueThatTookNoTimeToLoad() {
+  void neverRefreshesEarlyIfTheLoadTookNoTime() {
     EarlyRefresh smallest = new EarlyRefresh(1, () -> -1L); // u as small as it gets
 
     assertThat(smallest.isDue(1, LIFE, 0)).isFalse();
@@ -23,7 +23,7 @@ class EarlyRefreshTest {
 
   /** The pitfall: a value that takes longer to load than it lives is not loaded all the time. */
   @Test
-  void leavesTheFirstHalfOfALifeAlone() {
+  void neverRefreshesInTheFirstHalfOfTheLifetime() {
     EarlyRefresh smallest = new EarlyRefresh(1, () -> -1L);
 
     assertThat(smallest.isDue(LIFE, LIFE, 10 * LIFE)).isFalse();
@@ -32,7 +32,7 @@ class EarlyRefreshTest {
   }
 
   @Test
-  void drawsGapsThatAreExponentiallyDistributed() {
+  void gapsAreExponentiallyDistributed() {
     EarlyRefresh early = new EarlyRefresh(2, SeededRandom.of(3));
     int due = 0;
     for (int i = 0; i < 100_000; i++) {
@@ -62,7 +62,7 @@ class EarlyRefreshTest {
 
   /** The pitfall: no jitter makes a lifetime of zero or less. Red without the {@code Math.max}. */
   @Test
-  void leavesALifeOfANanosecondAtLeast() {
+  void jitteredLifetimeIsAtLeastOneNanosecond() {
     Jitter jitter = new Jitter(0.99, SeededRandom.of(5));
 
     for (int i = 0; i < 1_000; i++) {

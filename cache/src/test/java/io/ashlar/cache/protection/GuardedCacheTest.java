@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** A store that is spared. Time passes and background tasks run when the test says so. */
+/** Tests a guarded cache in virtual time. Each test runs the background tasks explicitly. */
 class GuardedCacheTest {
   private final AtomicLong nanos = new AtomicLong();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -76,7 +76,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void asksTheStoreOnceForAsLongAsAValueIsFresh() {
+  void doesNotReloadAFreshValue() {
     GuardedCache<String, Integer> values = builder().build(this::find);
 
     assertThat(values.get("a")).isEqualTo(1);
@@ -113,7 +113,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void forgetsAValueThatIsGoneWhenItIsRenewed() {
+  void removesAValueIfItsRefreshReturnsNull() {
     GuardedCache<String, Integer> values =
         builder()
             .staleWhileRevalidate(Duration.ofNanos(5))
@@ -132,7 +132,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void servesTheOldValueIfTheStoreFailsAndLetsItRest() {
+  void servesAStaleValueAndBacksOffIfTheStoreFails() {
     GuardedCache<String, Integer> values =
         builder().staleIfError(Duration.ofNanos(20)).build(this::find);
     values.get("a");
@@ -158,7 +158,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void failsImmediatelyIfTheOldValueEndsWhileTheStoreIsAsked() {
+  void failsIfTheStaleValueExpiresDuringAFailedLoad() {
     GuardedCache<String, Integer> values =
         builder()
             .staleIfError(Duration.ofNanos(5))
@@ -174,7 +174,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void triesAgainAfterARestIfRenewingFails() {
+  void retriesAFailedRefreshAfterTheBackoff() {
     GuardedCache<String, Integer> values =
         builder().staleWhileRevalidate(Duration.ofNanos(20)).build(this::find);
     values.get("a");
@@ -214,7 +214,7 @@ class GuardedCacheTest {
 
   /** Red when only exceptions are noticed: the value would never be renewed in the background. */
   @Test
-  void triesAgainAfterAnExecutorHadNoThreadForIt() {
+  void retriesAfterAnExecutorHadNoThreadForIt() {
     AtomicInteger submissions = new AtomicInteger();
     GuardedCache<String, Integer> values =
         builder()
@@ -241,7 +241,7 @@ class GuardedCacheTest {
    * the value: the old one would be served for the whole hour.
    */
   @Test
-  void renewsAgainIfTheExecutorHasDroppedTheTask() {
+  void refreshesAgainIfTheExecutorDroppedTheTask() {
     GuardedCache<String, Integer> values =
         builder().staleWhileRevalidate(Duration.ofHours(1)).build(this::find);
     values.get("a");
@@ -264,7 +264,7 @@ class GuardedCacheTest {
    * or when all of them call a store that has just failed.
    */
   @Test
-  void submitsFewTasksToABusyExecutorAndLetsTheStoreRest() {
+  void submitsFewTasksToABusyExecutorAndRespectsTheBackoff() {
     GuardedCache<String, Integer> values =
         builder().staleWhileRevalidate(Duration.ofHours(1)).build(this::find);
     values.get("a");
@@ -467,7 +467,7 @@ class GuardedCacheTest {
 
   /** An executor may discard silently what is too much. */
   @Test
-  void loadsWhatAnExecutorHasDroppedWhenItIsNotGoodAnyMore() {
+  void callerLoadsAnExpiredValueIfTheExecutorDroppedItsRefresh() {
     GuardedCache<String, Integer> values =
         builder().staleWhileRevalidate(Duration.ofNanos(20)).executor(task -> {}).build(this::find);
     values.get("a");
@@ -482,7 +482,7 @@ class GuardedCacheTest {
 
   /** Red when {@code loadAndKeep} keeps a new value whatever the stamp says. */
   @Test
-  void letsAChangeDuringALoadWin() {
+  void changeDuringALoadTakesPrecedence() {
     GuardedCache<String, Integer> values = builder().build(this::find);
     whileLoading =
         () -> {
@@ -502,7 +502,7 @@ class GuardedCacheTest {
 
   /** Red when {@code loadAndKeep} puts a renewed value instead of replacing the old one. */
   @Test
-  void letsAChangeDuringARenewalWin() {
+  void changeDuringARefreshTakesPrecedence() {
     GuardedCache<String, Integer> values =
         builder().staleWhileRevalidate(Duration.ofNanos(5)).build(this::find);
     values.get("a");
@@ -526,7 +526,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void doesNotLoadAgainWhatAnotherLoadHasJustBrought() {
+  void doesNotReloadAValueThatWasJustLoaded() {
     GuardedCache<String, Integer> values =
         builder().staleWhileRevalidate(Duration.ofNanos(5)).build(this::find);
     values.get("a");
@@ -559,7 +559,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void asksNoStoreBehindAnOpenBreaker() {
+  void openBreakerPreventsLoads() {
     Breaker breaker = new Breaker();
     GuardedCache<String, Integer> values =
         builder()
@@ -581,7 +581,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void renewsAValueBeforeItEnds() {
+  void refreshesAValueBeforeItExpires() {
     GuardedCache<String, Integer> values =
         builder()
             .freshFor(Duration.ofNanos(100))
@@ -608,7 +608,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void rejectsWhatMakesNoSense() {
+  void rejectsInvalidArguments() {
     assertThatThrownBy(() -> GuardedCache.builder().maximumSize(1).build(key -> 1))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("no time to live: set freshFor");
@@ -632,7 +632,7 @@ class GuardedCacheTest {
   }
 
   @Test
-  void livesThroughLivesWithoutEnd() {
+  void supportsUnlimitedDurations() {
     Duration forEver = Duration.ofSeconds(Long.MAX_VALUE);
     nanos.set(Long.MAX_VALUE - 5); // and the clock is about to wrap around
     GuardedCache<String, Integer> values =

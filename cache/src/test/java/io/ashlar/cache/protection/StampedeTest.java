@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The three accidents at full size, in virtual time: what reaches the store, and which thread
- * waits.
+ * Simulates cache breakdown, avalanche and penetration in virtual time, and counts loads and
+ * waiting callers.
  */
 class StampedeTest {
   private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
@@ -133,7 +133,7 @@ class StampedeTest {
 
   @Test
   @Tag("ci")
-  void spreadsAnAvalancheOverThePossibleEnds() {
+  void jitterSpreadsOutSimultaneousExpirations() {
     int without = peakLoads(0);
     int with = peakLoads(0.1);
 

@@ -27,7 +27,7 @@ class RequestCountsTest {
 
   /** Red when a thread that finds another one's cell adds to it. */
   @Test
-  void losesNoCountOfMoreThreadsThanItHasPlaces() {
+  void countsExactlyWithMoreThreadsThanCells() {
     List<Background<Boolean>> threads = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       threads.add(countInAThreadOfItsOwn());

@@ -15,7 +15,7 @@ class SpinThenParkLockTest {
   private int count;
 
   @Test
-  void letsOneThreadInAtATime() throws Exception {
+  void providesMutualExclusion() throws Exception {
     int threads = 4;
     int rounds = 20_000;
     ExecutorService pool = Executors.newFixedThreadPool(threads);
@@ -43,7 +43,7 @@ class SpinThenParkLockTest {
   }
 
   @Test
-  void fallsAsleepWhenTheHolderTakesLong() throws Exception {
+  void parksWhenTheLockIsHeldForLong() throws Exception {
     lock.lock();
     CountDownLatch taken = new CountDownLatch(1);
     Thread waiter =

@@ -27,7 +27,7 @@ class TagIndexTest {
     Collections.shuffle(entries, new Random(1));
 
     for (int removed = 1; removed <= 9_000; removed++) {
-      entries.get(removed - 1).expel();
+      entries.get(removed - 1).markRemoved();
       long before = index.references();
       index.removed();
       assertThat(before - index.references()).isBetween(0L, (long) TagIndex.CLEANED_AT_ONCE);

@@ -39,7 +39,7 @@ class HashTableTest {
 
   /** Red when {@code find} trusts the hash and does not ask equals. */
   @Test
-  void tellsKeysOfEqualHashApart() {
+  void distinguishesKeysWithEqualHashes() {
     Entry<Key, Integer> first = add("first", 0x500);
     Entry<Key, Integer> second = add("second", 0x500);
 
@@ -68,7 +68,7 @@ class HashTableTest {
 
   /** Red when {@code remove} clears the link of the entry it removes. */
   @Test
-  void leadsOnFromARemovedEntryToThoseBehindIt() {
+  void removedEntryStillLinksToItsSuccessors() {
     Entry<Key, Integer> oldest = add("oldest", 0x500);
     Entry<Key, Integer> older = add("older", 0x500);
     Entry<Key, Integer> newest = add("newest", 0x500);
@@ -151,7 +151,7 @@ class HashTableTest {
    * after its predecessor had gone.
    */
   @Test
-  void missesNoKeyThatGetsAnotherEntryMeanwhile() {
+  void findsAKeyWhoseEntryIsReplacedConcurrently() {
     HashTable<Object, Integer> replacing = new HashTable<>(lock, 100);
     Entry<Object, Integer> before = new Entry<>("key", 0x500, 1);
     Entry<Object, Integer> after = new Entry<>("key", 0x500, 2);
@@ -183,7 +183,7 @@ class HashTableTest {
 
   /** Red when {@code ClockNode.use} counts without a limit: the count runs into the hash. */
   @Test
-  void losesNoBitOfAHashWhileManyCountUses() {
+  void concurrentAccessCountingDoesNotCorruptTheHash() {
     List<Entry<Key, Integer>> entries = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       entries.add(add("key" + i, i * 0x9E3779B9));
@@ -282,8 +282,8 @@ class HashTableTest {
   }
 
   @Test
-  void noticesWhenAnEntryIsGoneButLinked() {
-    add("a", 0x500).expel();
+  void detectsARemovedEntryThatIsStillLinked() {
+    add("a", 0x500).markRemoved();
 
     assertThatThrownBy(table::verify)
         .isInstanceOf(IllegalStateException.class)

@@ -82,7 +82,7 @@ class ClusterTest {
 
   @Test
   @Tag("soak")
-  void survivesThatAPrimaryIsKilledAndComesBack() {
+  void survivesAPrimaryRestart() {
     cache.put(OF_FIRST, "1");
     cache.put(OF_THIRD, "1");
     assertThat(cache.getAll(List.of(OF_FIRST, OF_THIRD))).hasSize(2);

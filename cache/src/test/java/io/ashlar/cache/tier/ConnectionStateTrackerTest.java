@@ -61,7 +61,7 @@ class ConnectionStateTrackerTest {
   }
 
   @Test
-  void passesOnWhichKeysHaveChanged() {
+  void forwardsInvalidatedKeys() {
     states.listen("store", new byte[0], new Ears());
 
     states.invalidated(List.of(new byte[1], new byte[2]));

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A remote level in a map, that responds immediately and says what it is told to say. */
+/** An in-memory remote store that responds immediately and is controlled by the test. */
 final class MapStore implements RemoteStore {
   final Map<String, RemoteValue> values = new LinkedHashMap<>();
 

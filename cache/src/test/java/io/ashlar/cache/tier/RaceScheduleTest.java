@@ -124,7 +124,7 @@ class RaceScheduleTest {
   @ParameterizedTest
   @MethodSource("scenarios")
   void leavesNoStaleCopyInAnyOrderOfTheseEvents(Map<Race.Event, Integer> events) {
-    Orders orders = new Orders();
+    ScheduleEnumerator orders = new ScheduleEnumerator();
 
     do {
       Race race = new Race(1, events, true, orders, TwoLevels::new);
@@ -146,7 +146,7 @@ class RaceScheduleTest {
   }
 
   @Test
-  void wouldFindTheRaceOfACacheWithoutTokens() {
+  void detectsTheRaceInACacheWithoutTokens() {
     List<String> wrong = new ArrayList<>();
 
     for (long seed = 0; seed < 100; seed++) {

@@ -73,7 +73,7 @@ class RedisStoreTest {
   }
 
   @Test
-  void hearsOfEachForeignWriteAlsoAfterOwnOnes() {
+  void receivesInvalidationsFromOtherClientsEvenAfterItsOwnWrites() {
     others.set("words:a", "1");
     assertThat(cache.get("a")).isEqualTo("1");
     assertThat(cache.localSize()).isEqualTo(1);
@@ -93,7 +93,7 @@ class RedisStoreTest {
    * after.
    */
   @Test
-  void hearsOfAForeignChangeWhileItLoads() {
+  void receivesAnInvalidationDuringALoad() {
     String loaded =
         cache.get(
             "a",
@@ -111,7 +111,7 @@ class RedisStoreTest {
   }
 
   @Test
-  void hearsThatAllIsGone() {
+  void receivesFlushNotifications() {
     cache.put("a", "1");
     cache.get("a");
 
@@ -122,7 +122,7 @@ class RedisStoreTest {
   }
 
   @Test
-  void tellsHowLongAValueLives() {
+  void reportsTheRemainingTimeToLive() {
     others.set("words:a", "1", SetArgs.Builder.px(100_000));
     others.set("words:b", "1");
 
@@ -135,7 +135,7 @@ class RedisStoreTest {
   }
 
   @Test
-  void exchangesAValueOnlyForWhatItShouldBe() {
+  void replacesOnlyTheExpectedValue() {
     byte[] key = "a".getBytes(UTF_8);
     byte[] one = "1".getBytes(UTF_8);
     byte[] two = "2".getBytes(UTF_8);
@@ -217,13 +217,13 @@ class RedisStoreTest {
   }
 
   @Test
-  void servesOneCache() {
+  void cannotBeSharedByTwoCaches() {
     assertThatThrownBy(() -> TieredCache.of(Cache.builder().maximumSize(1), store, new Texts()))
         .isInstanceOf(IllegalStateException.class);
   }
 
   @Test
-  void beginsWithoutAServerAndFindsItLater() {
+  void startsWithoutAServerAndConnectsLater() {
     RedisServer late = RedisServer.startOrSkip();
     late.kill();
 

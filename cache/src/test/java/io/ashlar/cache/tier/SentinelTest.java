@@ -31,7 +31,7 @@ class SentinelTest {
   }
 
   @Test
-  void followsAPromotedPrimaryAndForgetsWhatItMayHaveMissed() {
+  void followsAFailoverAndDropsLocalCopies() {
     RedisServer primary = started(RedisServer.startOrSkip());
     List<RedisServer> replicas = new ArrayList<>();
     for (int i = 0; i < 2; i++) {

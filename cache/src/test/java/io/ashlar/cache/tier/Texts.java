@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.cache.SnapshotCodec;
 
-/** Texts as bytes. */
+/** A codec for string keys and values. */
 final class Texts implements SnapshotCodec<String, String> {
   /** A key that cannot be encoded. */
   static final String WITHOUT_BYTES = "without bytes";

@@ -33,7 +33,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void asksTheRemoteLevelOnce() {
+  void readsTheRemoteLevelOnce() {
     TieredCache<String, String> cache = options.build();
     remote.has("a", "1");
 
@@ -51,7 +51,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void dropsWhatOthersHaveChanged() {
+  void dropsCopiesThatOtherClientsChanged() {
     TieredCache<String, String> cache = options.build();
     remote.has("a", "1");
     remote.has("b", "1");
@@ -70,7 +70,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void readsBackWhatItHasWrittenSoThatItIsWatchedOver() {
+  void putDoesNotPopulateTheNearCache() {
     TieredCache<String, String> cache = options.build();
 
     cache.put("a", "1");
@@ -83,7 +83,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void keepsACopyNoLongerThanTheValueLives() {
+  void localCopyExpiresNoLaterThanTheRemoteValue() {
     TieredCache<String, String> cache = options.build();
     remote.has("a", "1", Duration.ofSeconds(10));
     remote.has("gone", "1", Duration.ZERO);
@@ -101,7 +101,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void endsLivesEarlierByChanceAndByChoice() {
+  void jitterAndLocalTimeToLiveShortenTheLifetime() {
     TieredCache<String, String> cache =
         options
             .localTimeToLive(Duration.ofSeconds(100))
@@ -136,7 +136,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void servesStaleCopiesForALimitedTimeIfThatIsWanted() {
+  void servesStaleCopiesForALimitedTimeIfConfigured() {
     TieredCache<String, String> cache = options.staleWhenLost(Duration.ofSeconds(5)).build();
     remote.has("a", "1");
     cache.get("a");
@@ -158,7 +158,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void loadsWhatNoLevelHasAndLeavesItForAll() {
+  void loadsAMissingValueAndStoresItRemotely() {
     TieredCache<String, String> cache = options.remoteTimeToLive(Duration.ofMinutes(1)).build();
     AtomicInteger loads = new AtomicInteger();
 
@@ -173,7 +173,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void tellsOfAKeyThatHasNoBytes() {
+  void reportsAKeyThatCannotBeEncoded() {
     TieredCache<String, String> cache =
         TieredCache.builder(Cache.builder().maximumSize(1), remote, new Texts())
             .leaseTime(Duration.ofSeconds(1))
@@ -205,7 +205,7 @@ class TieredCacheTest {
 
   /** Red if the value is put instead of exchanged for the lease. */
   @Test
-  void doesNotStoreWhatWasChangedWhileItWasLoaded() {
+  void discardsALoadIfTheKeyChangedMeanwhile() {
     TieredCache<String, String> cache = options.build();
 
     String removedMeanwhile =
@@ -235,7 +235,7 @@ class TieredCacheTest {
    * key.
    */
   @Test
-  void loadsAKeyOnceAtATime() {
+  void concurrentCallersShareOneLoad() {
     TieredCache<String, String> cache = options.build();
 
     assertThatThrownBy(() -> cache.get("a", key -> cache.get("a", again -> "twice")))
@@ -280,7 +280,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void givesTheLeaseBackIfThereIsNothingOrTheLoadFails() {
+  void releasesTheLeaseIfTheLoadReturnsNullOrFails() {
     TieredCache<String, String> cache = options.build();
 
     assertThat(cache.get("a", key -> null)).isNull();
@@ -321,7 +321,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void tellsItsMeters() {
+  void publishesMetrics() {
     TieredCache<String, String> cache = options.build();
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     new CacheMetrics(cache).bindTo(registry);
@@ -402,7 +402,7 @@ class TieredCacheTest {
   }
 
   @Test
-  void rejectsALocalLevelThatWouldNotKnowAKeyAgain() {
+  void rejectsALocalLevelWithWeakKeys() {
     assertThatThrownBy(
             () -> TieredCache.of(Cache.builder().maximumSize(1).weakKeys(), remote, new Texts()))
         .isInstanceOf(IllegalStateException.class)

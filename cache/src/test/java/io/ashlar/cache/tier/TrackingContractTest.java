@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /**
- * What Redis does for those that track keys. The protocol is played against {@link SimulatedRedis};
- * here that and a real server have to say the same.
+ * Checks that {@link SimulatedRedis} and a real Redis server implement client tracking in the same
+ * way.
  */
 class TrackingContractTest {
 
@@ -44,7 +44,7 @@ class TrackingContractTest {
     abstract Client connect(boolean noloop);
 
     @Test
-    void tellsOnceOfTheNextChange() {
+    void notifiesOnlyOfTheNextChange() {
       Client reader = connect(true);
       Client writer = connect(true);
 
@@ -58,7 +58,7 @@ class TrackingContractTest {
     }
 
     @Test
-    void watchesOverAKeyThatHasNoValueYet() {
+    void tracksAnAbsentKey() {
       Client reader = connect(true);
       Client writer = connect(true);
 
@@ -72,7 +72,7 @@ class TrackingContractTest {
 
     /** The pitfall: a copy of one's own write is watched over by nothing. */
     @Test
-    void stopsWatchingSilentlyWhenTheReaderItselfWrites() {
+    void stopsTrackingSilentlyWhenTheReaderWrites() {
       Client reader = connect(true);
       Client writer = connect(true);
 
@@ -85,7 +85,7 @@ class TrackingContractTest {
     }
 
     @Test
-    void tellsTheWriterTooWithoutNoloop() {
+    void notifiesTheWriterTooWithoutNoloop() {
       Client reader = connect(false);
 
       reader.get("d");
@@ -109,7 +109,7 @@ class TrackingContractTest {
     }
 
     @Test
-    void tellsEverybodyThatAllIsGone() {
+    void notifiesAllClientsOfAFlush() {
       Client reader = connect(true);
       Client writer = connect(true);
 
@@ -120,7 +120,7 @@ class TrackingContractTest {
     }
 
     @Test
-    void hasForgottenAConnectionThatWasLost() {
+    void trackingEndsWhenTheConnectionIsLost() {
       Client reader = connect(true);
       Client writer = connect(true);
 

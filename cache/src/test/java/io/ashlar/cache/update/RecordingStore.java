@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** A store that remembers what it was told, and fails when the test says so. */
+/** A store that records its writes and fails on demand. */
 final class RecordingStore {
   final Map<String, Integer> values = new ConcurrentHashMap<>();
 

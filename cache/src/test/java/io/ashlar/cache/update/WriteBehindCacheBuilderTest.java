@@ -18,7 +18,7 @@ class WriteBehindCacheBuilderTest {
   }
 
   @Test
-  void rejectsWhatMakesNoSense() {
+  void rejectsInvalidArguments() {
     Duration second = Duration.ofSeconds(1);
 
     rejects(() -> builder.delay(Duration.ofNanos(-1)), "delay=PT-0.000000001S, must be >= 0");
@@ -37,14 +37,14 @@ class WriteBehindCacheBuilderTest {
   }
 
   @Test
-  void cutsWhatIsTooLongToCompute() {
+  void capsDurationsThatWouldOverflow() {
     builder.delay(Duration.ofSeconds(Long.MAX_VALUE));
 
     assertThat(builder.delayNanos).isEqualTo(1L << 62);
   }
 
   @Test
-  void doublesThePausesUpToTheLongest() {
+  void backoffDoublesUpToTheMaximum() {
     Backoff pauses = new Backoff(3, 1L << 62, () -> -1L);
 
     assertThat(pauses.nanos(1, 0)).isEqualTo(3);

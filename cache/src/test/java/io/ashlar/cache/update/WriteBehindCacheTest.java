@@ -62,7 +62,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void writesLaterAndTogether() {
+  void writesABatchAfterTheDelay() {
     WriteBehindCache<String, Integer> values = builder().build();
 
     values.put("a", 1);
@@ -109,7 +109,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void writesManyChangesOfAKeyAsOne() {
+  void coalescesChangesOfOneKey() {
     WriteBehindCache<String, Integer> values = builder().build();
 
     for (int i = 1; i <= 50; i++) {
@@ -140,7 +140,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void deletesLaterToo() {
+  void defersDeletions() {
     WriteBehindCache<String, Integer> values = builder().build();
     store.values.put("a", 7);
     assertThat(values.get("a")).isEqualTo(7);
@@ -157,7 +157,7 @@ class WriteBehindCacheTest {
 
   /** Red when {@code WriteBehindCache.get} asks the cache without looking at the dirty keys. */
   @Test
-  void readsWhatIsNotWrittenThoughTheCacheHasNoRoomForIt() {
+  void readsUnwrittenValuesEvenIfTheCacheIsFull() {
     WriteBehindCache<String, Integer> values = builder().build();
     store.values.put("a", 7);
 
@@ -209,7 +209,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void triesAgainAfterPausesThatDouble() {
+  void retriesWithExponentialBackoff() {
     List<Long> attempts = new ArrayList<>();
     WriteBehindCache<String, Integer> values =
         builder(
@@ -233,7 +233,7 @@ class WriteBehindCacheTest {
    * DirtyKeys.take} takes what was being written before instead of the latest change.
    */
   @Test
-  void triesAgainWithTheLatestValue() {
+  void retriesWithTheLatestValue() {
     WriteBehindCache<String, Integer> values = builder().build();
     store.down = true;
     values.put("a", 1);
@@ -278,7 +278,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void givesUpAfterSoManyAttemptsAndSaysWhat() {
+  void deadLettersAChangeAfterTheMaximumAttempts() {
     WriteBehindCache<String, Integer> values =
         builder(rejecting("bad"))
             .onDeadLetter(3, (change, failure) -> deadLetters.add(change + " " + failure))
@@ -300,7 +300,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void triesANewerChangeAsOftenAsAnyOther() {
+  void newerChangeResetsTheAttemptCount() {
     WriteBehindCache<String, Integer> values =
         builder(rejecting("bad"))
             .onDeadLetter(2, (change, failure) -> deadLetters.add(change.toString()))
@@ -417,7 +417,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void rejectsKeysBeyondTheBoundIfToldSo() {
+  void rejectPolicyRejectsKeysBeyondTheLimit() {
     WriteBehindCache<String, Integer> values =
         builder().maxDirty(2).whenFull(OverflowPolicy.REJECT).build();
     values.put("a", 1);
@@ -437,7 +437,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void writesInTheCallersThreadIfToldSo() {
+  void writeNowPolicyWritesInTheCallersThread() {
     WriteBehindCache<String, Integer> values =
         builder().maxDirty(1).whenFull(OverflowPolicy.WRITE_NOW).build();
     values.put("a", 1);
@@ -461,7 +461,7 @@ class WriteBehindCacheTest {
 
   /** Red when no thread looks at what is due after a write in the caller's thread has succeeded. */
   @Test
-  void writesAlsoWhatChangedWhileTheCallerWroteByItself() {
+  void writesAChangeMadeDuringASynchronousWrite() {
     List<WriteBehindCache<String, Integer>> self = new ArrayList<>();
     WriteBehindCache<String, Integer> values =
         builder(
@@ -507,7 +507,7 @@ class WriteBehindCacheTest {
    * The pitfall: a key that waits for its next attempt when it is closed is written immediately.
    */
   @Test
-  void writesWhatWaitsForItsNextAttemptWhenClosed() {
+  void closeWritesChangesThatAreWaitingForARetry() {
     WriteBehindCache<String, Integer> values = builder().build();
     store.down = true;
     values.put("a", 1);
@@ -523,7 +523,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void goesOnTryingWhileItCloses() {
+  void keepsRetryingWhileClosing() {
     WriteBehindCache<String, Integer> values = builder().build();
     store.down = true;
     values.put("a", 1);
@@ -565,7 +565,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void namesWhatItGaveUpWhileItClosed() {
+  void closeReportsChangesAbandonedWhileClosing() {
     WriteBehindCache<String, Integer> values =
         builder(rejecting("bad"))
             .onDeadLetter(2, (change, failure) -> deadLetters.add(change.key()))
@@ -593,7 +593,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void writesWhenClosedThoughTheSchedulerIsGone() {
+  void closeWritesChangesEvenIfTheSchedulerIsShutDown() {
     WriteBehindCache<String, Integer> values = builder().maxBatch(1).build();
     values.put("a", 1);
     simulation.executor().shutdownNow();
@@ -605,7 +605,7 @@ class WriteBehindCacheTest {
   }
 
   @Test
-  void namesWhatItCannotWriteWhenTheSchedulerIsGone() {
+  void closeReportsUnwrittenChangesIfTheSchedulerIsShutDown() {
     WriteBehindCache<String, Integer> values = builder(rejecting("bad")).maxBatch(1).build();
     values.put("a", 1);
     values.put("bad", 1);

@@ -53,7 +53,7 @@ class WriteBehindFaultsTest {
 
   @Tag("soak")
   @Seeds(5_000)
-  void losesNothingAndReordersNothingForLong(SeededRandom random) {
+  void losesNothingAndReordersNothingInALongRun(SeededRandom random) {
     new Run(random).run();
   }
 

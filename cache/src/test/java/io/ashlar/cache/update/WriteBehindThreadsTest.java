@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Writing later with real threads: who waits for whom. Latches decide, nothing depends on time. */
+/**
+ * Tests write-behind with real threads. Latches control their order, so no test depends on timing.
+ */
 @Tag("jdk")
 class WriteBehindThreadsTest {
   private static final Duration NEVER = Duration.ofDays(1);
@@ -70,7 +72,7 @@ class WriteBehindThreadsTest {
   }
 
   @Test
-  void blocksUntilThereIsRoomIfToldSo() throws Exception {
+  void blockPolicyWaitsForCapacity() throws Exception {
     WriteBehindCache<String, Integer> values = builder().delay(NEVER).maxDirty(2).build();
     values.put("a", 1);
     values.put("b", 1);

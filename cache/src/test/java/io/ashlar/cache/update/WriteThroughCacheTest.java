@@ -15,7 +15,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Writes that return when the store has them, and reads that ask it. */
+/** Tests write-through and read-through. */
 @Tag("jdk")
 class WriteThroughCacheTest {
   private final RecordingStore store = new RecordingStore();
@@ -54,7 +54,7 @@ class WriteThroughCacheTest {
    * It is unknown which value the store has. Red when {@code write} keeps the key after a failure.
    */
   @Test
-  void forgetsAKeyWhoseWriteFailed() {
+  void invalidatesAKeyWhoseWriteFailed() {
     values.put("a", 1);
     store.down = true;
 
@@ -70,7 +70,7 @@ class WriteThroughCacheTest {
   }
 
   @Test
-  void forgetsWhatItIsTold() {
+  void invalidateRemovesTheCachedValue() {
     values.put("a", 1);
     store.values.put("a", 5);
     values.invalidate("a");
@@ -80,7 +80,7 @@ class WriteThroughCacheTest {
 
   /** Red when the caller is told that the store, which has the value, has failed. */
   @Test
-  void doesNotBlameTheStoreForAFailureOfTheWeigher() {
+  void weigherFailureIsNotReportedAsAStoreFailure() {
     LocalCache<String, Integer> picky =
         Cache.builder().maximumWeight(10).weigher((String key, Integer value) -> value).build();
     WriteThroughCache<String, Integer> weighted =

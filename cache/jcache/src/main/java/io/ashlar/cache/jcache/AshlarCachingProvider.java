@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code Caching} finds this provider by itself. If there are others, select it by name: {@code
  * Caching.getCachingProvider("io.ashlar.cache.jcache.AshlarCachingProvider")}. The URI only
- * distinguishes managers. Caches have no bound in the standard; the property {@code
- * ashlar.maximumSize} of a manager bounds each of its caches.
+ * distinguishes managers. JSR-107 has no way to limit a cache's size, so set the manager property
+ * {@code ashlar.maximumSize}, which applies to each of the manager's caches.
  *
  * <p>Thread-safe.
  */

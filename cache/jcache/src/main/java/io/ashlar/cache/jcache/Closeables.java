@@ -5,7 +5,7 @@ import java.io.IOException;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
-/** Closes the objects that a configuration has created, as far as they are closeable. */
+/** Closes the objects created from a cache configuration, skipping those that are not closeable. */
 final class Closeables {
   private Closeables() {}
 

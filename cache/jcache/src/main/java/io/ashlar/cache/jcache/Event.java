@@ -6,7 +6,7 @@ import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event of the standard.
+ * A JSR-107 cache entry event.
  *
  * @param <K> type of the keys
  * @param <V> type of the values

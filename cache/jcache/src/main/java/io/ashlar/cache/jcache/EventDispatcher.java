@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An operation takes its place in the key's queue while it holds the lock. When the thread's
  * outermost operation has ended, the thread waits for its turn and calls the listeners. A listener
- * that changes a cache must not wait, because two listeners could wait for each other. If it is not
- * yet the turn of its events, the thread before it in the queue delivers them.
+ * that changes a cache must not wait, because two listeners could wait for each other. If earlier
+ * events of the key are still pending, the listener hands its events to the thread that is ahead of
+ * it in the queue.
  */
 final class EventDispatcher<K> {
   /** The deliveries of this thread's outermost operation, in any cache. */

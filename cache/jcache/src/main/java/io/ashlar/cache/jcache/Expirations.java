@@ -27,12 +27,12 @@ final class Expirations {
     return lifetime == null ? FOREVER : lifetime;
   }
 
-  /** Null if it stays as it is. */
+  /** Returns the time to live after an update, or null to keep the current expiration time. */
   @Nullable Duration afterUpdate() {
     return ask(policy::getExpiryForUpdate);
   }
 
-  /** Null if it stays as it is. */
+  /** Returns the time to live after an access, or null to keep the current expiration time. */
   @Nullable Duration afterUse() {
     return ask(policy::getExpiryForAccess);
   }

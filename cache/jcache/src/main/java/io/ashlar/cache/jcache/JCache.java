@@ -28,9 +28,8 @@ import javax.cache.processor.EntryProcessorResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache as the standard requires it. Each method is an operation on a {@link
- * JCacheEntryStore.Slot}, which calls the writer first, then changes the entry, and updates the
- * statistics last.
+ * The JSR-107 cache implementation. Each method is an operation on a {@link JCacheEntryStore.Slot},
+ * which calls the writer first, then changes the entry, and updates the statistics last.
  */
 final class JCache<K, V> implements Cache<K, V> {
   private final JCacheManager manager;
@@ -68,7 +67,7 @@ final class JCache<K, V> implements Cache<K, V> {
     return beginAll(Arrays.asList(arguments));
   }
 
-  /** Checks the arguments of an operation and tells when it began. */
+  /** Checks the arguments of an operation and returns its start time. */
   private long beginAll(@Nullable Collection<? extends @Nullable Object> arguments) {
     requireOpen();
     for (Object argument : Objects.requireNonNull(arguments, "arguments")) {

@@ -2,7 +2,7 @@ package io.ashlar.cache.jcache;
 
 import javax.cache.Cache;
 
-/** A key and its value at some moment. */
+/** An immutable snapshot of a cache entry. */
 record JCacheEntry<K, V>(K key, V value) implements Cache.Entry<K, V> {
   @Override
   public K getKey() {

@@ -19,8 +19,8 @@ import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a cache as the standard sees them: operations on one key run one after another,
- * and listeners are called after the operation.
+ * Stores cache entries with JSR-107 semantics: operations on one key run one after another, and
+ * listeners are called after the operation.
  *
  * <p>The lock of the key is held while a writer or an entry processor runs, because the standard
  * makes them part of the operation. So two processors that each change the other's key can
@@ -69,7 +69,7 @@ final class JCacheEntryStore<K, V> {
             .build();
   }
 
-  /** The cache that keeps them. */
+  /** Returns the underlying cache that holds the entries. */
   LocalCache<K, ExpiringValue<V>> entries() {
     return entries;
   }
@@ -234,7 +234,7 @@ final class JCacheEntryStore<K, V> {
     return held;
   }
 
-  /** A key's place, during one operation. */
+  /** Gives one operation access to the entry of a key. */
   final class Slot {
     final K key;
     private final boolean locked;
@@ -255,12 +255,12 @@ final class JCacheEntryStore<K, V> {
       return held == null ? null : copy(held.value());
     }
 
-    /** Whether the value is this one. */
+    /** Returns whether the entry is present and equal to the given value. */
     boolean holds(V value) {
       return held != null && held.value().equals(value);
     }
 
-    /** The value is read: that may prolong or end its lifetime. */
+    /** Records an access, which may extend the entry's lifetime or expire it. */
     void use() {
       Duration lifetime = held == null ? null : expirations.afterUse();
       if (held != null && lifetime != null) {
@@ -268,7 +268,7 @@ final class JCacheEntryStore<K, V> {
       }
     }
 
-    /** Sets the value that a load has found, unless something newer is known. */
+    /** Stores a loaded value, unless a later change or a later load has superseded it. */
     void setLoaded(V value, LoadRegistry.Load<K> load) {
       if (locked && load.maySet(key)) {
         loads.setBy(load, key);
@@ -279,7 +279,7 @@ final class JCacheEntryStore<K, V> {
       }
     }
 
-    /** Sets the value. Returns false if it is over immediately. */
+    /** Sets the value. Returns false if it expires immediately. */
     boolean set(V value) {
       changed(key);
       return store(value);

@@ -14,7 +14,7 @@ import javax.cache.configuration.Configuration;
 import javax.cache.spi.CachingProvider;
 import org.jspecify.annotations.Nullable;
 
-/** The caches of one address and class loader, by name. */
+/** Manages the named caches that belong to one URI and class loader. */
 final class JCacheManager implements CacheManager {
   private static final String MAXIMUM_SIZE = "ashlar.maximumSize";
 

@@ -17,8 +17,8 @@ import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listeners of a cache. All of them, also the asynchronous ones, are called after the change,
- * in the thread that caused it.
+ * The listeners of a cache. All of them, including the asynchronous ones, are called after the
+ * change, in the thread that caused it.
  */
 final class Listeners<K, V> {
   private final List<Registration<K, V>> registrations = new CopyOnWriteArrayList<>();

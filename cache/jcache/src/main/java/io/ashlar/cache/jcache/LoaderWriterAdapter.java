@@ -67,7 +67,10 @@ final class LoaderWriterAdapter<K, V> {
     }
   }
 
-  /** Writes many, and takes out of the map what could not be written. Returns the failure. */
+  /**
+   * Writes a batch, and removes the entries that could not be written from the map. Returns the
+   * failure, or null on success.
+   */
   @Nullable CacheException writeAll(Map<K, V> entries) {
     if (writer == null || entries.isEmpty()) {
       return null;
@@ -83,7 +86,7 @@ final class LoaderWriterAdapter<K, V> {
     }
   }
 
-  /** Deletes many, and takes out of the collection what could not be deleted. */
+  /** Deletes a batch, and removes the keys that could not be deleted from the collection. */
   @Nullable CacheException deleteAll(Collection<K> keys) {
     if (writer == null || keys.isEmpty()) {
       return null;

@@ -3,7 +3,7 @@ package io.ashlar.cache.jcache;
 import java.util.concurrent.atomic.LongAdder;
 import javax.cache.management.CacheStatisticsMXBean;
 
-/** The statistics of the standard, which count only while they are enabled. */
+/** The JSR-107 statistics of a cache. Nothing is recorded while statistics are disabled. */
 final class Statistics implements CacheStatisticsMXBean {
   private static final float NANOS_PER_MICRO = 1_000;
 

@@ -23,7 +23,7 @@ import org.junit.runner.Request;
 import org.junit.runner.Result;
 import org.junit.runner.manipulation.Filter;
 
-/** The test kit of JSR-107, all of it but for the annotations, which need a container. */
+/** Runs the JSR-107 compatibility kit, except for the annotation tests, which need a container. */
 class JCacheTckTest {
   /** They wait for five seconds each. */
   private static final Pattern SLEEPING = Pattern.compile("testCacheStatisticsRemoveAll.*");

@@ -12,7 +12,7 @@ class LoadRegistryTest {
 
   /** Red when a load cannot be told from one that began later. */
   @Test
-  void letsTheLoadThatBeganLastHaveTheLastWord() {
+  void laterLoadSupersedesAnEarlierOne() {
     loads.setBy(older, "a");
     assertThat(younger.maySet("a")).isTrue();
 
@@ -23,7 +23,7 @@ class LoadRegistryTest {
   }
 
   @Test
-  void letsNoLoadSetWhatHasChangedSinceItBegan() {
+  void loadCannotSetAKeyThatChangedAfterItStarted() {
     loads.changed("a");
     LoadRegistry.Load<String> next = loads.begin(Set.of("a"));
 

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An end that counts from the write and one that counts from the last use: the first decides. */
-class TwoEndsTest {
+/** Tests expire-after-write together with expire-after-access. The earlier time applies. */
+class CombinedExpirationTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final AtomicLong nanos = new AtomicLong(-3 * SECOND);
@@ -39,7 +39,7 @@ class TwoEndsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void endsWhenUnusedOrWhenItsTimeIsOver(boolean withALock) {
+  void expiresAtTheEarlierOfTheAccessAndWriteDeadlines(boolean withALock) {
     CacheBuilder<Object, Object> builder = tenSecondsThreeUnused();
     BoundedCache<Integer, String> cache =
         cache(withALock ? builder.policy(PolicyFactory.LRU) : builder);
@@ -78,7 +78,7 @@ class TwoEndsTest {
   }
 
   @Test
-  void takesTheWritesEndFromTheValueIfItSaysSo() {
+  void combinesAPerValueTimeToLiveWithExpireAfterAccess() {
     BoundedCache<Integer, String> cache =
         cache(
             Cache.builder()
@@ -106,7 +106,7 @@ class TwoEndsTest {
    * use that has read it would let the new value live on.
    */
   @Test
-  void replacesAnEntryWhoseCapComesDown() {
+  void shorterWriteDeadlineRequiresANewEntry() {
     ExpirationPolicy<Integer, String> lifetimes =
         new ExpirationPolicy<>(
             nanos::get, (key, value) -> Duration.ZERO, 0, 3 * SECOND, null, 0, false);

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Makes a repeated play take every course there is: a walk through the tree of its choices, depth
- * first. The play must do the same after the same choices.
+ * Enumerates all schedules of a scenario by a depth-first search over its choices. The scenario
+ * must be deterministic for a given sequence of choices.
  */
-final class Orders implements IntUnaryOperator {
+final class ScheduleEnumerator implements IntUnaryOperator {
   private final List<int[]> choices = new ArrayList<>(); // {taken, of how many}
   private int depth;
   private int played = 1;
