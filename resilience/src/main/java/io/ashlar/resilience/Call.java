@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that a {@link Guard} makes.
+ * An operation that runs under the protection of a {@link Guard}.
  *
  * <p>{@link InterruptedException} is declared separately, so that {@code X} is {@code IOException}
  * for {@code () -> client.send(request, handler)}.
@@ -37,7 +37,7 @@ public interface Call<T extends @Nullable Object, X extends Exception> extends C
    * }</pre>
    *
    * <p>Do not use it for futures that several callers share: one caller that gives up would cancel
-   * the call of all others.
+   * the call for all the others.
    *
    * @param call starts the call
    * @param <T> the type of the result

@@ -3,8 +3,8 @@ package io.ashlar.resilience;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of a call whose caller no longer waits: the calling thread was interrupted, or the
- * caller's {@link Deadline} passed. The call may have had its effect.
+ * Thrown when the caller stops waiting for a call, because the calling thread was interrupted, or
+ * the caller's {@link Deadline} passed. The call may still have taken effect.
  *
  * <p>It says nothing about the service, so no guard counts it as a failure. It has no stack trace.
  */

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * A rejection: the call was not made. It says nothing about the service, so no guard counts it as a
- * failure, and no retry repeats it.
+ * Thrown when a guard rejects a call without executing it. A rejection says nothing about the
+ * service, so no guard counts it as a failure, and it is never retried.
  *
  * <p>It has no stack trace and no suppressed exceptions, because an overloaded process rejects many
- * calls. The name identifies the guard that rejected.
+ * calls. The name identifies the guard that rejected the call.
  */
 public class CallRejectedException extends ResilienceException {
   private static final long serialVersionUID = 1L;
@@ -22,7 +22,7 @@ public class CallRejectedException extends ResilienceException {
   /**
    * Creates a rejection whose message is built on demand by {@link #getMessage}.
    *
-   * @param name the guard that rejected
+   * @param name the guard that rejected the call
    * @param retryAfterNanos the nanoseconds until another attempt may succeed, not negative; {@link
    *     Long#MAX_VALUE} for never
    */
@@ -33,7 +33,7 @@ public class CallRejectedException extends ResilienceException {
   /**
    * Creates a rejection.
    *
-   * @param name the guard that rejected
+   * @param name the guard that rejected the call
    * @param message the reason
    * @param retryAfterNanos the nanoseconds until another attempt may succeed, not negative; {@link
    *     Long#MAX_VALUE} for never
@@ -45,7 +45,7 @@ public class CallRejectedException extends ResilienceException {
   }
 
   /**
-   * Returns the name of the guard that rejected.
+   * Returns the name of the guard that rejected the call.
    *
    * @return the name given to its builder
    */
@@ -54,8 +54,8 @@ public class CallRejectedException extends ResilienceException {
   }
 
   /**
-   * Returns how long to wait before another attempt. Other callers may be faster, so this is an
-   * estimate.
+   * Returns how long to wait before another attempt. This is an estimate, because other callers may
+   * use the freed capacity first.
    *
    * @return a time that is not negative; about 292 years ({@link Long#MAX_VALUE} nanoseconds) for
    *     never

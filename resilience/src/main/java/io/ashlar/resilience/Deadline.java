@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A point in time after which the caller no longer waits. Everything that works for the caller
- * knows it.
+ * A point in time after which the caller no longer waits. The deadline propagates to all work that
+ * is done on the caller's behalf.
  *
  * <pre>{@code
  * Deadline.after(Duration.ofMillis(300)).call(() -> {
@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
  * });
  * }</pre>
  *
- * <p>A limit on each step does not limit their sum: three attempts of a second each, for a caller
- * that waits one second, waste two seconds of work. Passing on a point in time instead of a
- * duration prevents this (SRE book, chapter 22, "Deadline propagation").
+ * <p>A timeout on each step does not limit the total time. If the caller waits for only one second,
+ * three attempts of a second each waste two seconds of work. Passing on a point in time instead of
+ * a duration prevents this (SRE book, chapter 22, "Deadline propagation").
  *
  * <p><b>Nested deadlines.</b> Inside {@link #call}, the {@linkplain #current current} deadline is
- * the earlier one of this deadline and the one outside. Inner code cannot extend it.
+ * this deadline or the enclosing one, whichever is earlier. Inner code cannot extend it.
  *
  * <p><b>Effect.</b> After the deadline, time limiters and pipelines with a deadline reject calls.
- * Before it, callers wait no longer than it allows, and retries begin no wait that would end later.
- * Other code can pass {@link #leftNanos} on to another process. A deadline does not interrupt a
- * call by itself.
+ * Before it, callers wait no longer than it allows, and a retry is skipped if its backoff would end
+ * after the deadline. Other code can pass {@link #leftNanos} on to another process. A deadline does
+ * not interrupt a call by itself.
  *
  * <p><b>Threads.</b> The current deadline belongs to the thread. The guards of this module carry it
  * to the threads in which they make calls.
@@ -49,21 +49,21 @@ public final class Deadline {
   }
 
   /**
-   * {@return the deadline a certain time from now, measured by {@link System#nanoTime}}
+   * {@return the deadline that is the given duration from now, measured by {@link System#nanoTime}}
    *
    * @param time from 1 nanosecond to 366 days
-   * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public static Deadline after(Duration time) {
     return after(time, System::nanoTime);
   }
 
   /**
-   * {@return the deadline a certain time from now}
+   * {@return the deadline that is the given duration from now}
    *
    * @param time from 1 nanosecond to 366 days
-   * @param ticker returns nanoseconds from any origin that do not go back
-   * @throws IllegalArgumentException if the time is out of range
+   * @param ticker a monotonic time source, in nanoseconds from any origin
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public static Deadline after(Duration time, LongSupplier ticker) {
     Objects.requireNonNull(time, "time");
@@ -77,7 +77,7 @@ public final class Deadline {
    * {@return the deadline at a certain time, for callers that have read the ticker already}
    *
    * @param nanos the time on the ticker, at most 146 years from now
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker a monotonic time source, in nanoseconds from any origin
    */
   public static Deadline at(long nanos, LongSupplier ticker) {
     return new Deadline(nanos, Objects.requireNonNull(ticker, "ticker"));

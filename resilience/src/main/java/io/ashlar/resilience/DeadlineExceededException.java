@@ -1,16 +1,13 @@
 package io.ashlar.resilience;
 
-/**
- * The rejection of a call whose {@link Deadline} passed before the call began: no caller waits for
- * the result.
- */
+/** Thrown when a call is rejected because its {@link Deadline} passed before it started. */
 public final class DeadlineExceededException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
   /**
    * Creates a rejection.
    *
-   * @param name the guard that rejected
+   * @param name the guard that rejected the call
    */
   public DeadlineExceededException(String name) {
     super(name, Long.MAX_VALUE);

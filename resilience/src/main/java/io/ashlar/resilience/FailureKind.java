@@ -12,10 +12,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an exception says about the call that threw it. All guards, the load balancer and the rpc
- * server use this one classification.
+ * Classifies a failed call: whether the service is at fault, whether the call can be retried, and
+ * whether it may have taken effect. All guards, the load balancer and the rpc server use this one
+ * classification.
  *
- * <p>For the exceptions of other libraries it is a guess. {@link #register} corrects it:
+ * <p>For the exceptions of other libraries the classification is a heuristic, which you can
+ * override with {@link #register}:
  *
  * <pre>{@code
  * FailureKind.register(
@@ -23,12 +25,12 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * @param outcome whether it counts against the service; never {@link Outcome#SUCCESS}
- * @param retryable whether a retry repeats the call by default. Calls with the outcome {@link
+ * @param retryable whether the call is retried by default. Calls with the outcome {@link
  *     Outcome#NONE} are never retried
- * @param maybeExecuted whether the operation may have had its effect
+ * @param maybeExecuted whether the operation may have taken effect
  */
 public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecuted) {
-  /** The service failed. The kind of all exceptions about which nothing else is known. */
+  /** The service failed. This is the default for unrecognized exceptions. */
   public static final FailureKind FAILED = new FailureKind(Outcome.FAILURE, true, true);
 
   /** The service did not respond in time. */
@@ -37,7 +39,7 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
   /** The service could not take the call, and has not executed it. */
   public static final FailureKind UNAVAILABLE = new FailureKind(Outcome.FAILURE, true, false);
 
-  /** The service failed, may have executed the call, and must not get it again. */
+  /** The service failed and may have executed the call, so it is not safe to retry. */
   public static final FailureKind UNCERTAIN = new FailureKind(Outcome.FAILURE, false, true);
 
   /** The call was not made, for a reason on the caller's side. */
@@ -46,7 +48,10 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
   /** The caller stopped waiting. */
   public static final FailureKind ABANDONED = new FailureKind(Outcome.NONE, false, true);
 
-  /** The service works and has responded with an error, such as "not found". */
+  /**
+   * The service works and has responded with an error, such as "not found". Guards treat it like
+   * {@link #ABANDONED}, which is the same value.
+   */
   public static final FailureKind APPLICATION_ERROR = ABANDONED;
 
   private static final int MAX_CAUSES = 32;
@@ -55,11 +60,11 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
   private static final List<Rule<?>> RULES = new CopyOnWriteArrayList<>();
 
   /**
-   * Checks the kind.
+   * Creates a failure kind.
    *
    * @param outcome whether it counts against the service
-   * @param retryable whether a retry repeats the call by default
-   * @param maybeExecuted whether the operation may have had its effect
+   * @param retryable whether the call is retried by default
+   * @param maybeExecuted whether the operation may have taken effect
    * @throws IllegalArgumentException if the outcome is a success, or {@link Outcome#NONE} and
    *     retryable
    */
@@ -71,8 +76,8 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
   }
 
   /**
-   * Classifies an exception. It and its causes are examined from the outside to the inside, and the
-   * first one with a known meaning decides:
+   * Classifies an exception. The method walks the cause chain, starting with the exception itself,
+   * and uses the first exception that it recognizes:
    *
    * <ul>
    *   <li>a {@link ResilienceException} classifies itself;
@@ -83,8 +88,8 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
    *       is interrupted;
    *   <li>{@link #REJECTED} for a {@link RejectedExecutionException};
    *   <li>{@link #ABANDONED} for an {@link InterruptedException}, a {@link
-   *       ClosedByInterruptException}, a {@link CancellationException} and an error of the virtual
-   *       machine.
+   *       ClosedByInterruptException}, a {@link CancellationException} and a {@code
+   *       VirtualMachineError}.
    * </ul>
    *
    * <p>All other exceptions are {@link #FAILED}, except in a thread whose interrupt flag is set.
@@ -142,7 +147,7 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
     return null;
   }
 
-  /** Time-outs of drivers have no common supertype, but a common name. */
+  /** Timeouts of drivers have no common supertype, but a common name. */
   private static boolean isTimeout(Class<?> type) {
     for (Class<?> each = type; each != null; each = each.getSuperclass()) {
       String name = each.getName();
@@ -155,8 +160,8 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
 
   /**
    * Classifies the exceptions of a class and its subclasses, for all guards of this JVM. Later
-   * rules precede earlier ones. No rule applies to a {@link ResilienceException}, so a guard's own
-   * rejections never count against a service.
+   * rules take precedence over earlier ones. No rule applies to a {@link ResilienceException}, so a
+   * guard's own rejections never count against a service.
    *
    * @param type the class
    * @param rule returns the kind, or null to leave the exception to other rules; if it throws, that

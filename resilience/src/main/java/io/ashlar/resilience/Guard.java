@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * The future that {@link #callAsync} returns belongs to the caller. The stage of the call itself is
  * neither completed nor cancelled, because other callers may share it. Completing the future early,
- * for example with {@link CompletableFuture#completeOnTimeout}, stops retries and leaves queues.
- * Permits return, and outcomes are recorded, when the work has ended. If cancelling the client's
- * future stops the work, use {@link Call#cancellable}.
+ * for example with {@link CompletableFuture#completeOnTimeout}, stops further retries and removes
+ * the call from any queue. Guards record the outcome when it is known, and release their permits
+ * when the work has ended. If cancelling the client's future stops the work, use {@link
+ * Call#cancellable}.
  *
  * <p>Implementations are thread-safe.
  */

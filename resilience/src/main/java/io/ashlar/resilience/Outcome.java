@@ -3,8 +3,9 @@ package io.ashlar.resilience;
 /**
  * The outcome of a call, as evidence about the service that was called.
  *
- * <p>All guards and the load balancer use this one rule. It runs before any predicate of the user,
- * so no option disables it. {@link FailureKind#register} adapts it to the exceptions of a client.
+ * <p>All guards and the load balancer use the same classification. It is applied before any custom
+ * predicate, so no option can disable it. {@link FailureKind#register} adapts it to the exceptions
+ * of a client.
  */
 public enum Outcome {
   /** The service responded. */
@@ -18,7 +19,7 @@ public enum Outcome {
 
   /**
    * Nothing is known about the service: the call was rejected, cancelled or interrupted on the
-   * caller's side.
+   * caller's side, or its exception is classified as an {@link FailureKind#APPLICATION_ERROR}.
    */
   NONE;
 

@@ -3,8 +3,9 @@ package io.ashlar.resilience;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exception that knows its {@link FailureKind}: the root of all exceptions that this module and
- * the modules above it throw, except for invalid options.
+ * The superclass of the exceptions that guards throw, which other Ashlar modules also extend. Each
+ * exception determines its own {@link FailureKind}. Invalid options are reported with standard
+ * exceptions instead.
  */
 public abstract class ResilienceException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -23,24 +24,24 @@ public abstract class ResilienceException extends RuntimeException {
   /**
    * Returns what this exception says about the service that was called.
    *
-   * @return {@link Outcome#FAILURE} unless a subclass knows better
+   * @return {@link Outcome#FAILURE} unless a subclass overrides this method
    */
   public Outcome outcome() {
     return Outcome.FAILURE;
   }
 
   /**
-   * Returns whether another attempt may succeed and does no harm, as far as this exception knows. A
-   * retry with default options repeats only such calls.
+   * Returns whether it is safe and worthwhile to retry the call. By default, only such calls are
+   * retried.
    *
-   * @return whether the outcome is a failure or a time-out, unless a subclass knows better
+   * @return whether the outcome is a failure or a timeout, unless a subclass overrides this method
    */
   public boolean isRetryable() {
     return outcome().isFailure();
   }
 
   /**
-   * Returns whether the operation may have had its effect.
+   * Returns whether the operation may have taken effect.
    *
    * @return false only if it certainly has not
    */

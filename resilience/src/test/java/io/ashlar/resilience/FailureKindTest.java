@@ -99,7 +99,7 @@ class FailureKindTest {
   }
 
   @Test
-  void rejectsKindsThatNoGuardWouldObey() {
+  void rejectsInconsistentKinds() {
     assertThatThrownBy(() -> new FailureKind(Outcome.NONE, true, false))
         .hasMessage("outcome=NONE, retryable=true, must be FAILURE or TIMEOUT");
     assertThatThrownBy(() -> new FailureKind(Outcome.SUCCESS, false, false))

@@ -153,7 +153,7 @@ class GuardContractTest {
   /** Checked exceptions and errors reach the caller as the same objects. */
   @ParameterizedTest
   @MethodSource("guards")
-  void throwsWhatTheCallThrows(Subject subject) {
+  void rethrowsTheCallsException(Subject subject) {
     Guard guard = subject.guard();
     IOException checked = new IOException("down");
     AssertionError error = new AssertionError("broken");

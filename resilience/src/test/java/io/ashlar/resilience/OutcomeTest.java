@@ -71,13 +71,13 @@ class OutcomeTest {
 
   @ParameterizedTest
   @MethodSource("failures")
-  void followsFromTheException(Throwable failure, Outcome outcome) {
+  void isDerivedFromTheException(Throwable failure, Outcome outcome) {
     assertThat(Outcome.of(failure)).isEqualTo(outcome);
   }
 
   /** Some libraries turn an interrupt into an exception of their own. */
   @Test
-  void isNothingWhileTheThreadIsInterrupted() {
+  void isNoneWhileTheThreadIsInterrupted() {
     Thread.currentThread().interrupt();
     try {
       assertThat(Outcome.of(new IllegalStateException("query failed"))).isEqualTo(Outcome.NONE);
@@ -87,7 +87,7 @@ class OutcomeTest {
   }
 
   @Test
-  void endsAtACycleOfCauses() {
+  void classificationTerminatesOnACyclicCauseChain() {
     IOException one = new IOException("one");
     IOException two = new IOException("two", one);
     one.initCause(two);
@@ -97,7 +97,7 @@ class OutcomeTest {
 
   /** Red when a predicate replaces the rule instead of adding to it. */
   @Test
-  void keepsRejectionsOfTheRateLimiterOutOfTheBreakerWhateverThePredicateSays() {
+  void breakerIgnoresRateLimiterRejectionsRegardlessOfItsPredicate() {
     CircuitBreaker breaker =
         CircuitBreaker.builder().countWindow(10).minimumCalls(1).failureIf(any -> true).build();
     Pipeline pipeline =
@@ -119,7 +119,7 @@ class OutcomeTest {
 
   /** Red when a full executor of the caller counts as a failure of the service. */
   @Test
-  void keepsAFullThreadPoolOfTheCallerOutOfTheBreaker() {
+  void breakerIgnoresAFullClientThreadPool() {
     ThreadPoolExecutor none =
         new ThreadPoolExecutor(1, 1, 1, TimeUnit.MINUTES, new SynchronousQueue<>());
     none.shutdown();
@@ -140,7 +140,7 @@ class OutcomeTest {
 
   /** Red when the exception for interrupted callers counts. */
   @Test
-  void keepsInterruptedCallersOutOfTheBreaker() {
+  void breakerIgnoresInterruptedCallers() {
     CircuitBreaker breaker = CircuitBreaker.builder().countWindow(4).build();
     Guard client = TimeLimiter.of(Duration.ofSeconds(5));
 
@@ -157,7 +157,7 @@ class OutcomeTest {
 
   /** Red when the result that a caller gives itself counts as one of the service. */
   @Test
-  void keepsWhatTheCallerCompletesOutOfTheBreaker() {
+  void breakerIgnoresFuturesThatTheCallerCompletes() {
     CircuitBreaker breaker = CircuitBreaker.builder().probes(1).build();
     breaker.transitionTo(CircuitState.HALF_OPEN);
     CompletableFuture<Integer> service = new CompletableFuture<>();
@@ -173,7 +173,7 @@ class OutcomeTest {
 
   /** Red when a predicate makes a retry wait until the circuit is half-open. */
   @Test
-  void letsNoRetryWaitForAnOpenCircuit() {
+  void retryDoesNotWaitForAnOpenCircuit() {
     List<Long> waits = new ArrayList<>();
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
     breaker.transitionTo(CircuitState.OPEN);

@@ -3,7 +3,7 @@ package io.ashlar.resilience;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Taking permits by hand, with a limit on the wait. */
+/** Taking permits manually, with a limit on the wait. */
 public final class Permits {
   private Permits() {}
 

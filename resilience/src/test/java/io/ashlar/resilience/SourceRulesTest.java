@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What the sources must not hold: {@code synchronized}, which pins the carrier of a virtual thread
- * before JDK 24, and the common pool, where one blocked task delays the whole JVM. Red when a
- * method of {@code Bulkhead} is made synchronized.
+ * before JDK 24, and the common pool, where one blocked task delays the whole JVM. This test fails
+ * if a method of {@code Bulkhead} is made synchronized.
  */
 class SourceRulesTest {
   private static final Pattern FORBIDDEN =
@@ -22,7 +22,7 @@ class SourceRulesTest {
   private static final Pattern COMMENT = Pattern.compile("^\\s*(\\*|/\\*|//).*");
 
   @Test
-  void pinNoCarrierAndUseNoCommonPool() throws IOException {
+  void sourcesUseNeitherSynchronizedNorTheCommonPool() throws IOException {
     List<String> found = new ArrayList<>();
     try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
       for (Path source : sources.filter(path -> path.toString().endsWith(".java")).toList()) {

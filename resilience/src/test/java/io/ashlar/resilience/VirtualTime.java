@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/** A clock that moves when a test says so, and by as much. */
+/** A clock that advances only when a test moves it. */
 public final class VirtualTime implements LongSupplier {
   private volatile long now;
   private volatile long reads;

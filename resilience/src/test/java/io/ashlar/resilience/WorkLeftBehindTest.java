@@ -34,10 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.MDC;
 
-/**
- * Work that goes on although its caller has left: which call holds its permits, and which call gets
- * its result.
- */
+/** Tests what happens to permits and results when work continues after its caller has given up. */
 @Tag("jdk")
 class WorkLeftBehindTest {
   private static final Duration SHORT = Duration.ofMillis(10);
@@ -137,7 +134,7 @@ class WorkLeftBehindTest {
 
   /** Red when one caller's time limit cancels the future that another one waits for. */
   @Test
-  void leavesASharedFutureToItsOtherCallers() {
+  void doesNotCancelASharedFuture() {
     CompletableFuture<String> page = new CompletableFuture<>();
     CompletableFuture<String> patient = TimeLimiter.of(Duration.ofMinutes(1)).callAsync(() -> page);
     CompletableFuture<String> hurried = TimeLimiter.of(SHORT).callAsync(() -> page);
@@ -150,7 +147,7 @@ class WorkLeftBehindTest {
 
   /** A further situation: the shared future is that of another guard. */
   @Test
-  void leavesTheFutureOfAnInnerGuardToItsOtherCallers() {
+  void doesNotCancelTheSharedFutureOfAnInnerGuard() {
     CompletableFuture<String> page = new CompletableFuture<>();
     CompletableFuture<String> shared =
         Bulkhead.builder(1).build().callAsync(Call.cancellable(() -> page));

@@ -23,31 +23,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bulkhead that finds out how many permits it should have.
+ * A bulkhead that adapts its concurrency limit to the observed latency.
  *
  * <pre>{@code
  * AdaptiveBulkhead bulkhead = AdaptiveBulkhead.ofDefaults("stock");
  * int left = bulkhead.call(() -> stock.query(item));
  * }</pre>
  *
- * <p>Each finished call is a sample: how long it took, and how many calls were running. The samples
- * of a window of time make one value from which a {@link ConcurrencyLimit} learns; the package
- * description explains why. A window lasts twice the shortest latency, within the {@linkplain
- * AdaptiveBulkheadBuilder#window configured bounds}, and is extended until it holds enough calls.
+ * <p>Each finished call is a sample: how long it took, and how many calls were running. The
+ * bulkhead aggregates the samples of each time window and passes the result to a {@link
+ * ConcurrencyLimit}; the package description explains why. A window lasts twice the shortest
+ * latency, within the {@linkplain AdaptiveBulkheadBuilder#window configured bounds}, and is
+ * extended until it holds enough calls.
  *
  * <p><b>Outcomes.</b> A {@link Outcome#SUCCESS} shows how long a call takes. A {@link
- * Outcome#TIMEOUT}, including that of a time limiter around this bulkhead, shows that the service
- * is overloaded, and lowers the limit. Other outcomes say nothing about the limit: an invalid
- * request fails quickly.
+ * Outcome#TIMEOUT}, including that of a time limiter around this bulkhead, is a sign of overload,
+ * and can lower the limit. Other outcomes say nothing about the limit, because an invalid request,
+ * for example, fails quickly regardless of the load.
  *
  * <p><b>How it works.</b> A permit is a long: the start of the call in nanoseconds modulo
  * 2<sup>48</sup>, and the number of running calls. Taking a permit is a compare-and-set and a read
- * of the clock; returning it is a decrement, a read of the clock and a note in a stripe of memory.
+ * of the clock; returning it is a decrement, a read of the clock and an update of striped counters.
  * In windows with ten thousand samples, only one call in eight is timed. Nothing is allocated. The
- * thread that finds a window at its end closes it; no thread waits.
+ * thread that finds that a window has ended closes it; no thread waits.
  *
- * <p>The permit returns before anything else happens, so an exception of the ticker, the algorithm
- * or a listener costs neither a permit nor the caller's result.
+ * <p>The permit is released first, so an exception from the ticker, the algorithm or a listener can
+ * neither leak a permit nor replace the caller's result.
  *
  * <p>Callers never wait. A {@code LoadShedder} has a queue, and {@link
  * AdaptiveBulkheadBuilder#onLimitChange} can pass the limit on to it. Thread-safe. Nested calls
@@ -63,7 +64,8 @@ public final class AdaptiveBulkhead implements Guard {
   private static final long IN_FLIGHT_MASK = LimitBounds.HIGHEST_LIMIT;
 
   /**
-   * The permit of a call that is not timed. A call that gets this number by chance is not either.
+   * The permit of a call that is not timed. If a regular permit happens to have this value, its
+   * call is not timed either.
    */
   private static final long UNTIMED = 1;
 
@@ -101,7 +103,10 @@ public final class AdaptiveBulkhead implements Guard {
   /** Running calls in the lower half; the number of all calls so far in the upper half. */
   private volatile long calls;
 
-  /** A power of two: one in so many calls is timed. Written by the thread that closes a window. */
+  /**
+   * One call in {@code timedEach} is timed. Always a power of two. Written by the thread that
+   * closes a window.
+   */
   private volatile int timedEach = 1;
 
   /** The end of the current window; written by the thread that closes the previous one. */
@@ -173,9 +178,9 @@ public final class AdaptiveBulkhead implements Guard {
   }
 
   /**
-   * Takes a permit if one is free.
+   * Acquires a permit if one is free.
    *
-   * @return a permit, to be returned once by {@link #release}; 0 if none is free
+   * @return a permit, which must be passed exactly once to {@link #release}; 0 if none is free
    */
   public long tryAcquire() {
     while (true) {
@@ -204,7 +209,7 @@ public final class AdaptiveBulkhead implements Guard {
   }
 
   /**
-   * Takes a permit or throws.
+   * Acquires a permit or throws.
    *
    * @return a permit, see {@link #tryAcquire}
    * @throws BulkheadFullException if none is free
@@ -218,7 +223,8 @@ public final class AdaptiveBulkhead implements Guard {
   }
 
   /**
-   * Returns the outcome of a call, judged by {@link Outcome#of} and the predicate of this bulkhead.
+   * Returns the outcome of a call, as classified by {@link Outcome#of} and the predicate of this
+   * bulkhead.
    *
    * @param failure the exception of the call, or null
    * @return the outcome for {@link #release}
@@ -234,18 +240,18 @@ public final class AdaptiveBulkhead implements Guard {
     try {
       return failureIf.test(failure) ? Outcome.TIMEOUT : outcome;
     } catch (Throwable broken) {
-      complain("the predicate of failures", broken);
+      logFailure("the predicate of failures", broken);
       return outcome;
     }
   }
 
   /**
-   * Returns a permit with the outcome of its call.
+   * Releases a permit and records the outcome of its call.
    *
    * @param permit a permit from {@link #tryAcquire}
    * @param outcome the outcome; the limit learns from {@link Outcome#SUCCESS} and {@link
    *     Outcome#TIMEOUT}
-   * @throws IllegalStateException if no call is running, because a permit was returned twice
+   * @throws IllegalStateException if no call is running, because a permit was released twice
    */
   public void release(long permit, Outcome outcome) {
     leave();
@@ -256,7 +262,7 @@ public final class AdaptiveBulkhead implements Guard {
     }
   }
 
-  /** An atomic addition never has to be repeated under contention, as a compare-and-set has. */
+  /** Uses an atomic addition, which, unlike a compare-and-set, needs no retry under contention. */
   private void leave() {
     if ((int) (long) CALLS.getAndAdd(this, -1L) == 0) {
       CALLS.getAndAdd(this, 1L);
@@ -279,7 +285,7 @@ public final class AdaptiveBulkhead implements Guard {
         closeWindow(now);
       }
     } catch (RuntimeException failure) {
-      complain("the clock", failure);
+      logFailure("the clock", failure);
     }
   }
 
@@ -300,7 +306,7 @@ public final class AdaptiveBulkhead implements Guard {
         after = learn(nowNanos);
       }
     } catch (Throwable failure) {
-      complain("the algorithm", failure);
+      logFailure("the algorithm", failure);
     } finally {
       closing = false;
     }
@@ -312,7 +318,7 @@ public final class AdaptiveBulkhead implements Guard {
   /**
    * Closes the window if it holds enough calls. Otherwise the window is extended, or, if it has
    * lasted long enough, ends with the call that fills it: responses often come in bursts, such as
-   * those after a time-out. One thread at a time.
+   * those after a timeout. One thread at a time.
    */
   private int learn(long nowNanos) {
     samples.collect();
@@ -346,12 +352,12 @@ public final class AdaptiveBulkhead implements Guard {
     try {
       listener.accept(after);
     } catch (Throwable failure) {
-      complain("the listener", failure);
+      logFailure("the listener", failure);
     }
   }
 
   /** Counts all failures and logs the 1st, 2nd, 4th, 8th..., so that they do not flood the log. */
-  private void complain(String what, Throwable failure) {
+  private void logFailure(String what, Throwable failure) {
     long count = failures.incrementAndGet();
     if ((count & (count - 1)) == 0) {
       LOG.atWarn()
@@ -378,7 +384,7 @@ public final class AdaptiveBulkhead implements Guard {
     return result;
   }
 
-  /** Returns the permit when the work has ended that the call has left behind, if any. */
+  /** Releases the permit once any work that the call has abandoned has finished. */
   private void releaseAfter(long mark, long permit, Outcome outcome) {
     if (AbandonedWork.isNone(mark)) {
       release(permit, outcome);

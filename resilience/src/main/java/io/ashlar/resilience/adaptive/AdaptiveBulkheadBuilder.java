@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The options of an {@link AdaptiveBulkhead}. Not thread-safe. */
+/** Builds an {@link AdaptiveBulkhead}. Not thread-safe. */
 public final class AdaptiveBulkheadBuilder {
   private static final Duration SHORTEST = Duration.ofMillis(1);
   private static final Duration LONGEST = Duration.ofDays(1);
@@ -29,7 +29,7 @@ public final class AdaptiveBulkheadBuilder {
   /**
    * Sets the name, for metrics and messages. Default: {@code "bulkhead"}.
    *
-   * @param name any text that is not blank
+   * @param name a non-blank string
    * @return this builder
    * @throws IllegalArgumentException if the name is blank
    */
@@ -43,7 +43,8 @@ public final class AdaptiveBulkheadBuilder {
   }
 
   /**
-   * Sets how long samples are collected. Default: from 100 milliseconds to 1 second.
+   * Sets the minimum and maximum duration of a sampling window. Default: from 100 milliseconds to 1
+   * second.
    *
    * @param shortest from 1 millisecond to the longest window
    * @param longest from the shortest window to one day
@@ -72,7 +73,8 @@ public final class AdaptiveBulkheadBuilder {
   }
 
   /**
-   * Sets how many calls a window must hold; it is extended until it does. Default: 10.
+   * Sets the minimum number of calls in a sampling window. A window is extended until it contains
+   * this many. Default: 10.
    *
    * @param calls at least 1
    * @return this builder
@@ -98,10 +100,10 @@ public final class AdaptiveBulkheadBuilder {
   }
 
   /**
-   * Sets which exceptions are signs of overload, like time-outs, for example a "too many requests"
-   * of the service. Default: none.
+   * Sets which exceptions, in addition to timeouts, are signs of overload, for example a "too many
+   * requests" response. Default: none.
    *
-   * <p>Time-outs always lower the limit, and rejected or interrupted calls never do, whatever the
+   * <p>Timeouts always count as overload, and rejected or interrupted calls never do, whatever the
    * predicate returns.
    *
    * @param predicate returns true for signs of overload; its exceptions are logged and count as
@@ -114,7 +116,7 @@ public final class AdaptiveBulkheadBuilder {
   }
 
   /**
-   * Sets a listener of new limits. Default: none.
+   * Sets a listener that receives the new limit whenever it changes. Default: none.
    *
    * @param listener called by the thread whose call ended the window, perhaps by two threads
    *     concurrently; its exceptions are logged
@@ -128,7 +130,7 @@ public final class AdaptiveBulkheadBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker a monotonic time source, in nanoseconds from any origin
    * @return this builder
    */
   public AdaptiveBulkheadBuilder ticker(LongSupplier ticker) {
@@ -139,7 +141,7 @@ public final class AdaptiveBulkheadBuilder {
   /**
    * Builds a bulkhead.
    *
-   * @return a new bulkhead without calls
+   * @return a new bulkhead
    */
   public AdaptiveBulkhead build() {
     return new AdaptiveBulkhead(this);

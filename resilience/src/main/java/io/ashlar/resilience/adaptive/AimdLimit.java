@@ -3,10 +3,10 @@ package io.ashlar.resilience.adaptive;
 /**
  * Additive increase, multiplicative decrease, see {@link ConcurrencyLimit#aimd}.
  *
- * <p>The defaults are those of Netflix's concurrency-limits 0.5.4: from 20 to 200, a tenth less, 5
- * seconds. But for a service whose fastest call takes longer than half of that, 5 seconds are no
- * sign of overload, and the limit would fall to the minimum. Its calls may take twice as long as
- * the fastest one.
+ * <p>The defaults follow Netflix's concurrency-limits 0.5.4: an initial limit of 20, a maximum of
+ * 200, a decrease of 10 %, and a latency threshold of 5 seconds. A fixed threshold would drive the
+ * limit of a slow but healthy service to the minimum, so the default threshold is raised to twice
+ * the lowest observed latency if that is more.
  */
 final class AimdLimit implements ConcurrencyLimit {
   private static final long DEFAULT_TIMEOUT_NANOS = 5_000_000_000L;
@@ -15,7 +15,7 @@ final class AimdLimit implements ConcurrencyLimit {
   private final int maxLimit;
   private final double backoff;
 
-  /** The latency that counts as a time-out; 0 if it follows the fastest call. */
+  /** The latency that counts as a timeout; 0 if it follows the fastest call. */
   private final long timeoutNanos;
 
   private long fastestNanos = Long.MAX_VALUE;

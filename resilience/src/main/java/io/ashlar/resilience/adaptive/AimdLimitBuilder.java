@@ -3,7 +3,7 @@ package io.ashlar.resilience.adaptive;
 import java.time.Duration;
 import java.util.Objects;
 
-/** The options of {@link ConcurrencyLimit#aimd}. Not thread-safe. */
+/** Configures {@link ConcurrencyLimit#aimd}. Not thread-safe. */
 public final class AimdLimitBuilder {
   private static final Duration LONGEST = Duration.ofDays(1);
 
@@ -28,7 +28,7 @@ public final class AimdLimitBuilder {
   }
 
   /**
-   * Sets the first limit. Default: 20.
+   * Sets the initial limit. Default: 20.
    *
    * @param limit from 1 to 65,535
    * @return this builder
@@ -52,7 +52,7 @@ public final class AimdLimitBuilder {
   }
 
   /**
-   * Sets the share of the limit that is left after a time-out. Default: 0.9.
+   * Sets the factor by which the limit is multiplied after a timeout. Default: 0.9.
    *
    * @param share from 0.5 to below 1
    * @return this builder
@@ -67,12 +67,12 @@ public final class AimdLimitBuilder {
   }
 
   /**
-   * Sets the mean latency that counts as a time-out. Default: 5 seconds, or twice as long as the
+   * Sets the mean latency that counts as a timeout. Default: 5 seconds, or twice as long as the
    * fastest call if that is more.
    *
    * @param latency from 1 nanosecond to one day
    * @return this builder
-   * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public AimdLimitBuilder maxLatency(Duration latency) {
     Objects.requireNonNull(latency, "latency");
@@ -88,8 +88,7 @@ public final class AimdLimitBuilder {
    * Builds the algorithm.
    *
    * @return a new algorithm for one bulkhead
-   * @throws IllegalArgumentException unless the lowest, the first and the highest limit are in this
-   *     order
+   * @throws IllegalArgumentException unless {@code minLimit <= initialLimit <= maxLimit}
    */
   public ConcurrencyLimit build() {
     LimitBounds.ordered(minLimit, initialLimit, maxLimit);

@@ -11,7 +11,7 @@ public interface ConcurrencyLimit {
   int limit();
 
   /**
-   * Learns from a window of calls.
+   * Updates the limit with the measurements of one sampling window.
    *
    * @param sample what was measured
    * @return the new limit, at least 1
@@ -19,13 +19,13 @@ public interface ConcurrencyLimit {
   int update(WindowSample sample);
 
   /**
-   * Returns a builder of an algorithm with additive increase and multiplicative decrease: the limit
-   * rises by one after a window without time-outs in which at least half of it was used, and falls
-   * by a share after a window with time-outs.
+   * Returns a builder for additive increase, multiplicative decrease (AIMD). The limit grows by one
+   * after a window without timeouts in which at least half of the permits were in use. After a
+   * window with timeouts, it is multiplied by the backoff factor.
    *
    * <p>TCP has shared networks in this way since 1988 (Jacobson, Congestion Avoidance and Control;
    * Chiu and Jain, 1989, explain why it is fair). It suits services that reject calls when they are
-   * full. The queue of others grows until calls time out.
+   * full. With a service that queues calls instead, the queue grows until calls time out.
    *
    * @return a builder with the defaults of Netflix's concurrency-limits
    */

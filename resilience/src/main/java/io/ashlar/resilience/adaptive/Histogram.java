@@ -3,8 +3,8 @@ package io.ashlar.resilience.adaptive;
 import java.util.Arrays;
 
 /**
- * Latencies counted in buckets of which sixteen make a doubling: where a value lies is known within
- * 3 % either way, from 16 nanoseconds to years, in 3.8 KB. Not thread-safe.
+ * A latency histogram with sixteen buckets per power of two. It covers 16 nanoseconds to years with
+ * an error of at most 3 %, and takes 3.8 KB. Not thread-safe.
  */
 final class Histogram {
   private static final int SUB_BITS = 4;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * The calls of the current window, recorded by many threads and read by one.
  *
  * <p>There are several stripes, each with a lock. No thread waits for a lock: if a stripe is busy,
- * the thread tries the next one, and if all are busy, its call is not recorded. Time-outs are
- * always recorded. The reader skips busy stripes; their calls belong to the next window.
+ * the thread tries the next one, and if all are busy, its call is not recorded. Timeouts are always
+ * recorded. The reader skips busy stripes; their calls belong to the next window.
  *
  * <p>The stripes are 128 bytes apart in one array, so that threads do not share cache lines.
  * Nothing is allocated after construction.
@@ -77,7 +77,7 @@ final class SampleStripes {
     CELLS.setRelease(cells, at(stripe) + LOCK, 0L);
   }
 
-  /** Notes that a call was dropped of which nothing else is known. */
+  /** Records a dropped call that has no latency sample. */
   void addDrop() {
     newDrops.incrementAndGet();
   }

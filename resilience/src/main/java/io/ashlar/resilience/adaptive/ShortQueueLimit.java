@@ -6,26 +6,26 @@ package io.ashlar.resilience.adaptive;
  * <h2>The algorithm</h2>
  *
  * A busy service with c workers processes x = c / s calls a second if one call takes s. So it has c
- * = x * s workers, whatever waits in front of them. If a call takes rtt in all, x * (rtt - s) of
- * the running calls are waiting (Little's law, twice). With both values known,
+ * = x * s workers, regardless of its queue length. If a call takes rtt in all, x * (rtt - s) of the
+ * running calls are waiting (Little's law, twice). With both values known,
  *
  * <ul>
  *   <li>the limit follows the queue: up while fewer than five calls wait on average, down while
  *       more do;
- *   <li>it stays between one more than the number of workers, because a worker that waits for a
- *       call is lost, and three times that number.
+ *   <li>it stays between one more than the number of workers, because an idle worker wastes
+ *       capacity, and three times that number.
  * </ul>
  *
  * <p>The throughput is visible whenever the limit is reached. The latency without a queue is not:
- * the shortest latency is that of a lucky call, and the mean includes the queue. So the queue is
- * drained every 30 seconds. For two windows, the limit is nine tenths of the workers; the first
- * window empties the queue, and the mean of the second is s. That costs one call in a thousand. If
- * x changes by half, the service has changed, and the queue is drained immediately.
+ * the shortest latency belongs to an unusually fast call, and the mean includes the queue. So the
+ * queue is drained every 30 seconds. For two windows, the limit is nine tenths of the workers; the
+ * first window empties the queue, and the mean of the second is s. That costs one call in a
+ * thousand. If x changes by half, the service has changed, and the queue is drained immediately.
  *
- * <p>Without draining, a limit that is too high raises s, which raises c, which raises the limit:
- * the drift of all algorithms that take the present for normal. With it, a c that is too large
- * shrinks by a tenth each time, and the next drain follows soon. BBR (Cardwell et al., ACM Queue
- * 2016) probes the path of a network for the same reason.
+ * <p>Without draining, a limit that is too high raises s, which raises c, which raises the limit.
+ * This drift affects every algorithm that uses the current latency as its baseline. With draining,
+ * a c that is too large shrinks by a tenth each time, and the next drain follows soon. BBR
+ * (Cardwell et al., ACM Queue 2016) probes the path of a network for the same reason.
  *
  * <p>If the demand is slightly above the capacity, a higher limit serves one or two calls in a
  * hundred more.
@@ -42,12 +42,18 @@ final class ShortQueueLimit implements ConcurrencyLimit {
   private static final long BETWEEN_DRAINS_NANOS = 30_000_000_000L;
   private static final long BETWEEN_CHANGES_NANOS = 1_000_000_000L;
 
-  /** From this factor on a value has changed; below, it scatters and is smoothed. */
+  /**
+   * An estimate that moves by more than this factor is replaced. Smaller moves count as noise and
+   * are smoothed.
+   */
   private static final double CHANGED = 1.5;
 
   private static final double SMOOTHING = 0.3;
 
-  /** A drain that finds calls to take less than this share of what was known is soon repeated. */
+  /**
+   * If a drain measures a service time below this fraction of the previous estimate, the next drain
+   * follows soon.
+   */
   private static final double SHORTER = 0.95;
 
   /** What is left of the limit after a window with too many drops. */
@@ -110,27 +116,27 @@ final class ShortQueueLimit implements ConcurrencyLimit {
     return limit();
   }
 
-  /** Calls a nanosecond. */
+  /** Returns the throughput in calls per nanosecond. */
   private static double throughput(WindowSample sample) {
     return (double) sample.count() / sample.durationNanos();
   }
 
   /**
-   * On average, by Little's law. Little if the limit was reached for a moment only: after a silence
-   * that lasted for most of the window, its throughput is not what the service can do.
+   * Returns the mean number of calls in flight, by Little's law. A low value means that the limit
+   * was reached only briefly, so the window's throughput underestimates the service's capacity.
    */
   private static double callsUnderWay(WindowSample sample) {
     return throughput(sample) * sample.rttNanos();
   }
 
-  /** Of a window in which nothing waited. */
+  /** Updates the service time from a window in which no calls were queued. */
   private void learnService(WindowSample sample) {
     double seen = sample.rttNanos();
     serviceNanos = hasChanged(serviceNanos, seen) ? seen : smoothed(serviceNanos, seen);
     sinceDrainNanos = 0;
   }
 
-  /** Of a window in which the limit was reached. */
+  /** Adjusts the limit after a window in which it was reached. */
   private void follow(WindowSample sample) {
     double throughput = throughput(sample);
     double seen = Math.max(throughput * serviceNanos, 1);

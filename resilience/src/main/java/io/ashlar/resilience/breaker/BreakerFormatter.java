@@ -3,7 +3,7 @@ package io.ashlar.resilience.breaker;
 import java.time.Duration;
 import java.util.Locale;
 
-/** A breaker's options and counts in words. */
+/** Formats a breaker's configuration and statistics as human-readable text. */
 final class BreakerFormatter {
   private static final double MILLIONTHS_IN_A_PERCENT = 10_000;
 

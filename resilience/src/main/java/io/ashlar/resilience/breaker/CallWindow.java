@@ -8,7 +8,7 @@ abstract sealed class CallWindow permits CountWindow, TimeWindow {
   static final int FAILED = 1;
   static final int SLOW = 2;
 
-  /** How many calls there were, and how many of them were bad in either way. */
+  /** The total number of calls, and how many of them failed or were slow. */
   record Counts(long total, long failed, long slow) {
     @Override
     public String toString() {
@@ -19,8 +19,8 @@ abstract sealed class CallWindow permits CountWindow, TimeWindow {
   /**
    * Adds the outcome of a call.
    *
-   * @param nowNanos the time; not looked at by a window by number
-   * @return whether the counts are worth judging: whether they can have got worse
+   * @param nowNanos the time; ignored by a count-based window
+   * @return whether the caller should check the thresholds, because the counts may now reach them
    */
   abstract boolean add(int outcome, long nowNanos);
 

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A switch in front of a service that may fail. While too many calls fail, it rejects further ones
- * immediately: callers do not wait in vain, and the service can recover.
+ * Stops calls to a failing service. While too many calls fail, the breaker rejects new ones
+ * immediately, so that callers fail fast and the service can recover.
  *
  * <pre>{@code
  * CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
@@ -33,26 +33,26 @@ import org.slf4j.LoggerFactory;
  *
  * <h2>States</h2>
  *
- * {@link CircuitState#CLOSED}: calls pass, and their outcomes are kept in a window, of the last
- * calls or of the last seconds. The circuit opens when the share of failed or of slow calls reaches
+ * {@link CircuitState#CLOSED}: calls pass, and their outcomes are kept in a count-based or
+ * time-based sliding window. The circuit opens when the fraction of failed or of slow calls reaches
  * its threshold, if the window holds enough calls.
  *
  * <p>{@link CircuitState#OPEN}: calls are rejected for a while. Each time the circuit opens again
  * before it has been closed for long enough, it stays open longer. The wait is shortened at random,
  * so that many clients do not return at the same moment.
  *
- * <p>{@link CircuitState#HALF_OPEN}: a fixed number of calls pass as probes. As soon as their
- * outcomes suffice, the circuit closes or opens again by the same thresholds. After closing it may
- * admit calls gradually, because a recovered service may not withstand all of them at the same
+ * <p>{@link CircuitState#HALF_OPEN}: a fixed number of calls pass as probes. As soon as enough
+ * probes have finished, the circuit closes or opens again by the same thresholds. After closing it
+ * may admit calls gradually, because a recovered service may not withstand all of them at the same
  * time.
  *
- * <p>{@link #transitionTo} sets the state by hand. The pattern is Nygard's (Release It!, 2007,
- * chapter 5). A circuit that opens logs a warning, one that closes an information.
+ * <p>{@link #transitionTo} sets the state manually. The pattern is Nygard's (Release It!, 2007,
+ * chapter 5). The breaker logs at WARN level when it opens, and at INFO level when it closes.
  *
  * <h2>Permits</h2>
  *
- * {@link #call} and {@link #callAsync} do everything. Code that cannot use them takes a permit and
- * returns it with the outcome:
+ * {@link #call} and {@link #callAsync} manage permits for you. Code that cannot use them acquires a
+ * permit and releases it with the outcome:
  *
  * <pre>{@code
  * long permit = breaker.tryAcquire(); // 0: do not call
@@ -62,20 +62,21 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>A permit is a number that identifies the phase of the breaker in which it was given. An
+ * <p>A permit is a number that identifies the phase of the breaker in which it was issued. An
  * outcome counts only in that phase: if the circuit has opened and is being probed, outcomes of
  * older calls are {@linkplain CircuitStats#stale stale} and change nothing.
  *
- * <p>The permit of a probe is a lease. If a caller never returns it, because its thread died or the
- * service hangs, the lease ends and the probe has failed. So the half-open state cannot last
- * indefinitely. The length of a lease follows the observed latency of the service.
+ * <p>The permit of a probe is a lease. If a caller never releases it, because its thread died or
+ * the service hangs, the lease expires and the probe counts as failed. So the half-open state
+ * cannot last indefinitely. The length of a lease follows the observed latency of the service.
  *
  * <h2>Cost</h2>
  *
- * A closed breaker with a window of calls reads its state, counts one call, and reads no clock. A
- * window of seconds reads the clock once, a rule for slow calls twice. Nothing is allocated. The
- * state is one reference to an immutable phase: a state, its deadline, its window and its probes
- * change together, and of two threads that would open the circuit only one does.
+ * A closed breaker with a count-based window reads its state, counts one call, and reads no clock.
+ * A time-based window reads the clock once per call, and slow-call detection reads it twice.
+ * Nothing is allocated. The state is one reference to an immutable phase: a state, its deadline,
+ * its window and its probes change together, and if two threads try to open the circuit, only one
+ * succeeds.
  *
  * <p>Thread-safe. Nothing blocks.
  */
@@ -198,8 +199,8 @@ public final class CircuitBreaker implements Guard {
   }
 
   /**
-   * Returns this breaker around another guard. The time that a call waits in that guard does not
-   * make it a slow call.
+   * Returns a guard that applies this breaker first and then the inner guard. The time that a call
+   * waits in that guard does not make it a slow call.
    */
   @Override
   public Guard around(Guard inner) {
@@ -247,9 +248,10 @@ public final class CircuitBreaker implements Guard {
   }
 
   /**
-   * Takes a permit for a call.
+   * Acquires a permit for a call.
    *
-   * @return a permit, to be returned once by {@link #release}; 0 if the call is rejected
+   * @return a permit, which must be passed exactly once to {@link #release}; 0 if the call is
+   *     rejected
    */
   public long tryAcquire() {
     Phase present = phase;
@@ -299,7 +301,7 @@ public final class CircuitBreaker implements Guard {
   }
 
   /**
-   * Takes a permit or throws.
+   * Acquires a permit or throws.
    *
    * @return a permit, see {@link #tryAcquire()}
    * @throws CircuitOpenException if the call is rejected
@@ -313,7 +315,8 @@ public final class CircuitBreaker implements Guard {
   }
 
   /**
-   * Returns the start of a call, for {@link #release}.
+   * Returns the start time to pass to {@link #release}. Call this method just before making the
+   * call.
    *
    * @return the time, or a number that stands for "not timed" if the breaker does not need it
    */
@@ -325,13 +328,14 @@ public final class CircuitBreaker implements Guard {
     try {
       return ticker.getAsLong();
     } catch (RuntimeException failure) {
-      complain("the ticker failed", failure);
+      logFailure("the ticker failed", failure);
       return UNTIMED;
     }
   }
 
   /**
-   * Returns the outcome of a call, judged by {@link Outcome#of} and the predicates of this breaker.
+   * Returns the outcome of a call, as classified by {@link Outcome#of} and the predicates of this
+   * breaker.
    *
    * @param result the result; ignored if the call threw an exception
    * @param failure the exception, or null
@@ -370,14 +374,14 @@ public final class CircuitBreaker implements Guard {
       return predicate.test(subject);
     } catch (Throwable failure) {
       // Any exception: the call has ended, and its own outcome must reach the caller.
-      complain("a predicate failed", failure);
+      logFailure("a predicate failed", failure);
       return otherwise;
     }
   }
 
   /**
-   * Returns a permit with the outcome of its call. Throws nothing, so that the caller can pass on
-   * its own result or exception.
+   * Releases a permit and records the outcome of its call. This method never throws, so that the
+   * caller can pass on its own result or exception.
    *
    * @param permit the permit
    * @param startNanos the start of the call, from {@link #startNanos}
@@ -403,7 +407,7 @@ public final class CircuitBreaker implements Guard {
           present.timesCalls && began != UNTIMED && now - began >= present.options.slowNanos();
       report(present, permit, slow ? failed | CallWindow.SLOW : failed, startNanos, now);
     } catch (RuntimeException | Error broken) { // the ticker or the random generator
-      complain("a call could not be reported", broken);
+      logFailure("a call could not be reported", broken);
       giveBack(permit);
     }
   }
@@ -486,16 +490,16 @@ public final class CircuitBreaker implements Guard {
 
   private Phase.Waiting waiting(CircuitState state, Phase before, int openings, long nowNanos) {
     CircuitBreakerBuilder.Options options = before.options;
-    long wait = options.waits().nanos(openings, luck(options));
+    long wait = options.waits().nanos(openings, randomFraction(options));
     return new Phase.Waiting(options, state, after(before), openings, nowNanos, nowNanos + wait);
   }
 
   /** Returns a number from 0 to 1. If the generator fails, the wait is not shortened. */
-  private double luck(CircuitBreakerBuilder.Options options) {
+  private double randomFraction(CircuitBreakerBuilder.Options options) {
     try {
       return options.random().nextDouble();
     } catch (RuntimeException failure) {
-      complain("the random generator failed", failure);
+      logFailure("the random generator failed", failure);
       return 0;
     }
   }
@@ -548,15 +552,16 @@ public final class CircuitBreaker implements Guard {
   }
 
   /**
-   * Changes options while calls go on. The state stays, with its permits, its wait and its probes,
-   * and so does the window if its kind and size stay. A window of calls that gets another size
-   * keeps its latest outcomes; another kind of window begins empty. Options of a state, such as the
+   * Changes the options at run time. The breaker keeps its state, including outstanding permits,
+   * the remaining wait and running probes. It also keeps its window if the window's type, size and
+   * minimum number of calls are unchanged. A count-based window that replaces another one keeps its
+   * most recent outcomes, and any other new window starts empty. Options of a state, such as the
    * wait or the number of probes, take effect when the state is next entered.
    *
    * @param change receives a builder with the current options and returns it; may be called several
-   *     times. The name and the ticker stay
-   * @throws IllegalArgumentException if an option is out of range; nothing is changed then
-   * @throws IllegalStateException if options contradict each other; nothing is changed then
+   *     times. Changes to the name and the ticker are ignored
+   * @throws IllegalArgumentException if an option is out of range; in that case, nothing changes
+   * @throws IllegalStateException if options contradict each other; in that case, nothing changes
    */
   public void reconfigure(UnaryOperator<CircuitBreakerBuilder> change) {
     Objects.requireNonNull(change, "change");
@@ -615,7 +620,7 @@ public final class CircuitBreaker implements Guard {
         listener.accept(transition);
       } catch (Throwable failure) {
         // Any exception: the transition is made, and the caller's call is not affected.
-        complain("a listener failed", failure);
+        logFailure("a listener failed", failure);
       }
     }
   }
@@ -624,7 +629,7 @@ public final class CircuitBreaker implements Guard {
    * Returns the time until a call may be admitted.
    *
    * @return nanoseconds; 0 if a call would be admitted now, {@link Long#MAX_VALUE} if none will be
-   *     until the state is set by hand
+   *     until the state is set manually
    */
   public long retryAfterNanos() {
     Phase present = phase;
@@ -638,7 +643,7 @@ public final class CircuitBreaker implements Guard {
   }
 
   /** Counts all failures and logs the 1st, 2nd, 4th, 8th..., so that they do not flood the log. */
-  private void complain(String what, Throwable failure) {
+  private void logFailure(String what, Throwable failure) {
     long count = failedCallbacks.incrementAndGet();
     if ((count & (count - 1)) == 0) {
       LOG.atWarn()
@@ -649,7 +654,7 @@ public final class CircuitBreaker implements Guard {
     }
   }
 
-  /** {@return the counts} */
+  /** {@return a snapshot of the statistics} */
   public CircuitStats stats() {
     Phase present = phase;
     CallWindow window = present.window();
@@ -671,7 +676,10 @@ public final class CircuitBreaker implements Guard {
         opened.sum());
   }
 
-  /** {@return the options and the counts, one per line} For people; the wording may change. */
+  /**
+   * {@return the options and the counts, one per line} The text is meant for humans, and its format
+   * may change.
+   */
   public String describe() {
     CircuitBreakerBuilder.Options options = phase.options;
     return BreakerFormatter.of(

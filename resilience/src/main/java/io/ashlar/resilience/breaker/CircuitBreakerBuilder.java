@@ -13,8 +13,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a {@link CircuitBreaker}. All have defaults. Invalid values are rejected
- * immediately, contradictions between options by {@link #build}. All rates and shares are numbers
+ * Builds a {@link CircuitBreaker}. Every option has a default. Invalid values are rejected
+ * immediately. Conflicting options are rejected by {@link #build}. All rates and shares are numbers
  * from 0 to 1.
  *
  * <p>Not thread-safe. A builder may build several breakers.
@@ -151,7 +151,7 @@ public final class CircuitBreakerBuilder {
   /**
    * Sets the name, for metrics and messages. Default: {@code "circuit"}.
    *
-   * @param name any text that is not blank
+   * @param name a non-blank string
    * @return this builder
    * @throws IllegalArgumentException if the name is blank
    */
@@ -165,9 +165,10 @@ public final class CircuitBreakerBuilder {
   }
 
   /**
-   * Judges the last calls. Default: the last 100. Replaces {@link #timeWindow}.
+   * Computes the failure and slow-call rates over a fixed number of recent calls. Default: 100
+   * calls. Replaces {@link #timeWindow}.
    *
-   * @param calls the number of calls, from 1 to 1,000,000; one byte each
+   * @param calls the number of calls, from 1 to 1,000,000; each takes one byte of memory
    * @return this builder
    * @throws IllegalArgumentException if the number is out of range
    */
@@ -178,11 +179,12 @@ public final class CircuitBreakerBuilder {
   }
 
   /**
-   * Judges the calls of the last seconds. Replaces {@link #countWindow}.
+   * Computes the failure and slow-call rates over a sliding time window. Replaces {@link
+   * #countWindow}.
    *
    * @param window the length of the window, from 1 millisecond to 366 days
-   * @param slices the number of slices, from 1 to 1,000, by which the window moves; about 100 bytes
-   *     each
+   * @param slices the number of slices, from 1 to 1,000, into which the window is divided. The
+   *     window advances one slice at a time, and each slice takes about 100 bytes
    * @return this builder
    * @throws IllegalArgumentException if an argument is out of range
    */
@@ -210,7 +212,7 @@ public final class CircuitBreakerBuilder {
   }
 
   /**
-   * Sets the share of failed calls that opens the circuit. Default: 0.5, half of them.
+   * Sets the fraction of failed calls that opens the circuit. Default: 0.5, half of them.
    *
    * @param share above 0, at most 1
    * @return this builder
@@ -223,10 +225,10 @@ public final class CircuitBreakerBuilder {
   }
 
   /**
-   * Opens the circuit also if calls are slow, whether they fail or not. Default: off, and calls are
-   * not timed.
+   * Also opens the circuit if too many calls are slow, whether they fail or not. Default: off, and
+   * calls are not timed.
    *
-   * @param share the share of slow calls that opens the circuit, above 0, at most 1
+   * @param share the fraction of slow calls that opens the circuit, above 0, at most 1
    * @param atLeast the duration from which a call is slow, from 1 nanosecond to 366 days
    * @return this builder
    * @throws IllegalArgumentException if an argument is out of range
@@ -252,12 +254,12 @@ public final class CircuitBreakerBuilder {
 
   /**
    * Sets how long a probe may take. A probe that takes longer counts as a failure as soon as
-   * another caller needs its place. Default: twice as long as the service needs, judged by earlier
-   * probes and by {@link #slowCallRate}, but at least 10 seconds.
+   * another caller needs its slot. Default: twice the latency of earlier probes or twice the {@link
+   * #slowCallRate} threshold, whichever is longer, but at least 10 seconds.
    *
    * @param lease from 1 nanosecond to 366 days
    * @return this builder
-   * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public CircuitBreakerBuilder probeLease(Duration lease) {
     leaseNanos = positive("probeLease", lease);
@@ -290,8 +292,8 @@ public final class CircuitBreakerBuilder {
   }
 
   /**
-   * Sets the random share of a wait. Default: 0.2, so a wait takes between 80 and 100 % of its
-   * time.
+   * Sets the maximum fraction by which the open-state wait is randomly shortened. Default: 0.2, so
+   * a wait takes between 80 and 100 % of its nominal duration.
    *
    * @param share from 0 to 1
    * @return this builder
@@ -306,12 +308,12 @@ public final class CircuitBreakerBuilder {
   }
 
   /**
-   * Sets how long a circuit must have been closed until its next wait is the first one again.
-   * Default: 5 minutes.
+   * Sets how long a circuit must stay closed before its open-state wait is reset to the initial
+   * value. Default: 5 minutes.
    *
    * @param closed from 1 nanosecond to 366 days
    * @return this builder
-   * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public CircuitBreakerBuilder stableAfter(Duration closed) {
     stableNanos = positive("stableAfter", closed);
@@ -319,8 +321,8 @@ public final class CircuitBreakerBuilder {
   }
 
   /**
-   * Admits calls gradually after the circuit has closed: first a share of them, then more and more.
-   * Default: all calls immediately.
+   * Admits calls gradually after the circuit has closed, starting with a fraction of them. By
+   * default, all calls are admitted immediately.
    *
    * @param firstShare the share at the beginning, above 0, at most 1
    * @param duration the time until all calls pass, from 1 nanosecond to 366 days
@@ -337,8 +339,8 @@ public final class CircuitBreakerBuilder {
   /**
    * Sets which exceptions are failures of the service; others count as successes. Default: all.
    *
-   * <p>The predicate is asked only about exceptions with the outcome {@link Outcome#FAILURE}.
-   * Time-outs are always failures, and rejected or interrupted calls are never counted.
+   * <p>The predicate is called only for exceptions with the outcome {@link Outcome#FAILURE}.
+   * Timeouts are always failures, and rejected or interrupted calls are never counted.
    *
    * @param predicate returns true for failures; if it throws, the exception counts as a failure
    * @return this builder
@@ -361,7 +363,7 @@ public final class CircuitBreakerBuilder {
   }
 
   /**
-   * Adds a listener of state transitions. Default: none.
+   * Adds a listener for state transitions. Default: none.
    *
    * @param listener called by the thread that made the transition; its exceptions are logged
    * @return this builder
@@ -374,7 +376,7 @@ public final class CircuitBreakerBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker a monotonic time source, in nanoseconds from any origin
    * @return this builder
    */
   public CircuitBreakerBuilder ticker(LongSupplier ticker) {
@@ -383,9 +385,9 @@ public final class CircuitBreakerBuilder {
   }
 
   /**
-   * Sets the source of randomness for the waits. Default: the generator of the thread.
+   * Sets the source of randomness for the waits. Default: {@code ThreadLocalRandom}.
    *
-   * @param random a generator that several threads may use
+   * @param random a thread-safe generator
    * @return this builder
    */
   public CircuitBreakerBuilder random(RandomGenerator random) {

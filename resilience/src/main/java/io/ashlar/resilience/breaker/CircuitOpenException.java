@@ -3,7 +3,7 @@ package io.ashlar.resilience.breaker;
 import io.ashlar.resilience.CallRejectedException;
 import java.util.Objects;
 
-/** The rejection of a circuit breaker. */
+/** Thrown when a circuit breaker rejects a call. */
 public final class CircuitOpenException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
@@ -16,7 +16,7 @@ public final class CircuitOpenException extends CallRejectedException {
    * @param name the breaker
    * @param state its state
    * @param retryAfterNanos nanoseconds until it may admit calls; {@link Long#MAX_VALUE} if its
-   *     state must be set by hand
+   *     state must be set manually
    */
   public CircuitOpenException(String name, CircuitState state, long retryAfterNanos) {
     super(name, retryAfterNanos);
@@ -25,7 +25,7 @@ public final class CircuitOpenException extends CallRejectedException {
 
   /**
    * {@return the state that rejected the call} It is {@link CircuitState#CLOSED} while a circuit
-   * that has just recovered admits only a share of the calls.
+   * that has just recovered admits only a fraction of the calls.
    */
   public CircuitState state() {
     return state;

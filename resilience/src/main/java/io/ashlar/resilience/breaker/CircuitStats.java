@@ -1,8 +1,8 @@
 package io.ashlar.resilience.breaker;
 
 /**
- * The counts of a circuit breaker. Each is exact; while calls are running, they may belong to
- * different moments.
+ * A snapshot of a circuit breaker's statistics. Each count is exact; while calls are running, they
+ * may belong to different moments.
  *
  * @param state the state
  * @param calls the calls in the current window; 0 in a state without a window
@@ -31,12 +31,12 @@ public record CircuitStats(
     long failedCallbacks,
     long opened) {
 
-  /** {@return the share of failed calls in the window, from 0 to 1; 0 without calls} */
+  /** {@return the fraction of failed calls in the window, from 0 to 1; 0 without calls} */
   public double failureRate() {
     return calls == 0 ? 0 : (double) failed / calls;
   }
 
-  /** {@return the share of slow calls in the window, from 0 to 1; 0 without calls} */
+  /** {@return the fraction of slow calls in the window, from 0 to 1; 0 without calls} */
   public double slowRate() {
     return calls == 0 ? 0 : (double) slow / calls;
   }

@@ -6,14 +6,13 @@ import java.lang.invoke.VarHandle;
 /**
  * The outcomes of exactly the last n calls.
  *
- * <p>A ring of bytes and a cursor. A call takes a number from the cursor, which names its slot,
- * exchanges the slot's outcome for its own, and moves the two totals by the difference. So the
- * totals are always the sum of what the exchanges have found and left, in whatever order threads
- * come. A good outcome that takes the place of a good one, the normal case, writes nothing but the
- * cursor.
+ * <p>The window is a ring of bytes with a cursor. A call increments the cursor to claim a slot,
+ * atomically swaps its outcome into that slot, and adjusts the failed and slow totals by the
+ * difference. The totals therefore match the slots however threads interleave. In the common case,
+ * a success replaces a success and only the cursor is written.
  *
- * <p>A thread that is overtaken by n others between number and slot puts an outcome of the past
- * into a slot of the present, where it stays for one round.
+ * <p>If n other calls overtake a thread between the increment and the swap, its old outcome
+ * overwrites a newer one and stays for one cycle of the ring.
  */
 final class CountWindow extends CallWindow {
   private static final VarHandle OUTCOMES = MethodHandles.arrayElementVarHandle(byte[].class);

@@ -143,7 +143,10 @@ final class HalfOpenPhase extends Phase {
     return leased;
   }
 
-  /** Judges as soon as the slots that are still undecided cannot change the verdict. */
+  /**
+   * Returns the result of probing, which is decided as soon as the outstanding probes cannot change
+   * it.
+   */
   ProbeResult verdict(Thresholds thresholds) {
     int all = slots.length();
     int undecided = 0;

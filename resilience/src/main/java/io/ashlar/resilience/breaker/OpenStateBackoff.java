@@ -1,23 +1,23 @@
 package io.ashlar.resilience.breaker;
 
 /**
- * How long an open circuit waits: longer each time, up to a limit, and shortened by luck.
+ * Computes how long a circuit stays open, using exponential backoff with jitter.
  *
  * @param firstNanos the first wait
- * @param factor by which each further one is longer, at least 1
+ * @param factor the ratio between consecutive waits, at least 1
  * @param longestNanos the limit
- * @param jitter the share of a wait that luck may take away, from 0 to 1
+ * @param jitter the maximum fraction by which a wait is shortened, from 0 to 1
  */
 record OpenStateBackoff(long firstNanos, double factor, long longestNanos, double jitter) {
   /**
-   * The wait of an opening.
+   * Returns the wait in nanoseconds.
    *
-   * @param openings which one it is in a row, from 1
-   * @param luck from 0 to 1
+   * @param openings the number of consecutive openings, from 1
+   * @param randomFraction from 0 to 1
    */
-  long nanos(int openings, double luck) {
+  long nanos(int openings, double randomFraction) {
     double grown = firstNanos * Math.pow(factor, Math.max(openings, 1) - 1.0);
     long wait = grown < longestNanos ? (long) grown : longestNanos;
-    return wait - (long) (wait * jitter * luck);
+    return wait - (long) (wait * jitter * randomFraction);
   }
 }

@@ -1,7 +1,7 @@
 package io.ashlar.resilience.breaker;
 
 /**
- * The layout of a permit, a long that names what it was given for.
+ * The layout of a permit, a long that identifies the phase and the probe for which it was issued.
  *
  * <pre>
  * bit  0      1, so that no permit is 0

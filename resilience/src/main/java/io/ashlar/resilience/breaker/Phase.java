@@ -179,7 +179,7 @@ abstract sealed class Phase permits Phase.Passing, Phase.Ramp, Phase.Waiting, Ha
       this.until = until;
     }
 
-    /** A wait that has begun lasts as long as was said. */
+    /** Keeps the end time of a wait that has already begun. */
     @Override
     Phase under(CircuitBreakerBuilder.Options changed, long nowNanos) {
       return new Waiting(changed, state, PermitEncoding.number(permit), openings, since, until);

@@ -1,11 +1,11 @@
 package io.ashlar.resilience.breaker;
 
 /**
- * The shares of failed and of slow calls that open a circuit. Shares are stored as millionths and
- * compared by multiplication, so nothing is rounded at the threshold itself.
+ * The fractions of failed and of slow calls that open a circuit. Shares are stored as millionths
+ * and compared by multiplication, so nothing is rounded at the threshold itself.
  *
- * @param failedMillionths the share of failed calls, from 1 to 1,000,000
- * @param slowMillionths the share of slow calls, from 1 to 1,000,000, or {@link #OFF}
+ * @param failedMillionths the fraction of failed calls, from 1 to 1,000,000
+ * @param slowMillionths the fraction of slow calls, from 1 to 1,000,000, or {@link #OFF}
  */
 record Thresholds(long failedMillionths, long slowMillionths) {
   static final long OFF = Long.MAX_VALUE;

@@ -6,14 +6,14 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcomes of the calls of the last seconds.
+ * A time-based sliding window of call outcomes.
  *
  * <h2>Slices</h2>
  *
  * Time is divided into numbered slices. The window consists of the last n slices, including the
  * current one. A ring holds them, each as an object with its number and three counts. An old slice
  * is <em>replaced</em>, never cleared, so a late outcome changes an object that is no longer read.
- * After a long silence, slices with old numbers are not counted.
+ * After a long idle period, slices with old numbers are not counted.
  *
  * <h2>Stripes</h2>
  *
@@ -31,7 +31,10 @@ final class TimeWindow extends CallWindow {
   private static final VarHandle SLOW_CALLS;
   private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
-  /** In a slice. With more threads than stripes some always meet, and shuffling is not free. */
+  /**
+   * The maximum number of stripe reassignments per slice. With more threads than stripes, some
+   * always collide.
+   */
   private static final int MAX_SHUFFLES = 16;
 
   private static final long NEVER = Long.MIN_VALUE / 2;
@@ -91,13 +94,15 @@ final class TimeWindow extends CallWindow {
   private final long origin;
   private final int mostStripes;
 
-  /** The number of the latest slice; what keeps a clock that steps back from going back here. */
+  /**
+   * The number of the latest slice, which keeps the window from moving backward if the clock does.
+   */
   private volatile long latest;
 
   /** The latest slice with a bad outcome. Lags behind by a race at worst. */
   private volatile long troubled = NEVER;
 
-  /** The slice in which there have last been found enough calls to judge. */
+  /** The latest slice in which the window held the minimum number of calls. */
   private volatile long enough = NEVER;
 
   /** An odd number. The product with the id of a thread selects its stripe. */
@@ -162,7 +167,10 @@ final class TimeWindow extends CallWindow {
     return true;
   }
 
-  /** Worth a look once a slice: until there are enough calls to judge, and then no more. */
+  /**
+   * Returns whether the window holds the minimum number of calls, and remembers a positive result
+   * for this slice.
+   */
   private boolean hasEnough(long number) {
     if (sum(number).total() < minimumCalls) {
       return false;
@@ -178,7 +186,7 @@ final class TimeWindow extends CallWindow {
         : all[(int) ((Thread.currentThread().getId() * factor) >>> 40) & (all.length - 1)];
   }
 
-  /** After two threads have met: more stripes, or another chance with those there are. */
+  /** Resolves contention by adding stripes, or by reassigning threads to the existing ones. */
   private void part(long number) {
     Ring[] all = stripes;
     if (all.length >= mostStripes) {

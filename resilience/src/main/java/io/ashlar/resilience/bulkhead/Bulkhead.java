@@ -31,12 +31,11 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><b>Permits.</b> A call holds its permit until its work has ended, even if its caller has timed
- * out or has left. So there are never more calls than permits.
+ * out or has given up. So there are never more calls than permits.
  *
- * <p><b>Waiting.</b> Callers may wait for a permit, in a queue of bounded length, in the order in
- * which they came. Callers that have left or have waited too long never get a permit. Waiting
- * threads are parked, so virtual threads do not pin their carriers; asynchronous calls wait without
- * a thread.
+ * <p><b>Waiting.</b> Callers may wait for a permit, in a queue of bounded length, in arrival order.
+ * Callers that have given up or have waited too long never get a permit. Waiting threads are
+ * parked, so virtual threads do not pin their carriers; asynchronous calls wait without a thread.
  *
  * <p><b>Cost.</b> While no caller waits, acquiring and releasing are one compare-and-set each. Only
  * the queue needs a lock.
@@ -53,7 +52,7 @@ public final class Bulkhead implements Guard {
   private final ReentrantLock lock = new ReentrantLock();
   private final Permits permits;
 
-  /** Waiting callers in the order in which they came. Guarded by the lock. */
+  /** Waiting callers in arrival order. Guarded by the lock. */
   private final Set<Waiter> queue = new LinkedHashSet<>();
 
   /** A caller in the queue, compared by identity. */
@@ -125,7 +124,7 @@ public final class Bulkhead implements Guard {
   }
 
   /**
-   * {@return a builder} Without further options, no caller waits.
+   * {@return a builder} By default, a call is rejected immediately if no permit is available.
    *
    * @param limit the number of permits, at least 1
    * @throws IllegalArgumentException if the limit is below 1
@@ -157,21 +156,21 @@ public final class Bulkhead implements Guard {
   }
 
   /**
-   * Takes a permit if one is free and no caller waits for it. Never waits itself.
+   * Acquires a permit if one is free and no caller waits for it. Never waits itself.
    *
-   * @return whether a permit was taken; it must be returned by {@link #release}, once
+   * @return whether a permit was taken; it must be released exactly once with {@link #release}
    */
   public boolean tryAcquire() {
     return permits.tryAcquire();
   }
 
   /**
-   * Takes a permit, waiting for it as long as {@link BulkheadBuilder#maxWait} allows. It must be
-   * returned by {@link #release}, once.
+   * Acquires a permit, waiting for it as long as {@link BulkheadBuilder#maxWait} allows. It must be
+   * released exactly once with {@link #release}.
    *
-   * @throws BulkheadFullException if there is no permit in time; none is taken then
-   * @throws io.ashlar.resilience.CallAbandonedException if the thread is interrupted; no permit is
-   *     taken then
+   * @throws BulkheadFullException if there is no permit in time; in that case, nothing is acquired
+   * @throws io.ashlar.resilience.CallAbandonedException if the thread is interrupted; in that case,
+   *     nothing is acquired
    */
   public void acquire() {
     if (!permits.tryAcquire()) {
@@ -263,9 +262,9 @@ public final class Bulkhead implements Guard {
   }
 
   /**
-   * Returns a permit. If a caller waits, it gets the permit.
+   * Releases a permit. If a caller waits, it gets the permit.
    *
-   * @throws IllegalStateException if no call is running, because a permit was returned twice
+   * @throws IllegalStateException if no call is running, because a permit was released twice
    */
   public void release() {
     permits.release();
@@ -331,7 +330,7 @@ public final class Bulkhead implements Guard {
   }
 
   /**
-   * {@return a guard with the permits of this bulkhead whose calls wait for at most some time}
+   * {@return a guard that shares this bulkhead's permits but has its own maximum wait}
    *
    * @param limit applies if it is shorter than {@link BulkheadBuilder#maxWait}
    */

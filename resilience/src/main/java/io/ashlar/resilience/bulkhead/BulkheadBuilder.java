@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a {@link Bulkhead}. Not thread-safe. */
+/** Builds a {@link Bulkhead}. Not thread-safe. */
 public final class BulkheadBuilder {
   private static final int UNSET = -1;
 
@@ -26,7 +26,7 @@ public final class BulkheadBuilder {
   /**
    * Sets the name, for metrics and messages. Default: {@code "bulkhead"}.
    *
-   * @param name any text that is not blank
+   * @param name a non-blank string
    * @return this builder
    * @throws IllegalArgumentException if the name is blank
    */
@@ -40,7 +40,7 @@ public final class BulkheadBuilder {
   }
 
   /**
-   * Sets how many callers may wait for a permit. Default: none; any number if {@link #maxWait} is
+   * Sets how many callers may wait for a permit. Default: 0, or unlimited if {@link #maxWait} is
    * set.
    *
    * @param capacity at least 0
@@ -57,11 +57,11 @@ public final class BulkheadBuilder {
 
   /**
    * Sets how long a caller waits for a permit. A shorter {@link io.ashlar.resilience.Deadline}
-   * shortens the wait. Default: zero; without a limit if a {@link #queue} is set.
+   * shortens the wait. Default: zero, or unlimited if a {@link #queue} is set.
    *
    * @param maxWait not negative
    * @return this builder
-   * @throws IllegalArgumentException if the time is negative
+   * @throws IllegalArgumentException if the duration is negative
    */
   public BulkheadBuilder maxWait(Duration maxWait) {
     this.maxWait = Waits.checked(maxWait);
@@ -71,7 +71,7 @@ public final class BulkheadBuilder {
   /**
    * Sets the time source for waiting callers. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker a monotonic time source, in nanoseconds from any origin
    * @return this builder
    */
   public BulkheadBuilder ticker(LongSupplier ticker) {
@@ -80,9 +80,9 @@ public final class BulkheadBuilder {
   }
 
   /**
-   * Sets where an asynchronous call starts or is rejected after it has waited. By default that is a
-   * shared daemon thread. It is never the thread that has returned the permit, whose thread-locals
-   * and interrupt flag belong to another call.
+   * Sets the executor that starts or rejects an asynchronous call after it has waited in the queue.
+   * By default that is a shared daemon thread. It is never the thread that released the permit,
+   * whose thread-locals and interrupt flag belong to another call.
    *
    * @param executor for example an event loop. Use {@code Runnable::run} only in simulations
    * @return this builder
@@ -104,7 +104,7 @@ public final class BulkheadBuilder {
   /**
    * Builds a bulkhead.
    *
-   * @return a new bulkhead without calls
+   * @return a new bulkhead
    */
   public Bulkhead build() {
     return new Bulkhead(this);

@@ -4,7 +4,7 @@ import io.ashlar.resilience.CallRejectedException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The rejection of a bulkhead without a free permit. */
+/** Thrown when a bulkhead rejects a call because no permit is available. */
 public final class BulkheadFullException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,7 @@ public final class BulkheadFullException extends CallRejectedException {
   private final @Nullable Duration maxWait;
 
   /**
-   * Creates the rejection of a bulkhead without a queue.
+   * Creates an exception for a bulkhead without a queue.
    *
    * @param name the bulkhead
    * @param limit the number of permits

@@ -37,16 +37,16 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><b>When to use it.</b> A {@link Bulkhead} costs a few nanoseconds, but its caller's thread
- * returns only when the call does. If a call can hang, for example in a driver without time-outs,
- * only another thread can be left behind. That costs two thread switches. The call runs with the
- * caller's context, but not with its transactions and locks.
+ * returns only when the call does. If a call can hang, for example in a driver without timeouts,
+ * the caller can abandon it only if it runs in another thread. That costs two thread hand-offs. The
+ * call runs with the caller's context, but not with its transactions and locks.
  *
  * <p><b>Permits.</b> There is one permit for each thread. A call keeps it until the call has ended,
- * even if its caller has left. So a pool full of hanging calls rejects further calls and does not
- * grow.
+ * even if its caller has given up. So a pool full of hanging calls rejects further calls and does
+ * not grow.
  *
- * <p><b>Leaving.</b> Callers wait until their {@link Deadline} passes, without one as long as the
- * call takes. A caller that is interrupted interrupts its call.
+ * <p><b>Cancellation.</b> Callers wait until their {@link Deadline} passes. Without a deadline,
+ * they wait until the call finishes. A caller that is interrupted interrupts its call.
  *
  * <p>Thread-safe. A call that makes another call through the same pool needs two threads.
  */
@@ -77,7 +77,7 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
   }
 
   /**
-   * {@return a builder} Without further options, no caller waits for a thread.
+   * {@return a builder} By default, no caller waits for a thread.
    *
    * @param threads from 1 to 10,000
    * @throws IllegalArgumentException if the number is out of range
@@ -92,8 +92,8 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
   }
 
   /**
-   * {@return the number of running calls, including those whose callers have left, from 0 to the
-   * number of threads}
+   * {@return the number of running calls, including those whose callers have given up, from 0 to
+   * the number of threads}
    */
   public int inFlight() {
     return permits.inFlight();
@@ -200,7 +200,7 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
   }
 
   /**
-   * Starts a call in one of the threads. The permit returns when the call's stage has ended.
+   * Starts a call in one of the threads. The permit is released when the call's stage has ended.
    *
    * @param call starts the call; it may block
    * @param <T> the type of the result
@@ -267,9 +267,10 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
   }
 
   /**
-   * Closes the pool: accepts no more calls, waits for the running ones as long as the builder says,
-   * and then interrupts them. Their callers and those that still wait for a thread get an {@link
-   * IllegalStateException}. An interrupt of this thread ends the wait. Closing again has no effect.
+   * Closes the pool: accepts no more calls, waits for the running ones for up to {@link
+   * PoolBulkheadBuilder#closeTimeout}, and then interrupts them. Their callers and those that still
+   * wait for a thread get an {@link IllegalStateException}. An interrupt of this thread ends the
+   * wait. Closing again has no effect.
    */
   @Override
   public void close() {

@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a {@link PoolBulkhead}. Not thread-safe. */
+/** Builds a {@link PoolBulkhead}. Not thread-safe. */
 public final class PoolBulkheadBuilder {
   private static final int MAX_THREADS = 10_000;
   private static final Duration MAX_CLOSING = Duration.ofDays(1);
@@ -31,7 +31,7 @@ public final class PoolBulkheadBuilder {
   /**
    * Sets the name of the pool and of its threads. Default: {@code "pool"}.
    *
-   * @param name any text that is not blank
+   * @param name a non-blank string
    * @return this builder
    * @throws IllegalArgumentException if the name is blank
    */
@@ -42,7 +42,7 @@ public final class PoolBulkheadBuilder {
   }
 
   /**
-   * Sets how many callers may wait for a thread. Default: none; any number if {@link #maxWait} is
+   * Sets how many callers may wait for a thread. Default: 0, or unlimited if {@link #maxWait} is
    * set.
    *
    * @param capacity at least 0
@@ -56,11 +56,11 @@ public final class PoolBulkheadBuilder {
 
   /**
    * Sets how long a caller waits for a thread. A shorter {@link io.ashlar.resilience.Deadline}
-   * shortens the wait. Default: zero; without a limit if a {@link #queue} is set.
+   * shortens the wait. Default: zero, or unlimited if a {@link #queue} is set.
    *
    * @param maxWait not negative
    * @return this builder
-   * @throws IllegalArgumentException if the time is negative
+   * @throws IllegalArgumentException if the duration is negative
    */
   public PoolBulkheadBuilder maxWait(Duration maxWait) {
     permits.maxWait(maxWait);
@@ -72,7 +72,7 @@ public final class PoolBulkheadBuilder {
    *
    * @param timeout from 0, which interrupts them immediately, to one day
    * @return this builder
-   * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public PoolBulkheadBuilder closeTimeout(Duration timeout) {
     Objects.requireNonNull(timeout, "timeout");
@@ -97,10 +97,10 @@ public final class PoolBulkheadBuilder {
   }
 
   /**
-   * Sets a consumer of results whose callers have left, for example to close them. Default: they
-   * are dropped.
+   * Sets a consumer of results whose callers have given up, for example to close them. Default:
+   * they are dropped.
    *
-   * @param consumer runs in the thread that made the result; its exceptions are logged
+   * @param consumer runs in the thread that produced the result; its exceptions are logged
    * @return this builder
    */
   public PoolBulkheadBuilder onUnclaimed(Consumer<? super @Nullable Object> consumer) {

@@ -12,8 +12,8 @@
  *       hang.
  * </ul>
  *
- * <p>The package {@code adaptive} has a bulkhead that finds its limit itself, the package {@code
- * shedding} a queue that drops requests which have waited too long.
+ * <p>The package {@code adaptive} has a bulkhead that adapts its limit, and the package {@code
+ * shedding} has a queue that drops requests which have waited too long.
  */
 @NullMarked
 package io.ashlar.resilience.bulkhead;

@@ -8,8 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work that runs on in another thread although its caller has returned, as seen by the guards
- * around it.
+ * Tracks work that is still running in another thread after its caller has returned.
  *
  * <p>A time limiter inside a bulkhead returns when its limit expires, but the call may run on. The
  * bulkhead must keep its permit until then. So a guard that leaves work behind records it in the
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * try {
  *   return Calls.make(call);
  * } finally {
- *   if (Leftover.isNone(mark)) release(); else Leftover.after(mark, this::release);
+ *   if (AbandonedWork.isNone(mark)) release(); else AbandonedWork.after(mark, this::release);
  * }
  * }</pre>
  *
@@ -83,7 +82,7 @@ public final class AbandonedWork {
     return RUNNING.get() == 0 ? 0 : NUMBERS.get();
   }
 
-  /** Runs a task when all work has ended that this thread has left behind since a mark. */
+  /** Runs a task once all the work that this thread has abandoned since the mark has finished. */
   public static void after(long mark, Runnable task) {
     List<CompletableFuture<?>> open = new ArrayList<>();
     for (AbandonedWork each = LATEST.get();

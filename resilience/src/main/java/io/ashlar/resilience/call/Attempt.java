@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * another attempt was faster.
  *
  * <p>A stopped call ends with an exception of its own, or even with a result. So the guards inside
- * cannot tell from the end of the call why it ended. They ask its attempt: after a time limit the
- * outcome is {@link Outcome#TIMEOUT}, after a hedge or the caller's own deadline {@link
- * Outcome#NONE}.
+ * cannot tell from the end of the call why it ended. They consult the attempt instead. The outcome
+ * is {@link Outcome#TIMEOUT} if a time limit stopped it, and {@link Outcome#NONE} if a hedge or the
+ * caller's own deadline did.
  *
  * <p>The attempt is bound to the thread that makes the call. While no stopped call is running
  * anywhere, guards only read one counter.
@@ -179,7 +179,10 @@ public final class Attempt {
     }
   }
 
-  /** Notes that the call of the current thread waits for a permit, until it is called again. */
+  /**
+   * Records that the current thread's call is waiting for a permit, until {@link #stopWaiting} is
+   * called.
+   */
   public static @Nullable Attempt startWaiting() {
     Attempt attempt = CURRENT.get();
     if (attempt != null) {

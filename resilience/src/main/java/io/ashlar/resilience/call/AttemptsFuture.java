@@ -8,8 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future of a call that is made several times. Its work has ended when that of all attempts
- * has.
+ * The future of a call that is made several times. Its work has ended once every attempt has ended.
  *
  * @param <T> the type of the result
  */

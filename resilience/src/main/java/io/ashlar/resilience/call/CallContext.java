@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The context of a caller, carried to another thread: its {@link Deadline}, its {@link Attempt},
- * the endpoints that it has {@link AttemptedEndpoints}, its context class loader, and its {@link
- * ThreadContext}.
+ * its {@link AttemptedEndpoints}, its context class loader, and its {@link ThreadContext}.
  *
  * <p>Values that the caller does not have are cleared in the other thread, so a call never sees the
  * context of another caller.

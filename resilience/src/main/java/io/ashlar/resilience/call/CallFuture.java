@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The future that guards return.
  *
- * <p>Two events are kept apart that a plain future mixes up:
+ * <p>Unlike a plain future, it distinguishes two events:
  *
  * <ul>
  *   <li>the <em>result</em>: the guard knows the result. The caller gets it, unless it completed

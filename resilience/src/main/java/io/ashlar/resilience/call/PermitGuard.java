@@ -12,7 +12,7 @@ public abstract class PermitGuard implements Guard {
   /** Acquires a permit, or throws a rejection. */
   protected abstract void acquire();
 
-  /** Returns a permit. */
+  /** Releases a permit. */
   protected void release() {}
 
   @Override

@@ -43,7 +43,7 @@ public abstract class QueuedFuture<T extends @Nullable Object> extends GuardedFu
     leaveQueue();
   }
 
-  /** Returns the permit. */
+  /** Releases the permit. */
   protected abstract void returnPermit();
 
   /** Returns a permit whose call was not made. */

@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future of a guard that judges a service. It reports one outcome: the call's own, or a timeout
- * as soon as a time limiter around the guard expires. A stage that never completes is therefore
- * still noticed.
+ * The future of a guard that tracks the health of a service. It reports one outcome: the call's
+ * own, or a timeout as soon as a time limiter around the guard expires. A stage that never
+ * completes is therefore still noticed.
  *
  * @param <T> the type of the result
  */

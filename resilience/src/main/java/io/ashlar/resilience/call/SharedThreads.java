@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of guards that were given none: daemons that are created on demand and end after a
- * minute without work. The common pool is not used, because calls that fill it would delay
- * time-outs.
+ * The default threads for guards without a custom executor or scheduler. They are daemon threads
+ * that are created on demand and end after a minute without work. The common pool is not used,
+ * because calls that fill it would delay timeouts.
  */
 public final class SharedThreads {
   private static final long IDLE_SECONDS = 60;
@@ -49,7 +49,7 @@ public final class SharedThreads {
 
   /**
    * Schedules tasks in a thread that does nothing else; the tasks run in a worker. Code that
-   * depends on a time-out may block, and must not delay other time-outs.
+   * depends on a timeout may block, and must not delay other timeouts.
    */
   public static final ScheduledExecutorService TIMER = newTimer();
 

@@ -72,7 +72,7 @@ public class WorkerTask<T extends @Nullable Object> extends FutureTask<T> {
   /**
    * Creates a task in the context of the current thread.
    *
-   * @param unclaimed takes the result if the caller has left
+   * @param unclaimed takes the result if the caller has given up
    */
   public WorkerTask(Call<T, ?> call, Consumer<@Nullable Object> unclaimed) {
     this(new Body<>(call, new CallContext()), unclaimed);

@@ -24,9 +24,10 @@ import org.slf4j.MDC;
  * #add adds} all calls that it has read and {@linkplain #dispatch dispatches} them once, and a
  * thread runs one task after the other until the queue is empty.
  *
- * <p><b>No task waits for another one.</b> While tasks are queued, one thread is always on its way
- * to them: a thread summons the next one before it runs a task. So short tasks share a few threads,
- * and each task that blocks gets its own. The owner must limit the number of tasks.
+ * <p><b>No task waits for another one.</b> While tasks are queued, one thread is always about to
+ * poll the queue, because each thread wakes or starts another one before it runs a task. So short
+ * tasks share a few threads, and each task that blocks gets its own. The owner must limit the
+ * number of tasks.
  *
  * <p><b>Isolation.</b> Threads inherit no thread-locals. Each task begins without an interrupt,
  * with an empty MDC, and with the context class loader of the thread that created the pool.

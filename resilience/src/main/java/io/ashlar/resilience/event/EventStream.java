@@ -26,8 +26,8 @@ import java.util.function.Consumer;
  *
  * <p><b>Guarantees.</b> A listener gets one event at a time, in order, in a thread of the stream.
  * It may not get all of them: each listener has a queue of bounded length, and events that arrive
- * while it is full are lost to that listener and {@linkplain Subscription#lost counted}. Exceptions
- * of listeners are {@linkplain Subscription#failures counted}, too.
+ * while it is full are dropped for that listener and {@linkplain Subscription#lost counted}.
+ * Exceptions of listeners are {@linkplain Subscription#failures counted}, too.
  *
  * <p>Thread-safe.
  */
@@ -81,8 +81,8 @@ public final class EventStream implements Consumer<ResilienceEvent> {
    * {@return a stream whose listeners run in the threads of an executor}
    *
    * @param capacity the number of events that wait for one listener, from 1 to 16,777,216
-   * @param executor runs tasks in other threads; never shut down here. If it rejects a task, events
-   *     wait for the next one
+   * @param executor runs tasks in other threads; never shut down by this library. If it rejects a
+   *     task, delivery is retried when the next event arrives
    * @throws IllegalArgumentException if the capacity is out of range
    */
   public static EventStream of(int capacity, Executor executor) {
@@ -90,7 +90,7 @@ public final class EventStream implements Consumer<ResilienceEvent> {
   }
 
   /**
-   * Adds a listener of future events.
+   * Adds a listener for future events.
    *
    * @param listener called for each event
    * @return the subscription, to be closed when the listener is no longer needed

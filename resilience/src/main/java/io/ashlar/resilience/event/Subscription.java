@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The subscription of a listener to an {@link EventStream}, with the events that wait for it.
  *
- * <p>The events wait in a queue without locks whose length is counted separately. The thread that
- * adds an event and finds no task at work starts one, which passes on events until there are none.
- * So there is never more than one task.
+ * <p>The events wait in a lock-free queue whose length is counted separately. The thread that adds
+ * an event and finds no delivery task running starts one, which passes on events until there are
+ * none. So there is never more than one task.
  *
  * <p>Thread-safe.
  */
@@ -69,7 +69,7 @@ public final class Subscription implements AutoCloseable {
         executor.execute(this::work);
       } catch (RuntimeException | Error rejected) {
         atWork.set(false);
-        complain("no thread for a listener", rejected);
+        logFailure("no thread for a listener", rejected);
       }
     }
   }
@@ -90,13 +90,13 @@ public final class Subscription implements AutoCloseable {
       listener.accept(event);
     } catch (Throwable failure) {
       // Any exception: the thread belongs to the stream and continues with the next event.
-      complain("a listener failed", failure);
+      logFailure("a listener failed", failure);
     }
     delivered.incrementAndGet();
   }
 
   /** Counts all failures and logs the 1st, 2nd, 4th, 8th..., so that they do not flood the log. */
-  private void complain(String what, Throwable failure) {
+  private void logFailure(String what, Throwable failure) {
     long count = failures.incrementAndGet();
     if ((count & (count - 1)) == 0) {
       LOG.atWarn()

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Supplies another result if a call fails.
+ * Supplies an alternative result if a call fails.
  *
  * <pre>{@code
  * Fallback<Integer> fallback =
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * has a result, the caller gets the exception of the call, with the exceptions of the steps as
  * suppressed ones. Interrupted calls and errors of the virtual machine have no fallback.
  *
- * <p>A fallback is not a {@code Guard}, because its results have one type. It keeps no results of
- * earlier calls: they may belong to other users. A cache that serves stale values keeps them by
- * key.
+ * <p>A fallback is not a {@code Guard}, because it is tied to one result type. It does not reuse
+ * the results of earlier calls, because they may belong to other users. To serve stale values, use
+ * a cache, which stores them by key.
  *
  * <p>Thread-safe.
  *
@@ -90,8 +90,8 @@ public final class Fallback<T extends @Nullable Object> {
 
   /**
    * Starts an asynchronous call, and supplies another result if it fails. The steps run in the
-   * caller's context, in the thread that has noticed the failure. If the caller has left, they do
-   * not run.
+   * caller's context, in the thread that has noticed the failure. If the caller has given up, they
+   * do not run.
    *
    * @param call starts the call
    * @return a future of the result

@@ -7,7 +7,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a {@link Fallback}, in the order in which they are tried. Not thread-safe.
+ * Builds a {@link Fallback}. Its steps are tried in the order in which they were added. Not
+ * thread-safe.
  *
  * @param <T> the type of the results
  */
@@ -33,7 +34,7 @@ public final class FallbackBuilder<T extends @Nullable Object> {
   FallbackBuilder() {}
 
   /**
-   * Adds a step for all exceptions.
+   * Adds a step that applies to every exception.
    *
    * @param alternative supplies the result
    * @return this builder
@@ -43,7 +44,7 @@ public final class FallbackBuilder<T extends @Nullable Object> {
   }
 
   /**
-   * Adds a step for some exceptions.
+   * Adds a step that applies to the exceptions that match a predicate.
    *
    * @param applies returns true for these exceptions; if it throws, the step does not apply
    * @param alternative supplies the result

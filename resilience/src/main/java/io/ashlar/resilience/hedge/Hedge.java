@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts a second attempt if a call takes longer than most, and takes the first success. This
- * removes most of the tail latency if a few calls are very slow for reasons of their own (Dean and
+ * removes most of the tail latency if a few calls are very slow for independent reasons (Dean and
  * Barroso, The Tail at Scale, CACM 2013).
  *
  * <pre>{@code
@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * CompletableFuture<Page> page = hedge.callAsync(() -> client.fetch(id));
  * }</pre>
  *
- * <p>Use it only for idempotent calls. A failure does not win while another attempt is running; if
- * all fail, the caller gets the first failure. Failures are not retried: that is the task of a
+ * <p>Use it only for idempotent calls. A failure is not reported while another attempt is running;
+ * if all fail, the caller gets the first failure. Failures are not retried: that is the task of a
  * {@code Retry}.
  *
  * <p><b>Losing attempts</b> say nothing about the service: guards inside count neither their
@@ -43,12 +43,13 @@ import org.slf4j.LoggerFactory;
  * alone, see {@link Call#cancellable}. Results that come too late go to {@link
  * HedgeBuilder#onUnclaimed}.
  *
- * <p><b>The delay</b> follows the time until calls are served, by any attempt. If only the winning
- * attempt were measured, the slow attempts would be missing, the quantile would be too low, and the
- * budget would be spent on calls that are not slow. Calls whose callers leave are measured, too.
+ * <p><b>The delay</b> is, by default, a quantile of the total call latency, measured from the start
+ * of the first attempt. If only the winning attempt were measured, the slow attempts would be
+ * missing, the quantile would be too low, and the budget would be spent on calls that are not slow.
+ * Calls whose callers leave are measured, too.
  *
- * <p><b>The budget.</b> Each call pays for a share of an extra attempt. When the budget is empty,
- * no extra attempt begins.
+ * <p><b>The budget.</b> Each call adds a fraction of an extra attempt to the budget. When the
+ * budget is empty, no extra attempt begins.
  *
  * <p>All attempts run in the caller's context. Thread-safe.
  */
@@ -63,7 +64,7 @@ public final class Hedge implements Guard {
   private final UnclaimedResultHandler unclaimed;
   private final long capacity;
 
-  /** Thousandths of extra attempts that have been paid and not been made. */
+  /** The remaining budget, in thousandths of an extra attempt. */
   private final AtomicLong balance = new AtomicLong();
 
   private final LongAdder extra = new LongAdder();
@@ -79,18 +80,19 @@ public final class Hedge implements Guard {
   }
 
   /**
-   * {@return a builder} Without further options, an extra attempt begins when a call takes longer
-   * than 95 % of the recent ones, for at most one call in twenty.
+   * {@return a builder} By default, an extra attempt begins when a call takes longer than 95 % of
+   * the recent ones, for at most one call in twenty.
    *
-   * @param scheduler starts extra attempts; never shut down here
+   * @param scheduler starts extra attempts; never shut down by this library
    */
   public static HedgeBuilder builder(ScheduledExecutorService scheduler) {
     return new HedgeBuilder(Objects.requireNonNull(scheduler, "scheduler"));
   }
 
   /**
-   * Makes a call in another thread, and again in a further one if it takes long. Waits until the
-   * caller's {@link Deadline} passes, without one as long as the attempts take.
+   * Runs a call in another thread, and starts an extra attempt in a separate thread if the call is
+   * slow. Waits until the caller's {@link Deadline} passes or, without a deadline, until the call
+   * has an outcome.
    */
   @Override
   public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
@@ -226,10 +228,7 @@ public final class Hedge implements Guard {
     return won.sum();
   }
 
-  /**
-   * {@return how often an extra attempt was not made because the budget was empty since the hedge
-   * was built}
-   */
+  /** {@return the total number of extra attempts that were skipped because the budget was empty} */
   public long unaffordable() {
     return unaffordable.sum();
   }

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a {@link Hedge}. All shares are numbers from 0 to 1. Not thread-safe. */
+/** Builds a {@link Hedge}. All shares are numbers from 0 to 1. Not thread-safe. */
 public final class HedgeBuilder {
   private static final Duration LONGEST = Duration.ofDays(1);
   private static final int MAX_ATTEMPTS = 10;
@@ -51,7 +51,7 @@ public final class HedgeBuilder {
   /**
    * Sets the name, for metrics and messages. Default: {@code "hedge"}.
    *
-   * @param name any text that is not blank
+   * @param name a non-blank string
    * @return this builder
    * @throws IllegalArgumentException if the name is blank
    */
@@ -66,7 +66,8 @@ public final class HedgeBuilder {
 
   /**
    * Sets the executor that makes the attempts of {@link Hedge#call}, for example one with virtual
-   * threads. Default: daemon threads that all hedges share. The executor is never shut down here.
+   * threads. Default: daemon threads that all hedges share. The executor is never shut down by this
+   * library.
    *
    * @param executor runs tasks in other threads
    * @return this builder
@@ -97,7 +98,7 @@ public final class HedgeBuilder {
    *
    * @param delay from 0 to one day
    * @return this builder
-   * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public HedgeBuilder after(Duration delay) {
     Objects.requireNonNull(delay, "delay");
@@ -112,9 +113,9 @@ public final class HedgeBuilder {
   /**
    * Starts another attempt when a call takes longer than most recent calls. Default: longer than 95
    * % of them, computed after every 200 calls, and for the first time after 20. Before that, no
-   * attempts are added. The latency is known to an eighth.
+   * attempts are added. The estimated quantile can be up to 12.5 % too high.
    *
-   * @param share the share of faster calls, above 0 and below 1
+   * @param share the fraction of faster calls, above 0 and below 1
    * @param calls the number of calls between two computations, at least 10
    * @return this builder
    * @throws IllegalArgumentException if an argument is out of range
@@ -156,7 +157,7 @@ public final class HedgeBuilder {
   }
 
   /**
-   * Sets a listener of extra attempts. Default: none.
+   * Sets a listener for extra attempts. Default: none.
    *
    * @param listener called by the scheduler's thread before each extra attempt; its exceptions are
    *     logged
@@ -171,7 +172,7 @@ public final class HedgeBuilder {
    * Sets a consumer of results that reach no caller because another attempt was faster, for example
    * to close them. Default: they are dropped.
    *
-   * @param consumer runs in the thread that made the result; its exceptions are logged
+   * @param consumer runs in the thread that produced the result; its exceptions are logged
    * @return this builder
    */
   public HedgeBuilder onUnclaimed(Consumer<? super @Nullable Object> consumer) {
@@ -182,7 +183,7 @@ public final class HedgeBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker a monotonic time source, in nanoseconds from any origin
    * @return this builder
    */
   public HedgeBuilder ticker(LongSupplier ticker) {

@@ -4,7 +4,7 @@ import io.ashlar.resilience.ResilienceEvent;
 import java.time.Duration;
 
 /**
- * The start of an extra attempt at a slow call.
+ * Reports that a hedge is starting an extra attempt for a slow call.
  *
  * @param name the hedge
  * @param attempt the number of the attempt, from 2

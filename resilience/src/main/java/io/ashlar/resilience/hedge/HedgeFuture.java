@@ -22,8 +22,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts at one call, several at a time. The lock guards the fields; no foreign code runs
- * while it is held.
+ * The attempts at one call, several at a time. The lock guards the fields; no user code runs while
+ * it is held.
  *
  * @param <T> the type of the result
  */

@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A quantile of the latest latencies, known to an eighth.
+ * Estimates a quantile of recent latencies, with an error of at most 12.5 %.
  *
- * <p>Latencies are counted in classes, eight for each doubling. A generation ends after a number of
+ * <p>Latencies are counted in buckets, eight per power of two. A generation ends after a number of
  * samples; the quantile is that of the last full generation and the present one, so it follows a
  * change within two of them. The first generation ends as soon as it has enough samples for the
  * quantile, so that quiet services do not wait for hours. Adding is one atomic increment; only the

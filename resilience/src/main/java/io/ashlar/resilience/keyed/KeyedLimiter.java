@@ -28,16 +28,17 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A key gets at most {@code burst + rate * W} permits in any time W. It needs space only while
- * its bucket is not full, so choose a capacity of at least the new keys per second times the refill
- * time.
+ * <p>A key gets at most {@code burst + rate * W} permits in any interval of length W. It needs
+ * space only while its bucket is not full, so choose a capacity of at least the new keys per second
+ * times the refill time.
  *
  * <p><b>If a flood of new keys clearly exceeds the capacity</b>, each new key displaces a key that
  * has used the fewest permits, and those permits are forgiven. New users are still served, and a
  * key stays limited as long as it has used more permits than the keys of the flood. {@link
- * KeyedLimiterBuilder#strict} makes the opposite choice. Which keys meet depends on a secret seed.
+ * KeyedLimiterBuilder#strict} makes the opposite choice. Which keys compete for space depends on a
+ * secret seed.
  *
- * <p>The distance between two permits is rounded up by less than 1 in 16,000, or to a nanosecond if
+ * <p>The interval between two permits is rounded up by less than 1 in 16,000, or to a nanosecond if
  * that is more. {@code KeyedTable} explains how it works.
  *
  * <p>Thread-safe. A known key costs one compare-and-set; a new one takes a lock that seven keys
@@ -50,9 +51,9 @@ public final class KeyedLimiter {
    * @param ticks the unit of time, and the price of a permit
    * @param tolerance the ticks of debt that a key may have
    */
-  private record Terms(Limit limit, long burst, TickScale ticks, long tolerance) {
-    static Terms of(Limit limit, long burst, TickScale ticks) {
-      return new Terms(limit, burst, ticks, burst * ticks.perPermit());
+  private record LimitInTicks(Limit limit, long burst, TickScale ticks, long tolerance) {
+    static LimitInTicks of(Limit limit, long burst, TickScale ticks) {
+      return new LimitInTicks(limit, burst, ticks, burst * ticks.perPermit());
     }
   }
 
@@ -65,7 +66,7 @@ public final class KeyedLimiter {
   private final ReentrantLock changing = new ReentrantLock();
 
   /** Written by {@link #setLimit}; read once by each call, so that it is consistent. */
-  private volatile Terms terms;
+  private volatile LimitInTicks terms;
 
   private final SipHash hash;
   private final KeyedTable table;
@@ -84,13 +85,13 @@ public final class KeyedLimiter {
     this.ticker = ticker;
     this.hash = hash;
     long burst = limit.burstFor("keyed limiter " + name);
-    this.terms = Terms.of(limit, burst, TickScale.of(limit.rate(), burst));
+    this.terms = LimitInTicks.of(limit, burst, TickScale.of(limit.rate(), burst));
     this.origin = ticker.getAsLong();
     this.table = new KeyedTable(sets, terms.tolerance, 0, !strict);
   }
 
   /**
-   * {@return a builder} Without further options, there is space for 100,000 keys.
+   * {@return a builder} By default, there is space for 100,000 keys.
    *
    * @param limit a {@link Limit#tokenBucket} for each key
    */
@@ -113,7 +114,7 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Takes a permit of a key if it is free.
+   * Acquires a permit for a key if it is free.
    *
    * @param key the key
    * @return whether it was taken
@@ -123,9 +124,9 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Takes a permit of a key if it is free.
+   * Acquires a permit for a key if it is free.
    *
-   * @param key the key; equal texts are the same key
+   * @param key the key; keys are compared by their characters
    * @return whether it was taken
    */
   public boolean tryAcquire(CharSequence key) {
@@ -133,9 +134,9 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Takes a permit of a key or throws.
+   * Acquires a permit for a key or throws.
    *
-   * @param key the key; equal texts are the same key
+   * @param key the key; keys are compared by their characters
    * @throws RateLimitedException if it is not free
    */
   public void acquire(CharSequence key) {
@@ -146,7 +147,7 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Takes permits of a key if they are free at a certain time.
+   * Acquires permits for a key if they are available at the given time.
    *
    * @param key the key
    * @param permits at least 1
@@ -160,9 +161,9 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Takes permits of a key if they are free at a certain time.
+   * Acquires permits for a key if they are available at the given time.
    *
-   * @param key the key; equal texts are the same key
+   * @param key the key; keys are compared by their characters
    * @param permits at least 1
    * @param nowNanos the time on this limiter's ticker
    * @return 0 if they were taken; otherwise the nanoseconds until they are free if no other caller
@@ -178,7 +179,7 @@ public final class KeyedLimiter {
     if (permits < 1) {
       throw new IllegalArgumentException("permits=" + permits + ", must be >= 1");
     }
-    Terms now = terms;
+    LimitInTicks now = terms;
     long wait = permits > now.burst ? RateLimiter.NEVER : charge(hashed, permits, nowNanos, now);
     if (wait != 0) {
       rejected.increment();
@@ -186,7 +187,7 @@ public final class KeyedLimiter {
     return wait;
   }
 
-  private long charge(long hashed, long permits, long nowNanos, Terms terms) {
+  private long charge(long hashed, long permits, long nowNanos, LimitInTicks terms) {
     TickScale ticks = terms.ticks;
     long now = ticks.at(nowNanos - origin);
     long cost = permits * ticks.perPermit();
@@ -210,8 +211,8 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Returns unused permits of a key, to the parent too. Permits taken from a bucket that new keys
-   * share (see {@link #overflowRequests}) stay taken.
+   * Refunds unused permits to a key's bucket, and to the parent limiter if there is one. Permits
+   * taken from a bucket that new keys share (see {@link #overflowRequests}) are not refunded.
    *
    * @param key the key
    * @param permits at least 1
@@ -222,9 +223,9 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Returns unused permits of a key, see {@link #refund(long, long)}.
+   * Refunds unused permits to a key's bucket, see {@link #refund(long, long)}.
    *
-   * @param key the key; equal texts are the same key
+   * @param key the key; keys are compared by their characters
    * @param permits at least 1
    * @throws IllegalArgumentException if the number of permits is below 1
    */
@@ -236,7 +237,7 @@ public final class KeyedLimiter {
     if (permits < 1) {
       throw new IllegalArgumentException("permits=" + permits + ", must be >= 1");
     }
-    Terms now = terms;
+    LimitInTicks now = terms;
     long cost = Math.min(permits, now.burst) * now.ticks.perPermit();
     table.refund(hashed, cost, now.ticks.at(ticker.getAsLong() - origin));
     if (parent != null) {
@@ -245,17 +246,19 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Changes the limit of all keys while calls go on. Permits that were taken stay taken, but not
-   * for longer than the new limit needs to refill, so a raised limit helps immediately.
+   * Changes the limit of all keys at run time. Permits that were taken stay taken, but not for
+   * longer than the new limit needs to refill, so a raised limit helps immediately.
    *
    * @param limit a {@link Limit#tokenBucket}; at most about 256 times as fast as the first one
-   * @throws IllegalArgumentException if the limit cannot be counted; nothing is changed then
+   * @throws IllegalArgumentException if the limit exceeds the supported range or precision; in that
+   *     case, nothing changes
    */
   public void setLimit(Limit limit) {
     long burst = limit.burstFor("keyed limiter " + name);
     changing.lock();
     try {
-      Terms changed = Terms.of(limit, burst, terms.ticks.changedTo(limit.rate(), burst));
+      LimitInTicks changed =
+          LimitInTicks.of(limit, burst, terms.ticks.changedTo(limit.rate(), burst));
       table.expect(changed.tolerance);
       terms = changed;
     } finally {
@@ -269,16 +272,16 @@ public final class KeyedLimiter {
   }
 
   /**
-   * {@return how many requests of new keys found no space since the limiter was built} If this
-   * number grows, there are more busy keys than the limiter was built for.
+   * {@return the total number of requests for new keys that found no free slot in the table} If
+   * this number grows, there are more busy keys than the limiter was built for.
    */
   public long overflowRequests() {
     return table.crowded();
   }
 
   /**
-   * Returns the keys that have taken most permits, by their {@linkplain #fingerprint fingerprints}.
-   * Reads the whole table.
+   * Returns the keys that have consumed the most permits, by their {@linkplain #fingerprint
+   * fingerprints}. Reads the whole table.
    *
    * @param most the number of keys, at least 1
    * @return keys whose buckets are not full, the emptiest first
@@ -325,16 +328,16 @@ public final class KeyedLimiter {
   }
 
   /**
-   * {@return the guard of a key} It rejects calls with a {@link RateLimitedException}.
+   * {@return the guard for a key} It rejects calls with a {@link RateLimitedException}.
    *
-   * @param key the key; equal texts are the same key
+   * @param key the key; keys are compared by their characters
    */
   public Guard forKey(CharSequence key) {
     return forHash(hash.hash(key), key.toString());
   }
 
   /**
-   * {@return the guard of a key} It rejects calls with a {@link RateLimitedException}.
+   * {@return the guard for a key} It rejects calls with a {@link RateLimitedException}.
    *
    * @param key the key
    */
@@ -366,7 +369,7 @@ public final class KeyedLimiter {
 
   @Override
   public String toString() {
-    Terms now = terms;
+    LimitInTicks now = terms;
     return "KeyedLimiter[name=" + name + ", limit=" + now.limit + "]";
   }
 }

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a {@link KeyedLimiter}. Not thread-safe. */
+/** Builds a {@link KeyedLimiter}. Not thread-safe. */
 public final class KeyedLimiterBuilder {
   /** The keys planned for a set, of the seven that it can hold: they are distributed at random. */
   private static final int KEYS_IN_A_SET = 4;
@@ -31,7 +31,7 @@ public final class KeyedLimiterBuilder {
   /**
    * Sets the name, for metrics and messages. Default: {@code "limiter"}.
    *
-   * @param name any text that is not blank
+   * @param name a non-blank string
    * @return this builder
    * @throws IllegalArgumentException if the name is blank
    */
@@ -66,7 +66,7 @@ public final class KeyedLimiterBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker a monotonic time source, in nanoseconds from any origin
    * @return this builder
    */
   public KeyedLimiterBuilder ticker(LongSupplier ticker) {
@@ -86,9 +86,9 @@ public final class KeyedLimiterBuilder {
   }
 
   /**
-   * Puts the limiter below another one: a permit of a key is also taken from the parent, and
-   * granted only if both have it. So the users of a tenant have a limit each, and one together.
-   * Default: no parent.
+   * Sets a parent limiter. A request is granted only if both the key's bucket and the parent have
+   * enough permits, and it is charged to both. For example, each user can have a limit within an
+   * overall limit for the tenant. Default: no parent.
    *
    * @param parent a limiter with the same ticker
    * @return this builder
@@ -101,7 +101,8 @@ public final class KeyedLimiterBuilder {
   /**
    * Never lets a key exceed its limit, even if there are more busy keys than the capacity. New keys
    * that find no space then share one bucket, so a client that can invent keys can lock new users
-   * out. Use it where keys are authenticated, or where rejecting is the smaller harm.
+   * out. Use it where keys are authenticated, or where rejecting a valid request is better than
+   * exceeding the limit.
    *
    * @return this builder
    */
@@ -113,7 +114,7 @@ public final class KeyedLimiterBuilder {
   /**
    * Builds a limiter.
    *
-   * @return a new limiter without taken permits
+   * @return a new limiter with all its permits available
    * @throws IllegalArgumentException if the limit is not a {@link Limit#tokenBucket}, or its burst
    *     is above 274,877,906,944
    */

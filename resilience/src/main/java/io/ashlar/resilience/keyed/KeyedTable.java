@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Full buckets need no space</h2>
  *
- * A bucket is one time, the end of its debt (see the limiter package's {@code Bucket}). A key whose
- * debt lies in the past has a full bucket, like a key that is absent. So a key needs space only
- * while it is in debt; nothing has to be removed, and nothing is lost when another key takes its
- * place.
+ * A bucket is stored as a single timestamp: the time at which it will be full again. Until then,
+ * the key is <em>in debt</em> (see the limiter package's {@code Bucket}). A key whose debt lies in
+ * the past has a full bucket, like a key that is absent. So a key needs space only while it is in
+ * debt; nothing has to be removed, and nothing is lost when another key takes its place.
  *
  * <h2>A cell</h2>
  *
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>A set</h2>
  *
- * Eight cells, the size of a cache line: seven for keys, and the last one for all others of the set
- * together. A key may be in any cell of its set.
+ * A set has eight cells and fills one cache line. Seven cells hold one key each, and the last one
+ * is an overflow bucket that all other keys of the set share. A key may be in any cell of its set.
  *
  * <ul>
  *   <li>A key that has a cell is charged without a lock.
@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * or whose debt runs out between two requests, shares a bucket in a strict table until a cell is
  * free.
  *
- * <h2>Ticks that repeat</h2>
+ * <h2>Timestamp wraparound</h2>
  *
  * Times are compared modulo 2<sup>42</sup>. {@link #latest} is a lower bound of the current time:
  * read after a cell, it ensures that the end of the cell is less than a debt and a step in the
@@ -59,8 +59,8 @@ import org.jspecify.annotations.Nullable;
  * all of them in a quarter of the cycle; so no cell grows so old that its time seems to lie in the
  * future again.
  *
- * <p><b>Owners.</b> All fields are changed by compare-and-set; the last cell of a set also by the
- * thread that holds its lock.
+ * <p><b>Concurrency.</b> All fields are changed by compare-and-set; the last cell of a set also by
+ * the thread that holds its lock.
  */
 final class KeyedTable {
   /** The cells of a set, including the last one. */

@@ -17,7 +17,7 @@ final class SipHash {
     this.k1 = k1;
   }
 
-  /** Of the eight bytes of a number, the lowest first. */
+  /** Hashes the eight bytes of a number in little-endian order. */
   long hash(long key) {
     State state = new State(k0, k1);
     state.word(key);

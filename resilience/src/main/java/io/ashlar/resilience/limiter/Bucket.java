@@ -9,36 +9,36 @@ import java.lang.invoke.VarHandle;
  *
  * <h2>The algorithm</h2>
  *
- * The generic cell rate algorithm in its virtual scheduling form (ITU-T I.371, annex A; Turner 1986
- * for the leaky bucket that it restates). Each permit occupies a stretch of time as long as the
- * {@link EmissionInterval} of the rate; stretches follow each other without overlap. The only state
- * is the end of the last one, the <em>theoretical arrival time</em> (TAT) of the next permit. A
- * request at time t takes the stretch that begins at max(t, TAT), and conforms if that stretch ends
- * no later than t plus an allowance. Then the TAT moves to its end; otherwise the request is too
- * early by the difference. With the allowance of a burst of n permits, this is exactly a token
- * bucket of capacity n, without a timer that adds tokens.
+ * This is the generic cell rate algorithm (GCRA) in its virtual scheduling form (ITU-T I.371, annex
+ * A; Turner 1986 for the leaky bucket that it restates). Each permit occupies a stretch of time as
+ * long as the {@link EmissionInterval} of the rate; stretches follow each other without overlap.
+ * The only state is the end of the last one, the <em>theoretical arrival time</em> (TAT) of the
+ * next permit. A request at time t takes the stretch that begins at max(t, TAT), and conforms if
+ * that stretch ends no later than t plus an allowance. Then the TAT moves to its end; otherwise the
+ * request is too early by the difference. With the allowance of a burst of n permits, this is
+ * exactly a token bucket of capacity n, without a timer that adds tokens.
  *
  * <p><b>The bound.</b> Each permit granted at g has its own stretch inside [g, g + allowance]. So
- * the permits granted in any time W have disjoint stretches inside W + allowance, and there are at
- * most (W + allowance) / spacing of them.
+ * the permits granted in any interval of length W have disjoint stretches inside W + allowance, and
+ * there are at most (W + allowance) / spacing of them.
  *
  * <p><b>Callers that waited.</b> Permits become free at certain times, but the threads that wait
  * for them wake up later. Their stretches begin where the last one ended, as if they had taken them
  * in time. The bound holds for the times at which permits became free.
  *
- * <h2>Long silences</h2>
+ * <h2>Long idle periods</h2>
  *
- * The TAT counts units as small as 2<sup>-30</sup> ns and wraps around. After a long silence it
+ * The TAT counts units as small as 2<sup>-30</sup> ns and wraps around. After a long idle period it
  * would seem to lie in the future. {@link #seen} prevents this: a time in nanoseconds that is never
  * later than the TAT. It is written after the TAT and read after it. If it is too old for
  * differences to be trusted, the TAT is first set to now, which grants nothing, and then {@code
- * seen}. A step back of the clock is cut off at {@code seen} by the same comparison.
+ * seen}. If the clock moves backward, the time is clamped to {@code seen} by the same comparison.
  *
- * <h2>Other terms</h2>
+ * <h2>Changing the limit</h2>
  *
- * Another rate needs other units, and so another bucket. The old one is closed by the same
- * compare-and-set that requests use: its TAT moves so far away that nothing is granted any more,
- * and the value before is exactly what was taken. Threads that are rejected check whether the
+ * A new rate needs a different time unit, and therefore a new bucket. The old one is closed by the
+ * same compare-and-set that requests use: its TAT moves so far away that nothing is granted any
+ * more, and the value before is exactly what was taken. Threads that are rejected check whether the
  * bucket was closed and then use its successor.
  *
  * <p>Both fields are written by compare-and-set only.
@@ -91,7 +91,7 @@ final class Bucket {
   }
 
   /**
-   * Takes permits if they are free.
+   * Acquires permits if they are free.
    *
    * @param cost their length in units
    * @param allowance how many units after now their stretch may end, at least {@code cost}
@@ -125,13 +125,13 @@ final class Bucket {
     }
   }
 
-  /** Returns the nanoseconds until so many units fit, or 0. */
+  /** Returns the nanoseconds until the given units fit, or 0. */
   long estimate(long cost, long allowance, long nowNanos) {
     long end = debt(nowNanos) + cost;
     return end > allowance ? spacing.toNanos(end - allowance) : 0;
   }
 
-  /** Returns the units that are taken and have not flowed in again. */
+  /** Returns the units that are taken and have not been refilled. */
   long debt(long nowNanos) {
     long last = tat;
     long then = seen;
@@ -152,7 +152,7 @@ final class Bucket {
     return false;
   }
 
-  /** Closes this bucket and returns one with other terms. One thread at a time. */
+  /** Closes this bucket and returns one with different parameters. One thread at a time. */
   Bucket followedBy(BucketParameters other, long nowNanos) {
     closed = true;
     while (true) {
@@ -169,7 +169,7 @@ final class Bucket {
     return nowNanos - then < 0 ? then : nowNanos;
   }
 
-  /** Declares a bucket full from which nothing was taken for very long. */
+  /** Resets a bucket to full after a very long idle period. */
   private void wake(long last, long then, long now) {
     if (TAT.compareAndSet(this, last, now * unitsPerNano)) {
       SEEN.compareAndSet(this, then, now);

@@ -3,8 +3,9 @@ package io.ashlar.resilience.limiter;
 import io.ashlar.resilience.concurrent.Waits;
 
 /**
- * A token bucket or leaky bucket alongside other limits: the arithmetic of {@link Bucket} with a
- * debt that is updated at each visit, so that no silence is too long.
+ * A token bucket or leaky bucket that is combined with other limits. It uses the arithmetic of
+ * {@link Bucket}, but updates its debt on each access, so long idle periods cannot cause a
+ * wraparound.
  */
 final class BucketCounter extends PermitCounter {
   private final BucketParameters terms;

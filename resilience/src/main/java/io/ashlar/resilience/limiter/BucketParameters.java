@@ -3,7 +3,7 @@ package io.ashlar.resilience.limiter;
 import java.math.BigInteger;
 
 /**
- * The numbers by which a {@link Bucket} works. Token buckets and leaky buckets differ only here.
+ * The parameters of a {@link Bucket}. Token buckets and leaky buckets differ only here.
  *
  * @param limit the limit
  * @param spacing the distance between two permits
@@ -17,7 +17,7 @@ record BucketParameters(Limit limit, EmissionInterval spacing, long tolerance) {
     return new BucketParameters(limit, spacing, limit.isLeakyBucket() ? 0 : size * spacing.units());
   }
 
-  /** Returns the most permits for one caller: a longer occupation could not be counted. */
+  /** Returns the maximum number of permits in one request. */
   long most() {
     return Math.max(limit.size(), 1);
   }
@@ -53,8 +53,8 @@ record BucketParameters(Limit limit, EmissionInterval spacing, long tolerance) {
   }
 
   /**
-   * Converts a debt to other terms: as many permits stay used, but not more than refill in the time
-   * that the other limit needs. So a raised limit helps immediately.
+   * Converts a debt to different parameters: as many permits stay used, but not more than refill in
+   * the time that the other limit needs. So a raised limit helps immediately.
    */
   long debtFor(BucketParameters other, long debt) {
     BigInteger[] units =

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * SingleLimiter}.
  *
  * <p>All limits are checked before permits are taken from any of them, so a rejection leaves no
- * trace. Any caller that notices free permits serves the whole line, so no caller waits until the
+ * trace. Any caller that notices free permits serves the whole queue, so no caller waits until the
  * one before it has woken up.
  *
  * <p>Thread-safe. The lock is held only for arithmetic.
@@ -23,7 +23,7 @@ final class CompositeLimiter extends WaitingLimiter {
   /** Guarded by the lock. */
   private final WaitQueue line = new WaitQueue();
 
-  /** The latest time seen, so that time never goes back for a meter. Guarded by the lock. */
+  /** The latest time seen, so that time never goes back for a counter. Guarded by the lock. */
   private long latest;
 
   /** Guarded by the lock, read also without it. */
@@ -145,7 +145,9 @@ final class CompositeLimiter extends WaitingLimiter {
     return wait;
   }
 
-  /** Grants free permits to the callers in line, and collects the callers that must wake up. */
+  /**
+   * Grants free permits to the callers in the queue, and collects the callers that must wake up.
+   */
   private void serve(List<Waiter> woken) {
     for (Waiter first = line.first(); first != null; first = line.first()) {
       if (waitFor(0, first.permits, late(first)) > 0) {
@@ -164,7 +166,7 @@ final class CompositeLimiter extends WaitingLimiter {
     return Math.max(latest - waiter.dueNanos, 0);
   }
 
-  /** Wakes the first caller of this line if it sleeps for too long. */
+  /** Wakes the first caller of this queue if it sleeps for too long. */
   private void wakeIfLate(Waiter first, List<Waiter> woken) {
     long wait = waitFor(0, first.permits, 0);
     boolean isDue = wait == NEVER || latest + wait - first.wakeNanos < 0;
@@ -174,7 +176,7 @@ final class CompositeLimiter extends WaitingLimiter {
     }
   }
 
-  /** Returns the wait of a caller in line, at least, and decides how long it sleeps. */
+  /** Returns the wait of a caller in the queue, at least, and decides how long it sleeps. */
   @SuppressWarnings("ReferenceEquality") // this very caller
   private long plan(Waiter waiter, boolean isNew, long nowNanos) {
 
@@ -202,7 +204,7 @@ final class CompositeLimiter extends WaitingLimiter {
     }
   }
 
-  /** Returns whether the line of a leaky bucket has no space for another caller. */
+  /** Returns whether the queue of a leaky bucket has no space for another caller. */
   private boolean isFull() {
     for (PermitCounter counter : counters) {
       if (counter.isFull(line.permits(), latest)) {

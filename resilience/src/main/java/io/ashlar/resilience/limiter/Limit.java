@@ -5,18 +5,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A number of permits in a time, and how they are counted. A value without state.
+ * An immutable description of a rate limit: the rate, and the algorithm that enforces it.
  *
- * <p>Let the limit be L permits in a time W. The kinds differ in what they allow at most, and in
- * their cost:
+ * <p>Let the limit be L permits per interval W. The algorithms differ in the largest burst that
+ * they allow, and in their cost:
  *
  * <table>
  *   <caption>Kinds of limits</caption>
- *   <tr><th>kind</th><th>most permits in any time W</th><th>memory</th><th>use</th></tr>
+ *   <tr><th>kind</th><th>most permits in any interval W</th><th>memory</th><th>use</th></tr>
  *   <tr><td>{@link #tokenBucket}, burst B</td><td>B + L</td><td>two longs</td><td>the usual choice:
  *   allows bursts and smooths the rest</td></tr>
- *   <tr><td>{@link #leakyBucket}</td><td>1 + L</td><td>two longs</td><td>pacing: callers wait in line
- *   and leave it evenly spaced</td></tr>
+ *   <tr><td>{@link #leakyBucket}</td><td>1 + L</td><td>two longs</td><td>pacing: callers queue up
+ *       and proceed evenly spaced</td></tr>
  *   <tr><td>{@link #slidingWindow}</td><td>L</td><td>one long for each slice</td><td>contracts: never
  *   more than L in any W</td></tr>
  *   <tr><td>{@link #slidingLog}</td><td>L</td><td>16 bytes for each grant</td><td>the same, exact, for
@@ -53,13 +53,13 @@ public final class Limit {
   }
 
   /**
-   * {@return the limit of a leaky bucket: callers wait in line and leave it evenly spaced, as
-   * services need that do not tolerate bursts} In any time W at most {@code rate * W + 1} callers
-   * leave.
+   * {@return a leaky-bucket limit, which queues callers and releases them at even intervals} Use it
+   * for services that do not tolerate bursts. In any interval of length W, at most {@code rate * W
+   * + 1} callers proceed.
    *
    * <p>A caller that would wait behind more permits than the capacity is rejected immediately.
    *
-   * @param rate how many permits leave in what time
+   * @param rate the rate at which permits are granted
    * @param capacity the number of permits that may be ahead of a waiting caller, at least 0; with 0
    *     no caller waits
    * @throws IllegalArgumentException if the capacity is negative
@@ -72,14 +72,15 @@ public final class Limit {
   }
 
   /**
-   * {@return the limit of a token bucket: permits arrive evenly at a rate and are saved up to a
-   * burst} In any time W at most {@code burst + rate * W} permits are granted, and exactly {@code
-   * rate * W} in the long run. Nothing is rounded. The bucket starts full.
+   * {@return a token-bucket limit, which refills at a steady rate and stores unused permits up to
+   * the burst size} In any interval of length W, at most {@code burst + rate * W} permits are
+   * granted, and exactly {@code rate * W} in the long run. Nothing is rounded. The bucket starts
+   * full.
    *
-   * <p>A limiter rejects the limit if the burst takes longer than 36 years to arrive, or if rate
-   * and burst are so large and odd that 64 bits cannot count them to one part in 2<sup>20</sup>.
+   * <p>A limiter rejects the limit if the burst takes longer than 36 years to refill, or if rate
+   * and burst cannot be represented in 64 bits with a precision of one part in 2<sup>20</sup>.
    *
-   * @param rate how many permits arrive in what time
+   * @param rate the refill rate
    * @param burst the number of permits that can be saved up, at least 1
    * @throws IllegalArgumentException if the burst is below 1
    */
@@ -91,9 +92,9 @@ public final class Limit {
   }
 
   /**
-   * {@return the limit of a count that starts at 0 with each period} Periods follow each other from
-   * the creation of the limiter on. Up to twice the limit may pass within the time of one period:
-   * at the end of one and at the beginning of the next.
+   * {@return a fixed-window limit, whose count is reset at the start of each period} The first
+   * period starts when the limiter is created. Up to twice the limit may pass within the time of
+   * one period: at the end of one and at the beginning of the next.
    *
    * @param rate how many permits there are in each period
    */
@@ -102,8 +103,9 @@ public final class Limit {
   }
 
   /**
-   * {@return the limit of a log of all grants: never more than the limit in any period, and no
-   * permit is rejected that would keep it} Needs 16 bytes for each grant.
+   * {@return a sliding-log limit, which records the time of every grant} It is exact: it never
+   * exceeds the limit in any period, and never rejects a request that fits. It needs 16 bytes per
+   * grant.
    *
    * @param rate how many permits there are in any period, at most 1,048,576
    * @throws IllegalArgumentException if the rate has more permits
@@ -126,9 +128,10 @@ public final class Limit {
   }
 
   /**
-   * {@return the limit of a sliding window that is counted in slices: never more than the limit in
-   * any period, whatever the pattern of the callers} The oldest slice counts as a whole until none
-   * of it matters, which costs about one part in the number of slices.
+   * {@return a sliding-window limit that counts permits in time slices} It never exceeds the limit
+   * in any period, whatever the request pattern. The oldest slice counts in full until it has
+   * completely left the window, which lowers the achievable rate by a fraction of about {@code 1 /
+   * slices}.
    *
    * @param rate how many permits there are in any period
    * @param slices from 1 to 10,000
@@ -153,9 +156,9 @@ public final class Limit {
   }
 
   /**
-   * Returns the burst if this is a token bucket, for limiters that keep no other kinds.
+   * Returns the burst if this is a token bucket, for limiters that support only token buckets.
    *
-   * @param user the limiter, for the message
+   * @param user the name of the limiter, for the exception message
    * @return at least 1
    * @throws IllegalArgumentException if this is another kind of limit
    */

@@ -8,7 +8,7 @@ import io.ashlar.resilience.concurrent.Waits;
  */
 abstract sealed class PermitCounter
     permits BucketCounter, FixedWindowCounter, SlidingLogCounter, SlidingWindowCounter {
-  /** Returns a new meter that counts permits for a limit. */
+  /** Returns a new counter that counts permits for a limit. */
   static PermitCounter of(Limit limit, long nowNanos) {
     return switch (limit.kind()) {
       case TOKEN_BUCKET, LEAKY_BUCKET -> new BucketCounter(BucketParameters.of(limit), nowNanos);
@@ -40,7 +40,7 @@ abstract sealed class PermitCounter
   /** Changes the number of permits, but none of the counts. */
   abstract void setLimit(long permits);
 
-  /** Returns whether the line of a leaky bucket has no space behind so many permits. */
+  /** Returns whether the queue of a leaky bucket has no space behind so many permits. */
   boolean isFull(long ahead, long nowNanos) {
     return false;
   }
@@ -53,10 +53,10 @@ abstract sealed class PermitCounter
   }
 
   /**
-   * Returns the meter that replaces this one when its limit changes.
+   * Returns the counter that replaces this one when its limit changes.
    *
-   * @param fresh a new meter of the new limit
-   * @return this meter if it can count for the new limit, otherwise the new one with as many
+   * @param fresh a new counter of the new limit
+   * @return this counter if it can count for the new limit, otherwise the new one with as many
    *     permits taken
    */
   final PermitCounter succeededBy(PermitCounter fresh, Limit before, Limit after, long nowNanos) {

@@ -18,11 +18,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How callers wait at a limiter: threads parked, asynchronous calls by a timer.
+ * Implements waiting for permits. Threads are parked, and asynchronous calls wait on a timer.
  *
  * @param ticker returns nanoseconds
  * @param park waits for nanoseconds, or less; tests move the clock instead
- * @param numbers the numbers of callers, in the order in which they came
+ * @param numbers the numbers of callers, in arrival order
  */
 record PermitWaitStrategy(LongSupplier ticker, LongConsumer park, AtomicLong numbers) {
   PermitWaitStrategy(LongSupplier ticker, LongConsumer park) {
@@ -35,21 +35,21 @@ record PermitWaitStrategy(LongSupplier ticker, LongConsumer park, AtomicLong num
   /** The sleep of a caller that another one wakes. */
   static final long UNTIL_WOKEN = Long.MAX_VALUE;
 
-  /** Instead of a sleep: the caller must leave, because the line was full when it came. */
+  /** Instead of a sleep: the caller must leave, because the queue was full when it came. */
   static final long LINE_FULL = 0;
 
   /** A limiter at which callers wait. */
   interface Limiter {
     /**
      * Takes the permits of a caller if it is its turn and they are free. Otherwise the caller joins
-     * a line, and {@link Waiter#sleepNanos} is set.
+     * a queue, and {@link Waiter#sleepNanos} is set.
      *
      * @return 0 if they were taken; otherwise the nanoseconds after which to try again, which are a
      *     lower bound of the wait, or {@link Waits#NEVER}
      */
     long take(Waiter waiter, long nowNanos);
 
-    /** Removes a caller from its line and returns permits that it does not know of. */
+    /** Removes a caller from its queue and returns permits that it does not know of. */
     void leave(Waiter waiter);
 
     /** Returns permits that were not used. */
@@ -64,7 +64,7 @@ record PermitWaitStrategy(LongSupplier ticker, LongConsumer park, AtomicLong num
 
     /**
      * Whether the thread was woken since its last try began. The permit of {@link LockSupport} is
-     * not enough: before it parks, the thread wakes other callers , and any lock that it waits for
+     * not enough: before it parks, the thread wakes other callers, and any lock that it waits for
      * there consumes the permit.
      */
     private volatile boolean woken;

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * A number of permits in a time, such as "100 a second" or "1 a day". A ratio of two integers, so
- * nothing is rounded.
+ * A number of permits per period, such as "100 a second" or "1 a day". It is stored as a ratio of
+ * two integers, so nothing is rounded.
  *
  * @param permits at least 1
  * @param period from 1 nanosecond to 100 years
@@ -41,7 +41,7 @@ public record Rate(long permits, Duration period) {
   }
 
   /**
-   * {@return a rate for each second}
+   * {@return a rate of the given number of permits per second}
    *
    * @param permits at least 1
    */
@@ -50,7 +50,7 @@ public record Rate(long permits, Duration period) {
   }
 
   /**
-   * {@return a rate for each minute}
+   * {@return a rate of the given number of permits per minute}
    *
    * @param permits at least 1
    */

@@ -4,7 +4,7 @@ import io.ashlar.resilience.CallRejectedException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The rejection of a rate limiter. */
+/** Thrown when a rate limiter rejects a call. */
 public final class RateLimitedException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,7 @@ public final class RateLimitedException extends CallRejectedException {
   private final @Nullable Duration maxWait;
 
   /**
-   * Creates the rejection of a limiter at which callers cannot wait.
+   * Creates an exception for a limiter at which callers cannot wait.
    *
    * @param name the limiter
    * @param permits the requested number of permits

@@ -12,32 +12,35 @@ import java.time.Duration;
  * int left = limiter.call(() -> stock.query(item)); // or a RateLimitedException
  * }</pre>
  *
- * <p><b>Limits.</b> A limiter keeps one or several limits, for example "20 a second and 1,000 an
- * hour". {@link Limit} explains the kinds. Separate limits for millions of keys are a {@code
+ * <p><b>Limits.</b> A limiter enforces one or more limits, for example "20 a second and 1,000 an
+ * hour". {@link Limit} explains the kinds. For a separate limit per key, use a {@code
  * KeyedLimiter}.
  *
- * <p><b>Waiting.</b> With {@link RateLimiterBuilder#maxWait}, callers wait for permits in the order
- * in which they came. While a caller waits, no other caller can take its permits, so requests for
- * many permits do not starve. A wait that would be too long is rejected immediately. Callers that
- * leave give up their place.
+ * <p><b>Waiting.</b> With {@link RateLimiterBuilder#maxWait}, callers wait for permits in arrival
+ * order. While a caller waits, no other caller can take its permits, so requests for many permits
+ * do not starve. A wait that would be too long is rejected immediately. Callers that leave give up
+ * their place.
  *
  * <p><b>Permits.</b> Methods with a number of permits take all of them or none. A request for more
  * permits than a limit allows at once is rejected with {@link #NEVER}.
  *
- * <p><b>Time.</b> If the clock steps back, no permits are granted twice, and new ones arrive when
- * it has caught up.
+ * <p><b>Time.</b> If the clock moves backward, no permits are granted twice, and new ones arrive
+ * when it has caught up.
  *
  * <p>Thread-safe. Only {@link #acquire} and {@link #call} may block.
  */
 public sealed interface RateLimiter extends Guard permits WaitingLimiter {
-  /** The wait for more permits than the limit allows at once. */
+  /**
+   * The wait time that is returned for a request that can never succeed, because it asks for more
+   * permits than the limit allows at once.
+   */
   long NEVER = Waits.NEVER;
 
   /**
    * {@return a limiter with default options: callers do not wait, except for a {@link
    * Limit#leakyBucket}}
    *
-   * @param limits one or several limits, all of which are kept
+   * @param limits one or several limits, all of which are enforced
    * @throws IllegalStateException if there is no limit
    */
   static RateLimiter of(Limit... limits) {
@@ -64,8 +67,8 @@ public sealed interface RateLimiter extends Guard permits WaitingLimiter {
   long now();
 
   /**
-   * Takes permits if they are free at a certain time. For callers that have read the ticker and
-   * want to know how long to wait.
+   * Acquires permits if they are available at the given time. Use this method if you have already
+   * read the ticker and want to know how long to wait.
    *
    * @param permits at least 1
    * @param nowNanos the time on this limiter's ticker
@@ -86,13 +89,14 @@ public sealed interface RateLimiter extends Guard permits WaitingLimiter {
   long estimate(long permits, long nowNanos);
 
   /**
-   * {@return how many permits are free, for example for a header of a response, not negative; 0
-   * while callers wait}
+   * {@return the number of available permits, or 0 while callers are waiting} The result is never
+   * negative, and is suitable for a rate-limit response header.
    */
   long availablePermits();
 
   /**
-   * Returns unused permits. A limiter never holds more permits than a new one.
+   * Refunds unused permits. A refund never raises the available permits above the limiter's
+   * capacity.
    *
    * @param permits at least 1
    * @throws IllegalArgumentException if the number of permits is below 1
@@ -100,31 +104,33 @@ public sealed interface RateLimiter extends Guard permits WaitingLimiter {
   void refund(long permits);
 
   /**
-   * Changes the limits while calls go on. Permits that were taken stay taken, but not for longer
-   * than the new limits need to refill, so a raised limit helps immediately. Waiting callers keep
-   * their places.
+   * Changes the limits at run time. Permits that were taken stay taken, but not for longer than the
+   * new limits need to refill, so a raised limit helps immediately. Waiting callers keep their
+   * places.
    *
    * @param limits the first one replaces the first limit, and so on
-   * @throws IllegalArgumentException if a limit cannot be counted, or if this limiter cannot keep
-   *     it; nothing is changed then
+   * @throws IllegalArgumentException if a limit exceeds the supported range or precision, or if
+   *     this limiter does not support it (a limiter that was built with a single bucket accepts
+   *     only a single bucket); in that case, nothing changes
    */
   void setLimits(Limit... limits);
 
   /**
-   * Takes permits, waiting for them if necessary. A wait that would be too long is rejected
+   * Acquires permits, waiting for them if necessary. A wait that would be too long is rejected
    * immediately.
    *
    * @param permits at least 1
    * @param maxWait the maximum wait; a shorter {@link io.ashlar.resilience.Deadline} shortens it
-   * @throws RateLimitedException if the permits are not free in time; none are taken then
-   * @throws io.ashlar.resilience.CallAbandonedException if the thread is interrupted; no permits
-   *     are taken then
+   * @throws RateLimitedException if the permits are not free in time; in that case, nothing is
+   *     acquired
+   * @throws io.ashlar.resilience.CallAbandonedException if the thread is interrupted; in that case,
+   *     nothing is acquired
    * @throws IllegalArgumentException if the number of permits is below 1
    */
   void acquire(long permits, Duration maxWait);
 
   /**
-   * Takes one permit, waiting for it as long as {@link RateLimiterBuilder#maxWait} allows.
+   * Acquires one permit, waiting for it as long as {@link RateLimiterBuilder#maxWait} allows.
    *
    * @throws RateLimitedException if there is no permit in time
    * @throws io.ashlar.resilience.CallAbandonedException if the thread is interrupted
@@ -132,7 +138,7 @@ public sealed interface RateLimiter extends Guard permits WaitingLimiter {
   void acquire();
 
   /**
-   * Takes one permit if it is free.
+   * Acquires one permit if it is free.
    *
    * @return whether it was taken
    */
@@ -141,7 +147,7 @@ public sealed interface RateLimiter extends Guard permits WaitingLimiter {
   }
 
   /**
-   * Takes permits, all or none, if they are free.
+   * Acquires permits, all or none, if they are free.
    *
    * @param permits at least 1
    * @return whether they were taken

@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The limits and options of a {@link RateLimiter}. Not thread-safe. */
+/** Builds a {@link RateLimiter}. Not thread-safe. */
 public final class RateLimiterBuilder {
   private final List<Limit> limits = new ArrayList<>();
   private String name = "limiter";
@@ -34,7 +34,7 @@ public final class RateLimiterBuilder {
   /**
    * Sets the name, for metrics and messages. Default: {@code "limiter"}.
    *
-   * @param name any text that is not blank
+   * @param name a non-blank string
    * @return this builder
    * @throws IllegalArgumentException if the name is blank
    */
@@ -53,11 +53,12 @@ public final class RateLimiterBuilder {
 
   /**
    * Sets how long a caller waits for a permit. A shorter {@link io.ashlar.resilience.Deadline}
-   * shortens the wait. Default: zero; for a {@link Limit#leakyBucket}, as long as its line may be.
+   * shortens the wait. Default: zero, except with a {@link Limit#leakyBucket}, whose capacity then
+   * bounds the wait.
    *
    * @param maxWait not negative
    * @return this builder
-   * @throws IllegalArgumentException if the time is negative
+   * @throws IllegalArgumentException if the duration is negative
    */
   public RateLimiterBuilder maxWait(Duration maxWait) {
     this.maxWait = Waits.checked(maxWait);
@@ -67,7 +68,7 @@ public final class RateLimiterBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker a monotonic time source, in nanoseconds from any origin
    * @return this builder
    */
   public RateLimiterBuilder ticker(LongSupplier ticker) {
@@ -90,9 +91,10 @@ public final class RateLimiterBuilder {
   /**
    * Builds a limiter.
    *
-   * @return a new limiter without taken permits
+   * @return a new limiter with all its permits available
    * @throws IllegalStateException if no limit was added
-   * @throws IllegalArgumentException if a bucket cannot be counted, see {@link Limit#tokenBucket}
+   * @throws IllegalArgumentException if a bucket exceeds the supported range or precision, see
+   *     {@link Limit#tokenBucket}
    */
   public RateLimiter build() {
     if (limits.isEmpty()) {

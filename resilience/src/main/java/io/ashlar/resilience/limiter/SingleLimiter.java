@@ -113,7 +113,7 @@ final class SingleLimiter extends WaitingLimiter {
   }
 
   /**
-   * Takes the permits that have become free for the first callers in the line, whichever caller
+   * Takes the permits that have become free for the first callers in the queue, whichever caller
    * notices it. So a thread that wakes up late delays no other. Under the lock.
    *
    * @return the callers to wake: those that have got permits, and the next one if it would sleep
@@ -137,7 +137,7 @@ final class SingleLimiter extends WaitingLimiter {
     return woken;
   }
 
-  /** Returns the wait of a caller in the line and decides how long it sleeps. Under the lock. */
+  /** Returns the wait of a caller in the queue and decides how long it sleeps. Under the lock. */
   @SuppressWarnings("ReferenceEquality") // this very caller
   private long waitInLine(Waiter waiter, boolean isNew, long nowNanos) {
     Waiter first = line.first();

@@ -4,7 +4,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The callers that wait for permits of one limit, in the order in which they came.
+ * The callers that wait for permits of one limit, in arrival order.
  *
  * <p>Waiting callers hold no permits. The first one takes them as soon as they are free, and while
  * any caller waits, no other caller can take permits. So a request for many permits does not starve

@@ -10,7 +10,7 @@ abstract class Waiter {
 
   final long permits;
 
-  /** The time at which the caller joined the line. Guarded by the lock of the limiter. */
+  /** The time at which the caller joined the queue. Guarded by the lock of the limiter. */
   long sinceNanos;
 
   /** The time at which the caller will try again by itself. Guarded by the lock of the limiter. */

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The waiting that both kinds of limiters have in common. */
+/** The waiting logic that both limiter implementations share. */
 abstract sealed class WaitingLimiter implements RateLimiter, PermitWaitStrategy.Limiter
     permits CompositeLimiter, SingleLimiter {
   final String name;
@@ -44,7 +44,7 @@ abstract sealed class WaitingLimiter implements RateLimiter, PermitWaitStrategy.
     return waiting.ticker().getAsLong();
   }
 
-  /** Returns the longest wait with which a caller may join the line. */
+  /** Returns the longest wait with which a caller may join the queue. */
   abstract long longestWaitNanos();
 
   private long mostNanos(long waitNanos, long maxWaitNanos) {

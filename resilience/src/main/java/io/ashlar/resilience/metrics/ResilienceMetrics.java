@@ -48,7 +48,7 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the counts of guards as Micrometer meters. Each meter has the tag {@code name}.
+ * Publishes guard statistics as Micrometer meters. Each meter has the tag {@code name}.
  *
  * <pre>{@code
  * new ResilienceMetrics().breakers(breakers).retry(retry).bulkhead(bulkhead).bindTo(registry);
@@ -56,10 +56,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <table>
  *   <caption>Meters; all names begin with {@code ashlar.resilience.}</caption>
- *   <tr><th>name</th><th>further tags</th><th>value</th></tr>
+ *   <tr><th>name</th><th>additional tags</th><th>value</th></tr>
  *   <tr><td>{@code circuitbreaker.state}</td><td>{@code state}</td><td>1 for the current state, 0 for the others</td></tr>
  *   <tr><td>{@code circuitbreaker.window.calls}</td><td>{@code outcome=any|failed|slow}</td><td>calls in the current window</td></tr>
- *   <tr><td>{@code circuitbreaker.rate}, {@code circuitbreaker.slow.rate}</td><td></td><td>share of failed and of slow calls in the window,
+ *   <tr><td>{@code circuitbreaker.rate}, {@code circuitbreaker.slow.rate}</td><td></td><td>fraction of failed and of slow calls in the window,
  *   from 0 to 1</td></tr>
  *   <tr><td>{@code circuitbreaker.opened}</td><td></td><td>how often the circuit has opened</td></tr>
  *   <tr><td>{@code circuitbreaker.calls}</td><td>{@code outcome=rejected|ignored|stale|expired}</td><td>calls that no window counted</td></tr>
@@ -70,7 +70,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>{@code redislimiter.rejected}, {@code redislimiter.local}</td><td></td><td>rejected requests, and those decided without
  *   Redis</td></tr>
  *   <tr><td>{@code bulkhead.inflight}, {@code bulkhead.limit}, {@code bulkhead.queue}</td><td></td><td>running calls, permits, waiting callers;
- *   each kind of bulkhead has those that it knows</td></tr>
+ *   each kind of bulkhead has the ones that apply to it</td></tr>
  *   <tr><td>{@code shedder.inflight}, {@code shedder.limit}, {@code shedder.queue}</td><td></td><td>the same for a load shedder</td></tr>
  *   <tr><td>{@code shedder.overloaded}</td><td></td><td>1 while the newest requests go first, otherwise 0</td></tr>
  *   <tr><td>{@code shedder.shed}</td><td>{@code criticality}, {@code reason}</td><td>rejected requests</td></tr>
@@ -80,11 +80,11 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>{@code retry.calls}</td><td>{@code outcome=recovered|exhausted|unaffordable}</td><td>calls whose first attempt failed</td></tr>
  *   <tr><td>{@code retry.budget}</td><td></td><td>retries that the budget can pay for</td></tr>
  *   <tr><td>{@code timelimiter.exceeded}</td><td></td><td>calls that took too long</td></tr>
- *   <tr><td>{@code fallback.degraded}</td><td></td><td>calls with another result</td></tr>
+ *   <tr><td>{@code fallback.degraded}</td><td></td><td>calls that returned a fallback result</td></tr>
  * </table>
  *
- * <p>Meters read existing counts when they are scraped, so they cost a call nothing. They do not
- * keep a guard alive.
+ * <p>Meters read existing counts when they are scraped, so they add no overhead to calls. They do
+ * not keep a guard alive.
  *
  * <p>Two guards of one kind need different names: binding a second one with the same name replaces
  * the meters of the first, and logs a warning. A guard that a {@code Registry} creates again
@@ -96,7 +96,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
 
   private final List<Consumer<MeterSet>> bindings = new CopyOnWriteArrayList<>();
 
-  /** By the name of the guard that rejected, and by the class of the exception. */
+  /** By the name of the guard that rejected the call, and by the class of the exception. */
   private final Registry<Registry<Rejections>> rejections =
       Registry.of(
           name -> Registry.of(exception -> new Rejections(name, exception, new LongAdder())));
@@ -108,15 +108,15 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   private final Tags commonTags;
   private final Queue<Runnable> removals = new ConcurrentLinkedQueue<>();
 
-  /** Creates an object without meters. */
+  /** Creates a binder with no guards. */
   public ResilienceMetrics() {
     this(Tags.empty());
   }
 
   /**
-   * Creates an object without meters.
+   * Creates a binder with no guards.
    *
-   * @param tags further tags of all meters
+   * @param tags additional tags of all meters
    */
   public ResilienceMetrics(Iterable<Tag> tags) {
     commonTags = Tags.of(tags);
@@ -251,7 +251,10 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
     };
   }
 
-  /** Prometheus sees no increase in a counter that is born with its first rejection. */
+  /**
+   * Registers a counter at zero, because Prometheus sees no increase in a counter that first
+   * appears with the value 1.
+   */
   private void expectRejections(String name, Class<?> exception) {
     bindings.add(set -> {
       if (countsRejections) {

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several guards around one call.
+ * Combines several guards into one.
  *
  * <pre>{@code
  * Pipeline pipeline =
@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  *   <li>deadline: the time for all attempts together;
  *   <li>retry: each attempt passes through all other parts;
  *   <li>hedge: so does each extra attempt;
- *   <li>circuit breaker: judges each attempt;
+ *   <li>circuit breaker: records the outcome of each attempt;
  *   <li>rate limiter: takes no permit for calls that the breaker rejects;
  *   <li>load shedder;
  *   <li>bulkhead, fixed or adaptive: its permits are held until the calls have ended;
  *   <li>time limiter: an attempt's time begins when it has its permits, so that the caller's own
  *       queues never count against the service. The waits for the shedder and for the bulkhead are
- *       each limited to the same time.
+ *       each limited to the same duration.
  * </ol>
  *
  * <p>For another order, or for a guard of your own, combine pipelines and guards with {@link
@@ -73,8 +73,8 @@ public final class Pipeline implements Guard {
   }
 
   /**
-   * {@return the parts and their state, one per line, from the outside to the inside} For people;
-   * the wording may change.
+   * {@return the parts and their state, one per line, from the outside to the inside} The text is
+   * meant for humans, and its format may change.
    */
   public String describe() {
     StringBuilder text = new StringBuilder();

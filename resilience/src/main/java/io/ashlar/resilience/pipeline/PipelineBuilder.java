@@ -22,8 +22,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a {@link Pipeline}, one of each kind. The order in which they are added does not
- * matter. Not thread-safe.
+ * Builds a {@link Pipeline} from at most one guard of each kind. The order in which they are added
+ * does not matter. Not thread-safe.
  */
 public final class PipelineBuilder {
   private static final Duration LONGEST = Duration.ofDays(366);
@@ -44,7 +44,7 @@ public final class PipelineBuilder {
   PipelineBuilder() {}
 
   /**
-   * Adds a limit on the time of all attempts together: a {@link Deadline} for the other parts.
+   * Limits the total time of all attempts by setting a {@link Deadline} for the other guards.
    * Without a time limiter, it does not end a call that hangs.
    *
    * @param limit from 1 nanosecond to 366 days
@@ -141,7 +141,7 @@ public final class PipelineBuilder {
   }
 
   /**
-   * Adds a bulkhead that finds its limit itself. Replaces one with a fixed limit.
+   * Adds an adaptive bulkhead. Replaces one with a fixed limit.
    *
    * @param bulkhead limits how many calls run concurrently
    * @return this builder
@@ -156,7 +156,7 @@ public final class PipelineBuilder {
    * Sets the time source of {@link #deadline}. Default: {@link System#nanoTime}. The other parts
    * keep their own.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker a monotonic time source, in nanoseconds from any origin
    * @return this builder
    */
   public PipelineBuilder ticker(LongSupplier ticker) {
@@ -165,7 +165,7 @@ public final class PipelineBuilder {
   }
 
   /**
-   * Sets a listener of rejected calls and exceeded time limits. Default: none.
+   * Sets a listener for rejected calls and exceeded time limits. Default: none.
    *
    * @param listener called by the calling thread; its exceptions are logged. Put an {@code
    *     EventStream} in front of a slow listener

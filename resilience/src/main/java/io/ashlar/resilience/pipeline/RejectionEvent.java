@@ -4,7 +4,7 @@ import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.ResilienceEvent;
 
 /**
- * The rejection of a call by a part of a pipeline.
+ * Reports that a guard in a pipeline rejected a call.
  *
  * @param name the part that rejected
  * @param rejection the exception that the caller gets

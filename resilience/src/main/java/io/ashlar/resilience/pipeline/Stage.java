@@ -28,10 +28,10 @@ import org.slf4j.LoggerFactory;
 /**
  * One guard around the rest of the pipeline.
  *
- * <p>The frequent guards have a record each. It does what the guard's own method {@code call} does,
- * but passes the same call object to the next stage: so nothing is allocated, and each call site
- * sees one type. For all others, and for asynchronous calls, the rest of the pipeline is wrapped in
- * a lambda.
+ * <p>Each commonly used guard has its own stage type, which does what the guard's own method {@code
+ * call} does, but passes the same call object to the next stage. This way nothing is allocated, and
+ * each call site sees one type. For all others, and for asynchronous calls, the rest of the
+ * pipeline is wrapped in a lambda.
  */
 sealed interface Stage {
   /** Makes a call through this stage and all further ones. */
@@ -68,7 +68,7 @@ sealed interface Stage {
     }
   }
 
-  /** Notifies a listener of rejections and time-outs. */
+  /** Notifies a listener of rejections and timeouts. */
   record ListenerStage(Consumer<? super ResilienceEvent> listener, AtomicLong failures, Stage next)
       implements Stage {
     private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);
@@ -106,14 +106,14 @@ sealed interface Stage {
         }
       } catch (Throwable broken) {
         // Any exception: the call has ended, and its own outcome must reach the caller.
-        complain(broken);
+        logFailure(broken);
       }
     }
 
     /**
      * Counts all failures and logs the 1st, 2nd, 4th, 8th..., so that they do not flood the log.
      */
-    private void complain(Throwable failure) {
+    private void logFailure(Throwable failure) {
       long count = failures.incrementAndGet();
       if ((count & (count - 1)) == 0) {
         LOG.atWarn()
@@ -263,7 +263,7 @@ sealed interface Stage {
     }
   }
 
-  /** Limits how many calls run concurrently, by a limit that finds itself. */
+  /** Limits how many calls run concurrently, using an adaptive limit. */
   record AdaptiveBulkheadStage(AdaptiveBulkhead bulkhead, Stage next) implements Stage {
     @Override
     public <T extends @Nullable Object, X extends Exception> T run(Call<T, X> call) throws X {

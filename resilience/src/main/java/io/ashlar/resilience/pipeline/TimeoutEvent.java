@@ -4,7 +4,7 @@ import io.ashlar.resilience.ResilienceEvent;
 import java.time.Duration;
 
 /**
- * A call that took longer than the time limit of its pipeline.
+ * Reports that a call exceeded its pipeline's time limit.
  *
  * @param name the time limiter
  * @param limit the limit

@@ -1,7 +1,4 @@
-/**
- * Several guards around one call, in an order that makes sense: {@link
- * io.ashlar.resilience.pipeline.Pipeline}.
- */
+/** Combines several guards in a fixed order. See {@link io.ashlar.resilience.pipeline.Pipeline}. */
 @NullMarked
 package io.ashlar.resilience.pipeline;
 

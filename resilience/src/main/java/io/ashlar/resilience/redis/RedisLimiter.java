@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A limit for each key that all processes keep together in Redis.
+ * A distributed per-key rate limiter, whose state all processes share through Redis.
  *
  * <pre>{@code
  * RedisLimiter limiter =
@@ -31,17 +31,18 @@ import org.slf4j.LoggerFactory;
  * int left = tenant.call(() -> stock.query(item));
  * }</pre>
  *
- * <p><b>Limits.</b> A {@link Limit#tokenBucket} or a {@link Limit#slidingWindow}. Limiters with the
- * same name share their keys. When a new deployment changes the limit, permits that were taken stay
- * taken, but not for longer than the new limit needs to refill. A limit of the other kind starts
- * with new counts, and processes that still have the old one keep it.
+ * <p><b>Limits.</b> The limit must be a {@link Limit#tokenBucket} or a {@link Limit#slidingWindow}.
+ * Limiters with the same name share their keys. When a new deployment changes the limit, permits
+ * that were taken stay taken, but not for longer than the new limit needs to refill. A limit of the
+ * other kind starts with new counts, and processes that still have the old one keep it.
  *
- * <p><b>Without Redis</b>, each process keeps a {@linkplain RedisLimiterBuilder#degraded limit of
- * its own}. A circuit breaker detects that Redis is unavailable, so that callers do not wait for it
- * each time, and that it has returned.
+ * <p><b>While Redis is unavailable</b>, each process enforces a {@linkplain
+ * RedisLimiterBuilder#degraded local limit}. A circuit breaker detects that Redis is unavailable,
+ * so that callers do not wait for it each time, and detects when it has recovered.
  *
- * <p><b>Time</b> is that of the server. If it goes back, as it may after a fail-over, no key gets
- * more than its limit, and no key is rejected for longer than a full bucket or window takes.
+ * <p><b>Time</b> comes from the Redis server's clock. If that clock moves backward, as it may after
+ * a failover, no key gets more than its limit, and no key is rejected for longer than it takes to
+ * refill a bucket or window.
  *
  * <p>Thread-safe. Methods block until Redis responds or the {@linkplain RedisLimiterBuilder#maxWait
  * longest wait} ends. After an interrupt, the local limit decides, and the interrupt flag stays
@@ -80,7 +81,7 @@ public final class RedisLimiter {
   /**
    * {@return a builder}
    *
-   * @param redis the commands of a connection to a server or a cluster; never closed here
+   * @param redis the commands of a connection to a server or a cluster; never closed by the limiter
    * @param name the identity of the limiter: its keys in Redis begin with {@code ashlar:limit:}
    *     (sliding windows: {@code ashlar:window:}), the name and a colon. Colons and percent signs
    *     in the name are percent-encoded
@@ -98,7 +99,7 @@ public final class RedisLimiter {
   }
 
   /**
-   * Takes a permit of a key if it is free.
+   * Acquires a permit for a key if it is free.
    *
    * @param key the key
    * @return whether it was taken
@@ -108,7 +109,7 @@ public final class RedisLimiter {
   }
 
   /**
-   * Takes a permit of a key or throws.
+   * Acquires a permit for a key or throws.
    *
    * @param key the key
    * @throws RateLimitedException if it is not free
@@ -121,7 +122,7 @@ public final class RedisLimiter {
   }
 
   /**
-   * Takes permits of a key if they are free.
+   * Acquires permits for a key if they are free.
    *
    * @param key the key
    * @param permits at least 1
@@ -174,7 +175,7 @@ public final class RedisLimiter {
       return -1;
     } catch (RuntimeException e) { // also of a connection that is being closed
       breaker.release(leave, start, Outcome.FAILURE);
-      complain(e);
+      logFailure(e);
       return -1;
     }
   }
@@ -191,7 +192,7 @@ public final class RedisLimiter {
         .handle((micros, failure) -> {
           breaker.release(leave, start, failure == null ? Outcome.SUCCESS : Outcome.FAILURE);
           if (failure != null) {
-            complain(failure);
+            logFailure(failure);
           }
           return decide(key, 1, failure == null ? micros * 1_000 : -1);
         });
@@ -229,7 +230,7 @@ public final class RedisLimiter {
   }
 
   /** Logs the 1st, 2nd, 4th, 8th... failure, so that they do not flood the log. */
-  private void complain(Throwable failure) {
+  private void logFailure(Throwable failure) {
     failures.increment();
     long count = failures.sum();
     if ((count & (count - 1)) == 0) {
@@ -247,15 +248,15 @@ public final class RedisLimiter {
   }
 
   /**
-   * {@return the number of requests that the local limit decided because Redis did not respond
-   * since the limiter was built}
+   * {@return the total number of requests that fell back to the local limit because Redis did not
+   * respond}
    */
   public long decidedLocally() {
     return local.sum();
   }
 
   /**
-   * {@return the guard of a key} It rejects calls with a {@link RateLimitedException}. Its {@code
+   * {@return the guard for a key} It rejects calls with a {@link RateLimitedException}. Its {@code
    * callAsync} does not block: the call starts in another thread when Redis has responded.
    *
    * @param key the key

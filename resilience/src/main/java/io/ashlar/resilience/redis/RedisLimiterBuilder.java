@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a {@link RedisLimiter}. Not thread-safe. */
+/** Builds a {@link RedisLimiter}. Not thread-safe. */
 public final class RedisLimiterBuilder {
   private final RedisScriptingAsyncCommands<String, String> redis;
   private final String name;
@@ -33,7 +33,7 @@ public final class RedisLimiterBuilder {
    *
    * @param maxWait from 1 millisecond to 1 minute
    * @return this builder
-   * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public RedisLimiterBuilder maxWait(Duration maxWait) {
     this.maxWait = Script.checkMaxWait(maxWait);
@@ -54,8 +54,9 @@ public final class RedisLimiterBuilder {
   }
 
   /**
-   * Sets the limit that this process keeps while Redis is unavailable. Default: the same limit for
-   * each process. If ten processes must not allow ten times as much, configure a tenth.
+   * Sets the limit that this process enforces while Redis is unavailable. Default: the same limit
+   * for each process. Ten processes then allow ten times the limit in total, so configure a tenth
+   * of the limit if that is too much.
    *
    * @param local the limit
    * @return this builder
@@ -81,8 +82,8 @@ public final class RedisLimiterBuilder {
    * Builds the limiter. Does not contact Redis.
    *
    * @return a new limiter
-   * @throws IllegalArgumentException if Redis cannot keep the limit: only token buckets that refill
-   *     within 142 years and sliding windows with up to 100 slices are supported
+   * @throws IllegalArgumentException if Redis cannot enforce the limit: only token buckets that
+   *     refill within 142 years and sliding windows with up to 100 slices are supported
    */
   public RedisLimiter build() {
     ScriptArguments charge = ScriptArguments.of(limit);

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The arguments by which a script knows a limit.
+ * Encodes a limit as the arguments of a Lua script.
  *
  * @param file the script
- * @param space the beginning of its keys: the scripts do not understand each other's values
+ * @param space the key prefix, which differs because the scripts do not understand each other's
+ *     values
  * @param most the most permits at once
  * @param terms the arguments after the number of permits
  */

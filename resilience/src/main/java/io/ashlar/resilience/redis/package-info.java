@@ -1,9 +1,9 @@
 /**
- * Rate limits that several processes keep together in Redis, see {@link
+ * Rate limits that several processes share through Redis, see {@link
  * io.ashlar.resilience.redis.RedisLimiter}.
  *
- * <p>Each request is one script on one key, which Redis runs as a whole. So nothing has to be
- * repeated when many callers want the same key. (Limiters that use compare-and-set serve a hot key
+ * <p>Each request is one script on one key, which Redis runs atomically. So nothing has to be
+ * retried when many callers want the same key. (Limiters that use compare-and-set serve a hot key
  * at a fifth of the speed.) The time is that of the Redis server, because the clocks of clients
  * differ. Each key has a time to live. A cluster needs no hash tags, because no script touches two
  * keys.

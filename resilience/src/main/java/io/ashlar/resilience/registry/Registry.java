@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Guards by name. The first request for a name creates its guard, and further ones get the same
- * guard.
+ * A collection of named guards. The first request for a name creates its guard, and later requests
+ * get the same guard.
  *
  * <pre>{@code
  * Registry<CircuitBreaker> breakers =
@@ -51,7 +51,7 @@ public final class Registry<T> {
   /**
    * {@return an empty registry}
    *
-   * @param byDefault creates the guard of a name without a definition
+   * @param byDefault creates the guard for a name without a definition
    * @param <T> the type of the guards
    */
   public static <T> Registry<T> of(Function<? super String, ? extends T> byDefault) {
@@ -59,7 +59,7 @@ public final class Registry<T> {
   }
 
   /**
-   * Sets how the guard of a name is created. Existing guards do not change.
+   * Sets how the guard for a name is created. Existing guards do not change.
    *
    * @param name the name
    * @param definition creates the guard; called once for a name, and again only after {@link
@@ -71,7 +71,7 @@ public final class Registry<T> {
   }
 
   /**
-   * Returns the guard of a name, and creates it if necessary. If that fails, the caller gets the
+   * Returns the guard for a name, and creates it if necessary. If that fails, the caller gets the
    * exception and nothing is kept.
    *
    * @param name the name
@@ -116,7 +116,7 @@ public final class Registry<T> {
   }
 
   /**
-   * Returns the guard of a name if it exists.
+   * Returns the guard for a name if it exists.
    *
    * @param name the name
    * @return the guard, or empty
@@ -135,7 +135,7 @@ public final class Registry<T> {
   }
 
   /**
-   * Removes the guard of a name. The next request for the name creates a new one.
+   * Removes the guard for a name. The next request for the name creates a new one.
    *
    * @param name the name
    * @return the removed guard, or empty
@@ -145,7 +145,7 @@ public final class Registry<T> {
   }
 
   /**
-   * Adds a listener of new guards, and calls it for the existing ones. It is called before the
+   * Adds a listener for new guards, and calls it for the existing ones. It is called before the
    * caller that requested the guard gets it; its exceptions reach that caller.
    *
    * @param listener called for each guard

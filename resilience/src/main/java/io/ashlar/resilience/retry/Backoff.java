@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * The waits between attempts.
+ * Computes the delay between retry attempts.
  *
- * <p>Longer waits give a service room to recover. Random waits (jitter) keep callers that failed
- * together from returning together. {@linkplain #fullJitter Full} jitter spreads them best,
+ * <p>Longer waits give a service time to recover. Random waits (jitter) keep callers that failed
+ * together from retrying together. {@linkplain #fullJitter Full} jitter spreads them best,
  * {@linkplain #equalJitter equal} jitter never waits less than half of the time, and {@linkplain
- * #decorrelatedJitter decorrelated} jitter follows the last wait (Brooker, Exponential Backoff and
- * Jitter, AWS Architecture Blog, 2015).
+ * #decorrelatedJitter decorrelated} jitter derives each wait from the previous one (Brooker,
+ * Exponential Backoff and Jitter, AWS Architecture Blog, 2015).
  *
  * <p>No backoff limits the load of an overloaded service if new callers keep coming. That takes a
  * {@link RetryBudget}.
@@ -38,7 +38,7 @@ public interface Backoff {
    * {@return a backoff whose waits are all equal}
    *
    * @param wait from 0 to 366 days
-   * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalArgumentException if the duration is out of range
    */
   static Backoff fixed(Duration wait) {
     long nanos = ExponentialDelay.checked("wait", wait);

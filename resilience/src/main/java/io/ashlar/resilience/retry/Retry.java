@@ -35,38 +35,42 @@ import org.slf4j.LoggerFactory;
  * example because the circuit has opened meanwhile, the caller gets the exception of the last
  * attempt that may have been executed.
  *
- * <p><b>Never retried</b> are calls that say nothing about the service ({@link Outcome#NONE}):
+ * <p>Calls that say nothing about the service are <b>never retried</b> ({@link Outcome#NONE}):
  * interrupted and cancelled ones, and rejections by limiters, breakers and bulkheads, which exist
  * to prevent an immediate retry. No predicate changes that. To wait for a permit, use the option
  * {@code maxWait} of the guard that rejects.
  *
- * <p><b>Not retried by default</b> are calls whose exception says that this could do harm, such as
- * a remote call that timed out and is not idempotent: see {@link io.ashlar.resilience.FailureKind}.
- * A load balancer inside sends each retry to an endpoint that the call has not tried yet.
+ * <p>A call is <b>not retried by default</b> if its exception indicates that a retry is unsafe, as
+ * for a remote call that timed out and is not idempotent: see {@link
+ * io.ashlar.resilience.FailureKind}. A load balancer inside sends each retry to an endpoint that
+ * the call has not tried yet.
  *
- * <p><b>Waiting.</b> A wait that would end after {@link RetryBuilder#maxElapsed} or after the
- * caller's {@link Deadline} is not begun. An interrupt ends a wait: the caller gets the outcome of
- * the last attempt, and the interrupt flag stays set.
+ * <p><b>Waiting.</b> The retry gives up if its next wait would end after {@link
+ * RetryBuilder#maxElapsed} or after the caller's {@link Deadline}. An interrupt ends a wait: the
+ * caller gets the outcome of the last attempt, and the interrupt flag stays set.
  *
  * <p><b>Asynchronous calls.</b> All attempts start in the caller's context. When the caller
  * completes the future itself, no retry begins.
  *
- * <p><b>Nested retries multiply</b>: three within three within three make 27 calls. Such retries
- * are counted, and the first one is logged.
+ * <p><b>Nested retries multiply</b>: three nested layers of three attempts each make up to 27
+ * calls. Such retries are counted, and the first one is logged.
  *
- * <p>A call that succeeds immediately costs the predicate for its result, if there is one, and a
- * read of the budget. The clock is read only if there is a limit on time. Thread-safe.
+ * <p>A call that succeeds immediately costs one evaluation of the result predicate, if there is
+ * one, and a read of the budget. The clock is read only if there is a limit on time. Thread-safe.
  */
 public final class Retry implements Guard {
   private static final Logger LOG = LoggerFactory.getLogger(Retry.class);
 
   /** Set while a thread makes an attempt that is not the first one. */
-  private static final ThreadLocal<@Nullable Repeating> REPEATING = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable ActiveRetries> REPEATING = new ThreadLocal<>();
 
-  /** The retries that repeat in this thread, and the number of calls that they make of one. */
-  private record Repeating(String names, long calls) {
-    Repeating within(Retry inner) {
-      return new Repeating(
+  /**
+   * The names of the nested retries that are active in this thread, and their combined
+   * amplification factor.
+   */
+  private record ActiveRetries(String names, long calls) {
+    ActiveRetries within(Retry inner) {
+      return new ActiveRetries(
           names + " > " + inner.options.name(), calls * inner.options.maxAttempts());
     }
   }
@@ -134,8 +138,9 @@ public final class Retry implements Guard {
   }
 
   /**
-   * Returns the start of a first attempt, for callers that make it themselves and need no object
-   * for the call unless it fails.
+   * Returns the start time to pass to {@link #retryAfterFirstAttempt}. This low-level method is for
+   * callers that make the first attempt themselves, to avoid allocating a {@link Call} unless that
+   * attempt fails.
    *
    * @return the time if there is a limit on it; otherwise 0, and the clock is not read
    */
@@ -144,8 +149,8 @@ public final class Retry implements Guard {
   }
 
   /**
-   * Returns whether the outcome of a first attempt is that of the call. Must be called once for
-   * each call, because a success pays into the budget.
+   * Returns whether the first attempt's outcome is final, which means that the call will not be
+   * retried. Must be called once for each call, because a success pays into the budget.
    *
    * @param result the result; ignored if the attempt threw an exception
    * @param failure the exception, or null
@@ -171,10 +176,10 @@ public final class Retry implements Guard {
       Call<T, X> call, long startNanos, @Nullable T firstResult, @Nullable Throwable firstFailure)
       throws X {
     Objects.requireNonNull(call, "call");
-    Repeating outer = REPEATING.get();
+    ActiveRetries outer = REPEATING.get();
     AttemptedEndpoints tried = AttemptedEndpoints.afterFirstAttempt();
-    Ending<T> last = new Ending<>(firstResult, firstFailure);
-    Ending<T> executed = null;
+    AttemptResult<T> last = new AttemptResult<>(firstResult, firstFailure);
+    AttemptResult<T> executed = null;
     long delay = 0;
     for (int attempt = 1; ; attempt++) {
       delay = waitedDelay(attempt, delay, startNanos, last);
@@ -192,7 +197,8 @@ public final class Retry implements Guard {
   }
 
   /** The result or the exception of an attempt. */
-  record Ending<T extends @Nullable Object>(@Nullable T result, @Nullable Throwable failure) {
+  record AttemptResult<T extends @Nullable Object>(
+      @Nullable T result, @Nullable Throwable failure) {
     boolean maybeExecuted() {
       return failure == null || FailureKind.of(failure).maybeExecuted();
     }
@@ -201,12 +207,12 @@ public final class Retry implements Guard {
      * Returns the outcome of a call that ends with this attempt. It must not say "not executed" if
      * an earlier attempt may have been.
      */
-    Ending<T> after(@Nullable Ending<T> executed) {
+    AttemptResult<T> after(@Nullable AttemptResult<T> executed) {
       if (executed == null || maybeExecuted()) {
         return this;
       }
       if (executed.failure == null) {
-        return new Ending<>(
+        return new AttemptResult<>(
             null,
             new CallAbandonedException(
                 "an attempt was executed and its result discarded, but the retry was rejected",
@@ -228,7 +234,7 @@ public final class Retry implements Guard {
   }
 
   /** Hands a result over that another attempt replaces. */
-  void discard(Ending<?> ending) {
+  void discard(AttemptResult<?> ending) {
     if (ending.failure() == null) {
       unclaimed.accept(ending.result());
     }
@@ -239,20 +245,20 @@ public final class Retry implements Guard {
   }
 
   /** Waits after a failed attempt. Returns the time waited, or {@link #GIVES_UP}. */
-  private long waitedDelay(int attempt, long lastNanos, long begin, Ending<?> last) {
+  private long waitedDelay(int attempt, long lastNanos, long begin, AttemptResult<?> last) {
     try {
       long delay = nextDelay(attempt, lastNanos, begin, last, Deadline.current());
       return delay != GIVES_UP && isWaitedOut(delay) ? delay : GIVES_UP;
     } catch (RuntimeException broken) {
       // The caller gets the outcome of the attempt, not that the clock is broken.
-      complain("the clock failed", broken);
+      logFailure("the clock failed", broken);
       return GIVES_UP;
     }
   }
 
   /** Returns the wait after a failed attempt, or {@link #GIVES_UP}. */
   long nextDelay(
-      int attempt, long lastNanos, long begin, Ending<?> last, @Nullable Deadline deadline) {
+      int attempt, long lastNanos, long begin, AttemptResult<?> last, @Nullable Deadline deadline) {
     if (attempt >= options.maxAttempts()) {
       exhausted.increment();
       return GIVES_UP;
@@ -288,7 +294,7 @@ public final class Retry implements Guard {
     }
   }
 
-  /** Returns whether the outcome of an attempt is that of the call, and counts it then. */
+  /** Returns whether an attempt's outcome is final, and records the outcome if it is. */
   boolean isFinal(@Nullable Object result, @Nullable Throwable failure, boolean repeated) {
     if (failure != null) {
       return !isWorthRepeating(failure);
@@ -321,13 +327,16 @@ public final class Retry implements Guard {
     return new RetryFuture<T>(this, call, options.scheduler(), start).startWith(first);
   }
 
-  private <T extends @Nullable Object> Ending<T> again(Call<T, ?> call, @Nullable Repeating outer) {
+  private <T extends @Nullable Object> AttemptResult<T> again(
+      Call<T, ?> call, @Nullable ActiveRetries outer) {
     REPEATING.set(
-        outer == null ? new Repeating(options.name(), options.maxAttempts()) : outer.within(this));
+        outer == null
+            ? new ActiveRetries(options.name(), options.maxAttempts())
+            : outer.within(this));
     try {
-      return new Ending<>(Calls.make(call), null);
+      return new AttemptResult<>(Calls.make(call), null);
     } catch (Throwable failure) {
-      return new Ending<>(null, failure);
+      return new AttemptResult<>(null, failure);
     } finally {
       if (outer == null) {
         REPEATING.remove();
@@ -350,7 +359,7 @@ public final class Retry implements Guard {
     try {
       return !retryIfResult.test(result);
     } catch (Throwable failure) {
-      complain("the predicate for results failed", failure);
+      logFailure("the predicate for results failed", failure);
       return true;
     }
   }
@@ -362,23 +371,23 @@ public final class Retry implements Guard {
     try {
       return options.retryIf().test(failure);
     } catch (Throwable broken) {
-      complain("the predicate for exceptions failed", broken);
+      logFailure("the predicate for exceptions failed", broken);
       return false;
     }
   }
 
-  private long delay(int attempt, long lastNanos, Ending<?> last) {
+  private long delay(int attempt, long lastNanos, AttemptResult<?> last) {
     try {
       long wanted = Math.max(options.backoff().nanos(attempt, lastNanos, options.random()), 0);
       Duration hint = hint(last);
       return hint == null ? wanted : Math.max(wanted, nanos(hint));
     } catch (Throwable broken) {
-      complain("the backoff failed", broken);
+      logFailure("the backoff failed", broken);
       return lastNanos;
     }
   }
 
-  private @Nullable Duration hint(Ending<?> last) {
+  private @Nullable Duration hint(AttemptResult<?> last) {
     Throwable failure = last.failure();
     if (failure != null) {
       return options.retryAfter().apply(failure);
@@ -412,7 +421,7 @@ public final class Retry implements Guard {
           .listener()
           .accept(new RetryEvent(options.name(), attempt, Duration.ofNanos(delay), failure));
     } catch (Throwable broken) {
-      complain("the listener failed", broken);
+      logFailure("the listener failed", broken);
     }
   }
 
@@ -429,9 +438,9 @@ public final class Retry implements Guard {
     return !Thread.currentThread().isInterrupted();
   }
 
-  private void noteNesting(@Nullable Repeating outer) {
+  private void noteNesting(@Nullable ActiveRetries outer) {
     if (outer != null && nested.getAndIncrement() == 0) {
-      Repeating all = outer.within(this);
+      ActiveRetries all = outer.within(this);
       LOG.atWarn()
           .addKeyValue("name", all.names)
           .log("nested retries multiply: {} make up to {} calls of one", all.names, all.calls);
@@ -439,7 +448,7 @@ public final class Retry implements Guard {
   }
 
   /** Counts all failures and logs the 1st, 2nd, 4th, 8th..., so that they do not flood the log. */
-  private void complain(String what, Throwable failure) {
+  private void logFailure(String what, Throwable failure) {
     long count = failedCallbacks.incrementAndGet();
     if ((count & (count - 1)) == 0) {
       LOG.atWarn()
@@ -450,7 +459,7 @@ public final class Retry implements Guard {
     }
   }
 
-  /** {@return the counts} */
+  /** {@return a snapshot of the statistics} */
   public RetryStats stats() {
     return new RetryStats(
         retries.sum(),

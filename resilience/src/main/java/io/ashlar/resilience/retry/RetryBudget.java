@@ -6,13 +6,14 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * A budget that successful calls pay into and that retries are paid from.
+ * Limits retries to a fraction of the successful calls. Each success pays into the budget, and each
+ * retry withdraws from it.
  *
  * <p><b>Why.</b> Three attempts for each call are harmless while few calls fail. When all fail,
- * they triple the load, just when the service can least bear it. Then an overload keeps itself
- * going by its own retries, even after its cause has gone: the state is <em>metastable</em>
+ * they triple the load, just when the service can least bear it. Then an overload sustains itself
+ * through its own retries, even after its cause has gone: the state is <em>metastable</em>
  * (Bronson, Aghayev, Charapko and Zhu, Metastable Failures in Distributed Systems, HotOS 2021). So
- * retries are limited to a share of other calls.
+ * retries are limited to a fraction of other calls.
  *
  * <p><b>Why successes pay.</b> If retries are a share r of all <em>requests</em>, they raise the
  * load of a failing service by r indefinitely; if load * (1 + r) is above its capacity, it never
@@ -73,7 +74,7 @@ public final class RetryBudget {
     return new RetryBudgetBuilder();
   }
 
-  /** Pays in for a successful call. */
+  /** Credits the budget for a successful call. */
   public void onSuccess() {
     while (true) {
       long now = balance;
@@ -87,7 +88,7 @@ public final class RetryBudget {
   }
 
   /**
-   * Pays for a retry.
+   * Withdraws the cost of one retry, if the budget allows it.
    *
    * @return whether the retry may be made
    */

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 
-/** The options of a {@link RetryBudget}. Not thread-safe. */
+/** Builds a {@link RetryBudget}. Not thread-safe. */
 public final class RetryBudgetBuilder {
   private static final int LARGEST = 1_000_000_000;
 
@@ -51,7 +51,7 @@ public final class RetryBudgetBuilder {
    *
    * @param interval not negative, at most 366 days; 0 for never
    * @return this builder
-   * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public RetryBudgetBuilder oneFreeEvery(Duration interval) {
     ExponentialDelay.checked("oneFreeEvery", interval);
@@ -63,7 +63,7 @@ public final class RetryBudgetBuilder {
    * Sets the time source, which is read only when the budget is empty. Default: {@link
    * System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker a monotonic time source, in nanoseconds from any origin
    * @return this builder
    */
   public RetryBudgetBuilder ticker(LongSupplier ticker) {

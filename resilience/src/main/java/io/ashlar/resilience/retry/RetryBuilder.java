@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a {@link Retry}. All have defaults. Not thread-safe. */
+/** Builds a {@link Retry}. Every option has a default. Not thread-safe. */
 public final class RetryBuilder {
   private static final int MAX_ATTEMPTS = 1_000;
   private static final int DEFAULT_ATTEMPTS = 3;
@@ -71,7 +71,7 @@ public final class RetryBuilder {
   /**
    * Sets the name, for metrics and messages. Default: {@code "retry"}.
    *
-   * @param name any text that is not blank
+   * @param name a non-blank string
    * @return this builder
    * @throws IllegalArgumentException if the name is blank
    */
@@ -113,12 +113,12 @@ public final class RetryBuilder {
   }
 
   /**
-   * Sets the time in which all attempts must begin, counted from the first one. A wait that would
-   * end later is not begun. Default: no limit.
+   * Sets the time in which all attempts must begin, counted from the first one. The retry gives up
+   * if its next wait would end after that time. Default: no limit.
    *
    * @param most from 1 nanosecond to 366 days
    * @return this builder
-   * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public RetryBuilder maxElapsed(Duration most) {
     long nanos = ExponentialDelay.checked("maxElapsed", most);
@@ -144,8 +144,9 @@ public final class RetryBuilder {
   }
 
   /**
-   * Makes retries free. Suitable for a fixed number of callers that wait for each response; others
-   * would prolong an overload, see {@link RetryBudget}.
+   * Disables the retry budget. This is suitable for a fixed number of callers that each wait for
+   * their response. With other traffic, unbudgeted retries prolong an overload; see {@link
+   * RetryBudget}.
    *
    * @return this builder
    */
@@ -156,10 +157,9 @@ public final class RetryBuilder {
 
   /**
    * Sets which exceptions are worth another attempt. Default: those that are {@linkplain
-   * FailureKind#retryable retryable}, which are all except errors and exceptions that know that
-   * their call must not be retried.
+   * FailureKind#retryable retryable}. An {@code Error} is not retried by default.
    *
-   * <p>The predicate is not asked about exceptions with the outcome {@link Outcome#NONE}: rejected,
+   * <p>The predicate is not called for exceptions with the outcome {@link Outcome#NONE}: rejected,
    * cancelled and interrupted calls are never retried.
    *
    * @param predicate returns true for such exceptions; if it throws, the call is not retried
@@ -184,8 +184,8 @@ public final class RetryBuilder {
   }
 
   /**
-   * Sets how to find out how long the service wants to be left alone after an exception. The wait
-   * is never shorter than that. Default: the time that a rejection names.
+   * Sets a function that extracts a retry-after hint from an exception. The retry waits at least
+   * that long. By default, only rejections provide a hint.
    *
    * @param hint returns a time, or null if the exception has none
    * @return this builder
@@ -196,8 +196,8 @@ public final class RetryBuilder {
   }
 
   /**
-   * Sets how to find out how long the service wants to be left alone after a result, for example
-   * from a {@code Retry-After} header. Default: no hint.
+   * Sets a function that extracts a retry-after hint from a result, for example from a {@code
+   * Retry-After} header. Default: no hint.
    *
    * @param hint returns a time, or null if the result has none
    * @return this builder
@@ -209,7 +209,7 @@ public final class RetryBuilder {
   }
 
   /**
-   * Sets a listener of retries. Default: none.
+   * Sets a listener for retries. Default: none.
    *
    * @param listener called before each wait by the thread that noticed the failure; its exceptions
    *     are logged
@@ -222,9 +222,9 @@ public final class RetryBuilder {
 
   /**
    * Sets a consumer of results that reach no caller, for example to close them: those that {@link
-   * #retryIfResult} rejects, and those whose caller has left. Default: they are dropped.
+   * #retryIfResult} rejects, and those whose caller has given up. Default: they are dropped.
    *
-   * @param consumer runs in the thread that made the result; its exceptions are logged
+   * @param consumer runs in the thread that produced the result; its exceptions are logged
    * @return this builder
    */
   public RetryBuilder onUnclaimed(Consumer<? super @Nullable Object> consumer) {
@@ -235,7 +235,7 @@ public final class RetryBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker a monotonic time source, in nanoseconds from any origin
    * @return this builder
    */
   public RetryBuilder ticker(LongSupplier ticker) {
@@ -244,9 +244,9 @@ public final class RetryBuilder {
   }
 
   /**
-   * Sets the source of randomness for the waits. Default: the generator of the thread.
+   * Sets the source of randomness for the waits. Default: {@code ThreadLocalRandom}.
    *
-   * @param random a generator that several threads may use
+   * @param random a thread-safe generator
    * @return this builder
    */
   public RetryBuilder random(RandomGenerator random) {
@@ -256,7 +256,7 @@ public final class RetryBuilder {
 
   /**
    * Sets the scheduler that times the waits of asynchronous calls. Default: a daemon thread that
-   * all retries share. The scheduler is never shut down here.
+   * all retries share. The scheduler is never shut down by this library.
    *
    * @param scheduler runs tasks after a delay; retries begin in its threads
    * @return this builder

@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decision to make another attempt.
+ * Reports that a failed attempt will be retried.
  *
  * @param name the retry
  * @param attempt the number of the failed attempt, from 1

@@ -30,7 +30,7 @@ final class RetryFuture<T extends @Nullable Object> extends AttemptsFuture<T> {
   private volatile boolean unwanted;
 
   /** The last attempt that may have had an effect. */
-  private volatile Retry.@Nullable Ending<T> executed;
+  private volatile Retry.@Nullable AttemptResult<T> executed;
 
   /** The wait for the next attempt. */
   private volatile @Nullable Future<?> timer;
@@ -55,10 +55,11 @@ final class RetryFuture<T extends @Nullable Object> extends AttemptsFuture<T> {
   private void follow(int number, long lastNanos, CompletionStage<T> stage) {
     attempt(
         stage,
-        (result, failure) -> onDelivery(number, lastNanos, new Retry.Ending<>(result, failure)));
+        (result, failure) ->
+            onDelivery(number, lastNanos, new Retry.AttemptResult<>(result, failure)));
   }
 
-  private boolean onDelivery(int number, long lastNanos, Retry.Ending<T> ending) {
+  private boolean onDelivery(int number, long lastNanos, Retry.AttemptResult<T> ending) {
     long delay;
     try {
       delay =

@@ -10,15 +10,16 @@ import org.jspecify.annotations.Nullable;
  *
  * More critical requests go first. But priority alone would starve the others: while there are
  * enough requests of higher classes, lower ones would get nothing. So a class that was passed over
- * {@value #PATIENCE} times gets the next permit. Only the critical class can prevent that: while
+ * {@value #MAX_SKIPS} times gets the next permit. Only the critical class can prevent that: while
  * its oldest request has waited longer than the target, no other class goes before it. So all
  * critical requests are served as long as they fit into the capacity.
  *
  * <h2>Rejected requests</h2>
  *
- * First those whose deadline has passed; then those that are overdue by the rules of their {@link
- * CoDelQueue}; and if the queue is full, the last one of a lower class. The only request of a class
- * makes room for critical ones only, or its class would never be served.
+ * The queue first rejects requests whose deadline has passed, and then those that are overdue
+ * according to their {@link CoDelQueue}. If the queue is full, it rejects the last request of a
+ * lower class. The only request of a class is displaced only by a critical request, because
+ * otherwise its class would never be served.
  *
  * <p>Adding and taking are O(1), apart from the requests that are rejected at the same time.
  */
@@ -39,7 +40,7 @@ final class AdmissionQueue {
   /** A lower bound of all deadlines. Meaningless while no request waits. */
   private long nextDeadline;
 
-  /** Requests that must be notified of their fate, in order; linked by {@link Waiter#newer}. */
+  /** Requests that must be notified of their outcome, in order; linked by {@link Waiter#newer}. */
   private @Nullable Waiter firstSettled;
 
   private @Nullable Waiter lastSettled;
@@ -79,7 +80,7 @@ final class AdmissionQueue {
     return lanes[rank(criticality)];
   }
 
-  /** Adds a request, or rejects it, or rejects another one in its favour. */
+  /** Adds a request, or rejects it, or rejects another one in its favor. */
   void offer(Waiter waiter, long nowNanos) {
     tidy(nowNanos);
     if (waiter.isLate(nowNanos)) {
@@ -156,7 +157,8 @@ final class AdmissionQueue {
 
   private boolean isCriticalLate(long nowNanos) {
     Waiter first = lane(Criticality.CRITICAL).oldest();
-    return first != null && (first.waited(nowNanos) > targetNanos || first.isPressed(nowNanos));
+    return first != null
+        && (first.waited(nowNanos) > targetNanos || first.hasUsedHalfOfItsWait(nowNanos));
   }
 
   /** Rejects the requests that must not wait any longer. */
@@ -190,7 +192,7 @@ final class AdmissionQueue {
     nextDeadline = next;
   }
 
-  /** Removes a request whose caller has left. */
+  /** Removes a request whose caller has given up. */
   void leave(Waiter waiter) {
     unlink(waiter);
     waiter.settle(Waiter.State.LEFT);

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The waiting requests of one class, in the order of arrival.
  *
- * <p>The lane remembers when it was last empty; CoDel in its form for servers follows from that
- * (Maurer 2015; RFC 8289, section 3.1 uses the shortest wait of an interval instead, which made no
- * relevant difference in the simulations here). Not thread-safe.
+ * <p>The queue remembers when it was last empty; that is all the state that the server variant of
+ * CoDel needs (Maurer 2015; RFC 8289, section 3.1 uses the shortest wait of an interval instead,
+ * which made no relevant difference in the simulations here). Not thread-safe.
  */
 final class CoDelQueue {
   private final long targetNanos;
@@ -113,6 +113,6 @@ final class CoDelQueue {
    */
   boolean isNewestFirst(long nowNanos) {
     Waiter first = oldest;
-    return patient ? first != null && first.isPressed(nowNanos) : isStanding(nowNanos);
+    return patient ? first != null && first.hasUsedHalfOfItsWait(nowNanos) : isStanding(nowNanos);
   }
 }

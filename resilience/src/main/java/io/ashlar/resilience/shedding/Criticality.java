@@ -8,13 +8,13 @@ public enum Criticality {
   /** Can be retried later or left out: prefetching, batch jobs, statistics. */
   SHEDDABLE,
 
-  /** The usual class: a user would notice. */
+  /** The default class, for requests whose failure a user would notice. */
   NORMAL,
 
   /**
-   * Must not be lost as long as all critical requests fit into the capacity: payments, health
-   * checks. Rejected only if the caller's own time has expired or the queue is full of critical
-   * requests.
+   * Requests such as payments and health checks, which must be served as long as the service has
+   * enough capacity for all of them. They are rejected only if the caller's own time has expired or
+   * the queue is full of critical requests.
    */
   CRITICAL
 }

@@ -3,7 +3,7 @@ package io.ashlar.resilience.shedding;
 import io.ashlar.resilience.CallRejectedException;
 import java.util.Objects;
 
-/** The rejection of a {@link LoadShedder}. */
+/** Thrown when a {@link LoadShedder} rejects a request. */
 public final class LoadShedException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 

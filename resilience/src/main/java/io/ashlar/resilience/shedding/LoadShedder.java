@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * Reply paid = shedder.forCriticality(Criticality.CRITICAL).call(() -> pay(request));
  * }</pre>
  *
- * <p><b>While there is enough capacity</b>, it is a counter: entering and leaving are one
- * compare-and-set each, nothing is allocated, and no clock is read.
+ * <p><b>While there is enough capacity</b>, the shedder is just a counter: acquiring and releasing
+ * a permit are one compare-and-set each, nothing is allocated, and no clock is read.
  *
  * <p><b>During an overload</b>, requests wait. A free permit is passed on to one of them; newer
- * requests cannot overtake, and callers that have left or have waited too long never get it. The
- * rules:
+ * requests cannot overtake, and callers that have given up or have waited too long never get it.
+ * The rules:
  *
  * <ol>
  *   <li>More critical requests go first, but a lower class gets one permit in sixteen, unless the
@@ -43,13 +43,13 @@ import org.jspecify.annotations.Nullable;
  *       longer than the <em>target</em> (5 ms) are rejected. Otherwise a request may wait for an
  *       interval.
  *   <li>The last waiting request of a class is not rejected for waiting long, because the next
- *       permit would stay unused. Critical requests never are; the newest of them goes first once
- *       the oldest has used half of its time.
- *   <li>If the queue is full, a request of a lower class makes room.
+ *       permit would stay unused. Critical requests are never rejected for that reason either. The
+ *       newest of them goes first once the oldest has used half of its time.
+ *   <li>If the queue is full, a request of a lower class is rejected to make room.
  * </ol>
  *
- * <p>A permit is held until the work has ended, even if the caller has left. Waiting threads are
- * parked; asynchronous calls wait without a thread.
+ * <p>A permit is held until the work has ended, even if the caller has given up. Waiting threads
+ * are parked; asynchronous calls wait without a thread.
  *
  * <p><b>How it works.</b> The queue changes under a lock. A request that ends and finds others
  * waiting takes the lock and passes its permit on. Callers are notified after the lock was
@@ -211,22 +211,22 @@ public final class LoadShedder implements Guard {
   }
 
   /**
-   * Takes a permit if one is free and no request waits for it.
+   * Acquires a permit if one is free and no request waits for it.
    *
-   * @return whether it was taken; it must be returned by {@link #release}, once
+   * @return whether it was taken; it must be released exactly once with {@link #release}
    */
   public boolean tryAcquire() {
     return permits.tryAcquire();
   }
 
   /**
-   * Takes a permit, waiting for it as long as {@link LoadShedderBuilder#maxWait} allows. It must be
-   * returned by {@link #release}, once.
+   * Acquires a permit, waiting for it as long as {@link LoadShedderBuilder#maxWait} allows. It must
+   * be released exactly once with {@link #release}.
    *
    * @param criticality the class of the request
-   * @throws LoadShedException if the request is rejected; no permit is taken then
-   * @throws io.ashlar.resilience.CallAbandonedException if the thread is interrupted; no permit is
-   *     taken then
+   * @throws LoadShedException if the request is rejected; in that case, nothing is acquired
+   * @throws io.ashlar.resilience.CallAbandonedException if the thread is interrupted; in that case,
+   *     nothing is acquired
    */
   public void acquire(Criticality criticality) {
     acquire(Objects.requireNonNull(criticality, "criticality"), maxWaitNanos);
@@ -350,9 +350,9 @@ public final class LoadShedder implements Guard {
   }
 
   /**
-   * Returns a permit. If a request waits, it gets the permit.
+   * Releases a permit. If a request waits, it gets the permit.
    *
-   * @throws IllegalStateException if no request is running, because a permit was returned twice
+   * @throws IllegalStateException if no request is running, because a permit was released twice
    */
   public void release() {
     permits.release();
@@ -432,7 +432,7 @@ public final class LoadShedder implements Guard {
   }
 
   /**
-   * Returns the guard of a class of requests.
+   * Returns the guard for a class of requests.
    *
    * @param criticality the class
    * @return a guard that shares the permits and the queue of this shedder
@@ -442,7 +442,7 @@ public final class LoadShedder implements Guard {
   }
 
   /**
-   * {@return a guard for requests of one criticality that wait for at most some time}
+   * {@return a guard for requests of one criticality, with its own maximum wait}
    *
    * @param criticality the criticality of its requests
    * @param maxWait applies if it is shorter than {@link LoadShedderBuilder#maxWait}

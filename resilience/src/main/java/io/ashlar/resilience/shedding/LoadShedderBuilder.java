@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
-/** The options of a {@link LoadShedder}. Not thread-safe. */
+/** Builds a {@link LoadShedder}. Not thread-safe. */
 public final class LoadShedderBuilder {
   private static final Duration LONGEST = Duration.ofDays(1);
 
@@ -27,7 +27,7 @@ public final class LoadShedderBuilder {
   /**
    * Sets the name, for metrics and messages. Default: {@code "shedder"}.
    *
-   * @param name any text that is not blank
+   * @param name a non-blank string
    * @return this builder
    * @throws IllegalArgumentException if the name is blank
    */
@@ -62,7 +62,7 @@ public final class LoadShedderBuilder {
    *
    * @param maxWait not negative
    * @return this builder
-   * @throws IllegalArgumentException if the time is negative
+   * @throws IllegalArgumentException if the duration is negative
    */
   public LoadShedderBuilder maxWait(Duration maxWait) {
     this.maxWait = Waits.checked(maxWait);
@@ -70,11 +70,12 @@ public final class LoadShedderBuilder {
   }
 
   /**
-   * Sets how long a request may wait while the queue does not empty. Default: 5 milliseconds.
+   * Sets the CoDel target, which is how long a request may wait while the service is overloaded.
+   * Default: 5 milliseconds.
    *
    * @param target from 1 nanosecond to one day, and not above the interval
    * @return this builder
-   * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public LoadShedderBuilder target(Duration target) {
     this.target = checked("target", target);
@@ -82,12 +83,13 @@ public final class LoadShedderBuilder {
   }
 
   /**
-   * Sets after which time a queue that does not empty shows an overload, and how long a request may
-   * wait otherwise. Default: 100 milliseconds, about the longest burst that is worth a wait.
+   * Sets the CoDel interval. The service counts as overloaded if the queue has not been empty for
+   * this long. Without overload, a request may wait for up to one interval. Default: 100
+   * milliseconds. Choose about the length of the longest burst that you want to absorb.
    *
    * @param interval from 1 nanosecond to one day, and not below the target
    * @return this builder
-   * @throws IllegalArgumentException if the time is out of range
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public LoadShedderBuilder interval(Duration interval) {
     this.interval = checked("interval", interval);
@@ -106,7 +108,7 @@ public final class LoadShedderBuilder {
   /**
    * Sets the time source for waiting requests. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker a monotonic time source, in nanoseconds from any origin
    * @return this builder
    */
   public LoadShedderBuilder ticker(LongSupplier ticker) {
@@ -115,9 +117,9 @@ public final class LoadShedderBuilder {
   }
 
   /**
-   * Sets where an asynchronous call starts or is rejected after it has waited. By default that is a
-   * shared daemon thread. It is never the thread that has returned the permit, whose thread-locals
-   * and interrupt flag belong to another call.
+   * Sets the executor that starts or rejects an asynchronous call after it has waited in the queue.
+   * By default that is a shared daemon thread. It is never the thread that released the permit,
+   * whose thread-locals and interrupt flag belong to another call.
    *
    * @param executor for example an event loop. Use {@code Runnable::run} only in simulations
    * @return this builder
@@ -130,7 +132,7 @@ public final class LoadShedderBuilder {
   /**
    * Builds a shedder.
    *
-   * @return a new shedder without requests
+   * @return a new shedder
    * @throws IllegalArgumentException if the target is above the interval
    */
   public LoadShedder build() {

@@ -3,7 +3,7 @@ package io.ashlar.resilience.shedding;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request in the queue. Its place in the lists is guarded by the shedder's lock; its fate is
+ * A request in the queue. Its place in the lists is guarded by the shedder's lock; its outcome is
  * written under the lock, once, and read by any thread.
  */
 abstract class Waiter {
@@ -16,7 +16,7 @@ abstract class Waiter {
   final long deadlineNanos;
 
   /**
-   * Neighbours in its {@link CoDelQueue}; once settled, {@code newer} is the next one to be
+   * Neighbors in its {@link CoDelQueue}; once settled, {@code newer} is the next one to be
    * notified.
    */
   @Nullable Waiter older;
@@ -25,7 +25,7 @@ abstract class Waiter {
 
   private volatile State state = State.WAITING;
 
-  /** Why it was rejected. Written before the fate. */
+  /** Why it was rejected. Written before the outcome. */
   private @Nullable ShedReason reason;
 
   /** The state of the request. */
@@ -68,15 +68,15 @@ abstract class Waiter {
   }
 
   /** Returns whether more than half of its time is used. */
-  final boolean isPressed(long nowNanos) {
+  final boolean hasUsedHalfOfItsWait(long nowNanos) {
     return nowNanos - sinceNanos > deadlineNanos - nowNanos;
   }
 
-  /** Returns whether {@link #settled} runs foreign code, which may take long and return permits. */
+  /** Returns whether {@link #settled} runs user code, which may take long and return permits. */
   boolean runsOthers() {
     return true;
   }
 
-  /** Notifies the caller of the fate. Called once, without the lock. */
+  /** Notifies the caller of the outcome. Called once, without the lock. */
   abstract void settled();
 }

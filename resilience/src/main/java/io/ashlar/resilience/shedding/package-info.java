@@ -8,9 +8,9 @@
  * <h2>Why a plain queue does not help</h2>
  *
  * A queue absorbs a burst. During an overload it fills, and from then on every request waits for as
- * long as it takes to serve the whole queue. If callers wait less, the service works at full speed
- * and every response comes too late: at five times its capacity, a first-in-first-out queue of ten
- * thousand requests delivers <em>nothing</em> in time. Four ideas turn that into the full capacity:
+ * long as it takes to serve the whole queue. If callers time out sooner, the service works at full
+ * speed and every response comes too late: at five times its capacity, a first-in-first-out queue
+ * of ten thousand requests delivers <em>nothing</em> in time. Four ideas restore the full goodput:
  *
  * <ul>
  *   <li><b>Time, not length, shows an overload.</b> CoDel (Nichols and Jacobson, Controlling Queue
@@ -21,7 +21,7 @@
  *       Its caller still waits; the caller of the oldest is about to give up.
  *   <li><b>Criticality</b> (Beyer et al., Site Reliability Engineering, 2016, chapter 21): requests
  *       of waiting users go before those of batch jobs.
- *   <li><b>Deadlines</b>: requests whose callers have left are not begun.
+ *   <li><b>Deadlines</b>: requests whose callers have given up are not started.
  * </ul>
  */
 @NullMarked

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * The expiry of a {@link TimeLimiter}'s limit. The call was made and may still be running, so its
- * effect is unknown. No stack trace.
+ * Thrown when a call exceeds the limit of a {@link TimeLimiter}. The call may still be running, so
+ * it is unknown whether it took effect. This exception has no stack trace.
  */
 public final class TimeLimitExceededException extends ResilienceException {
   private static final long serialVersionUID = 1L;

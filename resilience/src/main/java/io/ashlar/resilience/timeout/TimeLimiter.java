@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>The caller gets a response in time</b>, whatever the call does. {@link #call} makes the
  * call in another thread, with the caller's context, and interrupts it when the limit expires.
  * {@link #callAsync} leaves the call's stage alone, because other callers may wait for it; see
- * {@link Call#cancellable}. A call that does not stop runs on. To limit how many such calls there
- * are, use a {@code Bulkhead}, inside or outside of the limiter: it keeps its permits until the
- * calls have ended.
+ * {@link Call#cancellable}. A call that ignores the interrupt keeps running. To limit how many such
+ * calls there are, use a {@code Bulkhead}, inside or outside of the limiter: it keeps its permits
+ * until the calls have ended.
  *
  * <p><b>Three exceptions</b> tell what happened: {@link TimeLimitExceededException} if this limit
  * expired during the call, {@link CallAbandonedException} if the caller's own {@link Deadline}
@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
  * had not begun, for example because the executor was full. Only the first one counts against the
  * service.
  *
- * <p><b>An interrupt hits this call or none</b>: it is not sent after the call has ended, and it is
- * never left behind in a thread that makes other calls.
+ * <p><b>An interrupt never reaches another call</b>: it is not sent after the call has ended, and
+ * it is never left behind in a thread that makes other calls.
  *
  * <p>Thread-safe.
  */

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a {@link TimeLimiter}. Not thread-safe. */
+/** Builds a {@link TimeLimiter}. Not thread-safe. */
 public final class TimeLimiterBuilder {
   private static final Duration LONGEST = Duration.ofDays(366);
 
@@ -32,7 +32,7 @@ public final class TimeLimiterBuilder {
   /**
    * Sets the name, for metrics and messages. Default: {@code "timeout"}.
    *
-   * @param name any text that is not blank
+   * @param name a non-blank string
    * @return this builder
    * @throws IllegalArgumentException if the name is blank
    */
@@ -48,7 +48,7 @@ public final class TimeLimiterBuilder {
   /**
    * Sets the executor that makes the calls. Default: a virtual thread if the caller is one, and
    * otherwise daemon threads that all limiters share, created on demand. The executor is never shut
-   * down here.
+   * down by this library.
    *
    * @param executor runs tasks in other threads; if it rejects a task, the caller gets a {@link
    *     io.ashlar.resilience.CallRejectedException}
@@ -61,8 +61,8 @@ public final class TimeLimiterBuilder {
 
   /**
    * Makes calls in the caller's thread, and interrupts it when the limit expires. Transactions,
-   * locks and scoped values stay available, but a call that ignores interrupts keeps its caller.
-   * Default: calls run in another thread.
+   * locks and scoped values stay available, but a call that ignores interrupts blocks its caller
+   * beyond the limit. Default: calls run in another thread.
    *
    * @return this builder
    */
@@ -73,9 +73,9 @@ public final class TimeLimiterBuilder {
 
   /**
    * Sets the scheduler that times asynchronous calls. Default: a daemon thread that all limiters
-   * share. The scheduler is never shut down here.
+   * share. The scheduler is never shut down by this library.
    *
-   * @param scheduler runs tasks after a delay; code that depends on a time-out runs in its threads
+   * @param scheduler runs tasks after a delay; code that depends on a timeout runs in its threads
    * @return this builder
    */
   public TimeLimiterBuilder scheduler(ScheduledExecutorService scheduler) {
@@ -86,7 +86,7 @@ public final class TimeLimiterBuilder {
   /**
    * Sets the time source of the {@link Deadline} that calls get. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns nanoseconds from any origin that do not go back
+   * @param ticker a monotonic time source, in nanoseconds from any origin
    * @return this builder
    */
   public TimeLimiterBuilder ticker(LongSupplier ticker) {
@@ -98,7 +98,7 @@ public final class TimeLimiterBuilder {
    * Sets a consumer of results that reach no caller because they came too late, for example to
    * close them. Default: they are dropped.
    *
-   * @param consumer runs in the thread that made the result; its exceptions are logged
+   * @param consumer runs in the thread that produced the result; its exceptions are logged
    * @return this builder
    */
   public TimeLimiterBuilder onUnclaimed(Consumer<? super @Nullable Object> consumer) {

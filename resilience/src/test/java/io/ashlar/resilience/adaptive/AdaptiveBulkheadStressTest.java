@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Threads that come and go with all kinds of outcomes while the limit moves: never more inside than
- * the highest limit, one thread at a time in the algorithm, and at rest no thread is left.
+ * Runs concurrent callers while the limit changes. Checks that the highest limit is never exceeded
+ * and that no permit leaks.
  */
 @Tag("jdk")
 class AdaptiveBulkheadStressTest {
@@ -53,7 +53,7 @@ class AdaptiveBulkheadStressTest {
 
   @ParameterizedTest
   @EnumSource
-  void losesNoPermitAndAdmitsNoneTooMany(LatencyStatistic tracked) throws Exception {
+  void neitherLeaksPermitsNorExceedsTheLimit(LatencyStatistic tracked) throws Exception {
     AdaptiveBulkhead bulkhead =
         AdaptiveBulkhead.builder(new Wandering())
             .tracked(tracked)

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Permits, windows, and what must cost neither a place nor a result. */
+/** Tests permits, sampling windows and callback failures. */
 @Tag("jdk")
 class AdaptiveBulkheadTest {
   private static final Duration MILLI = Duration.ofMillis(1);
@@ -80,7 +80,7 @@ class AdaptiveBulkheadTest {
 
   /** Red when all calls are timed, or when those of a quiet time are not. */
   @Test
-  void timesOneCallInEightWhereThereAreTensOfThousandsInAWindow() {
+  void samplesOneCallInEightUnderHighLoad() {
     AdaptiveBulkhead busy = builder(recorder).window(MILLI, MILLI).build();
 
     for (int i = 0; i < 500_000; i++) {
@@ -104,7 +104,7 @@ class AdaptiveBulkheadTest {
   }
 
   @Test
-  void showsABulkheadThatFindsItsLimit() {
+  void defaultBulkheadStartsWithTwentyPermits() {
     AdaptiveBulkhead bulkhead = AdaptiveBulkhead.ofDefaults("stock");
     long permit = bulkhead.tryAcquire(); // 0: do not call
     if (permit != 0) {
@@ -170,7 +170,7 @@ class AdaptiveBulkheadTest {
    * away.
    */
   @Test
-  void extendsAWindowUntilItHoldsEnough() {
+  void extendsAWindowUntilItHasEnoughSamples() {
     AdaptiveBulkhead rare = builder(recorder).minimumSamples(10).build();
 
     for (int i = 0; i < 10; i++) {
@@ -198,7 +198,7 @@ class AdaptiveBulkheadTest {
   }
 
   @Test
-  void tracksTheMedianIfToldSo() {
+  void tracksTheMedianIfConfigured() {
     AdaptiveBulkhead calm = builder(recorder).tracked(LatencyStatistic.MEDIAN).build();
     call(calm, MILLI);
     call(calm, MILLI);
@@ -212,7 +212,7 @@ class AdaptiveBulkheadTest {
   }
 
   @Test
-  void countsADropAndForgetsWhatIsReleased() {
+  void countsATimeoutAsADropAndIgnoresCallsWithoutAnOutcome() {
     long permit = bulkhead.tryAcquire();
     long another = bulkhead.tryAcquire();
     clock.advance(MILLI.multipliedBy(101));
@@ -232,7 +232,7 @@ class AdaptiveBulkheadTest {
 
   /** Red when {@code rtt} lets 0 or less pass. */
   @Test
-  void bearsCallsThatTakeNoTimeAndClocksThatStepBack() {
+  void toleratesZeroLatencyAndABackwardClock() {
     call(Duration.ZERO);
     call(MILLI.multipliedBy(-5));
     clock.advance(MILLI.multipliedBy(10));
@@ -243,7 +243,7 @@ class AdaptiveBulkheadTest {
   }
 
   @Test
-  void bearsAClockThatWraps() {
+  void toleratesClockWraparound() {
     clock.set(Long.MAX_VALUE - 5);
     AdaptiveBulkhead late = builder(recorder).build();
 
@@ -288,7 +288,7 @@ class AdaptiveBulkheadTest {
   }
 
   @Test
-  void tellsDropsFromOtherFailures() {
+  void distinguishesDropsFromOtherFailures() {
     fail(new IOException("theirs"));
     fail(new IllegalStateException("theirs"));
     clock.advance(MILLI.multipliedBy(101));
@@ -312,7 +312,7 @@ class AdaptiveBulkheadTest {
   }
 
   @Test
-  void judgesTheFailureOfAStageNotItsWrapping() {
+  void classifiesTheUnwrappedFailureOfAStage() {
     CompletableFuture<Integer> inner = new CompletableFuture<>();
     AdaptiveBulkhead eager = builder(recorder).minimumSamples(1).build();
     eager.callAsync(() -> inner.thenApply(i -> i + 1));
@@ -341,7 +341,7 @@ class AdaptiveBulkheadTest {
   }
 
   @Test
-  void mayBeEnteredFromWithinAndFromItsListener() {
+  void isReentrantFromCallsAndListeners() {
     List<Boolean> entered = new ArrayList<>();
     AdaptiveBulkhead[] self = new AdaptiveBulkhead[1];
     self[0] =
@@ -372,7 +372,7 @@ class AdaptiveBulkheadTest {
    * {@code onFailure} lets it pass, or {@code permit} has no finally.
    */
   @Seeds(150)
-  void losesNothingWhateverThrows(SeededRandom random) {
+  void leaksNoPermitsWhicheverCallbackThrows(SeededRandom random) {
     boolean[] over = {true};
     boolean[] ran = new boolean[1];
     AdaptiveBulkhead fragile =
@@ -456,7 +456,7 @@ class AdaptiveBulkheadTest {
   }
 
   @Test
-  void rejectsOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     AdaptiveBulkheadBuilder builder = builder(recorder);
     assertThatThrownBy(() -> AdaptiveBulkhead.builder(null)).hasMessage("algorithm");
     assertThatThrownBy(() -> builder.name(" ")).hasMessageContaining("blank");

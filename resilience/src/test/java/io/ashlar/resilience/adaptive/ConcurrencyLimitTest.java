@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The rules of AIMD, by numbers that can be checked by hand. */
+/** The rules of AIMD, by numbers that can be checked manually. */
 class ConcurrencyLimitTest {
   private static final long MILLI = 1_000_000;
 
@@ -43,7 +43,7 @@ class ConcurrencyLimitTest {
 
   /** "Runs away" when half of it is not even in use. */
   @Test
-  void noneGrowsWithoutBeingUsed() {
+  void unusedLimitDoesNotGrow() {
     ConcurrencyLimit limit = ConcurrencyLimit.aimd().build();
     for (int i = 0; i < 1_000; i++) {
       limit.update(sample(10, 9));
@@ -52,7 +52,7 @@ class ConcurrencyLimitTest {
   }
 
   @Test
-  void noneLeavesItsBounds() {
+  void limitStaysWithinItsBounds() {
     ConcurrencyLimit limit = ConcurrencyLimit.aimd().build();
     for (int i = 0; i < 20_000; i++) {
       limit.update(drop(limit.limit()));
@@ -65,7 +65,7 @@ class ConcurrencyLimitTest {
   }
 
   @Test
-  void bearCallsThatTakeNoTime() {
+  void toleratesZeroLatency() {
     ConcurrencyLimit limit = ConcurrencyLimit.aimd().build();
     for (int i = 0; i < 100; i++) {
       limit.update(WindowSample.ofCall(0, 20, false));
@@ -75,7 +75,7 @@ class ConcurrencyLimitTest {
   }
 
   @Test
-  void rejectOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     assertThatThrownBy(() -> ConcurrencyLimit.aimd().minLimit(0))
         .hasMessage("minLimit=0, must be from 1 to 65535");
     assertThatThrownBy(() -> ConcurrencyLimit.aimd().maxLimit(65_536))

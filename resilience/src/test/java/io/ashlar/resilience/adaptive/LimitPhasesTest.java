@@ -185,7 +185,7 @@ class LimitPhasesTest {
   @ParameterizedTest
   @Tag("behaviour")
   @ValueSource(doubles = {2, 1.1})
-  void aShortQueueServesNearlyAllThatTheServiceCan(double overload) {
+  void shortQueueAchievesNearlyFullThroughput(double overload) {
 
     double[][] ours = means(LimitPhasesTest::shortQueue, overload);
 
@@ -201,7 +201,7 @@ class LimitPhasesTest {
   /** Runs away, collapses, never comes back: none of it happens. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 4})
-  void followsTheServiceDownAndUpAgain(long seed) {
+  void adaptsWhenCapacityFallsAndRecovers(long seed) {
     Run run = new Run(PHASES, shortQueue(), 2, seed);
     run.print("short queue, seed " + seed);
 
@@ -219,7 +219,7 @@ class LimitPhasesTest {
    */
   @Test
   @Tag("behaviour")
-  void doesNotDriftUnderAnOverloadThatLasts() {
+  void doesNotDriftUnderSustainedOverload() {
 
     assertThat(highestInHalfAnHour(shortQueue())).isLessThanOrEqualTo(15);
   }

@@ -69,7 +69,7 @@ class NetflixDifferentialTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void countsAsAimdDoes(long seed) {
+  void aimdMatchesNetflixsImplementation(long seed) {
     compare(
         ConcurrencyLimit.aimd().minLimit(20).maxLatency(Duration.ofMillis(50)).build(),
         AIMDLimit.newBuilder().timeout(50, TimeUnit.MILLISECONDS).build(),

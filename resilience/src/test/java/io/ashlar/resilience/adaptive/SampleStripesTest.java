@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What threads note together is what the reader finds. */
+/** Checks that the reader sees consistent totals while threads record samples concurrently. */
 @Tag("jdk")
 class SampleStripesTest {
   private static final long EACH = 7_000_000_000L;
@@ -21,7 +21,7 @@ class SampleStripesTest {
 
   /** Each call takes as long as the others, so does each mean. Red when {@code lock} says yes. */
   @Test
-  void belongTogether() throws Exception {
+  void totalsStayConsistentUnderConcurrentWrites() throws Exception {
     SampleStripes samples = new SampleStripes(1, LatencyStatistic.MEAN);
     ExecutorService executor = Executors.newFixedThreadPool(THREADS);
     List<Future<?>> all = new ArrayList<>();
@@ -61,7 +61,7 @@ class SampleStripesTest {
 
   /** Red when {@code collect} puts the latest in the place of what it knew. */
   @Test
-  void neverLeaveOutADrop() {
+  void neverLosesADrop() {
     SampleStripes samples = new SampleStripes(4, LatencyStatistic.MEDIAN);
     samples.add(7, 1, true);
     samples.collect();

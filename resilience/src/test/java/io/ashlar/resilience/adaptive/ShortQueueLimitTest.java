@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The algorithm against a service without chance: so many workers, one time for each call. */
+/**
+ * Tests the algorithm against a deterministic service with a fixed number of workers and a constant
+ * service time.
+ */
 class ShortQueueLimitTest {
   private static final long WINDOW = Duration.ofMillis(200).toNanos();
 
@@ -24,7 +27,7 @@ class ShortQueueLimitTest {
   }
 
   @Test
-  void findsTheWorkersAndLetsFiveCallsWait() {
+  void convergesToTheWorkerCountPlusFive() {
     assertThat(play(500, 10, 10, 1_000)).isBetween(14, 16);
     assertThat(limit.toString()).contains("workers=10, ");
   }
@@ -39,7 +42,7 @@ class ShortQueueLimitTest {
   }
 
   @Test
-  void learnsHowLongCallsTakeFromAQuietTimeAndKeepsItsLimit() {
+  void learnsTheServiceTimeUnderLightLoadWithoutChangingTheLimit() {
     int busy = play(500, 10, 10, 1_000);
 
     assertThat(play(10_000, 10, 12, 3)).isEqualTo(busy);
@@ -64,7 +67,7 @@ class ShortQueueLimitTest {
    * taken for what the service can do, and the limit falls to 1.
    */
   @Test
-  void isNotMisledByASilence() {
+  void isNotMisledByAnIdlePeriod() {
     int before = play(500, 10, 10, 1_000);
     long service = Duration.ofMillis(10).toNanos();
     long hour = Duration.ofHours(1).toNanos();

@@ -24,7 +24,7 @@ class BreakerFormatterTest {
           .build();
 
   @Test
-  void saysWhatItIsSetToAndHowItStands() {
+  void describesConfigurationAndState() {
     breaker.transitionTo(CircuitState.OPEN);
     breaker.tryAcquire();
 
@@ -43,14 +43,14 @@ class BreakerFormatterTest {
   }
 
   @Test
-  void saysSoWhenOthersMustAct() {
+  void describesAForcedOpenCircuit() {
     breaker.transitionTo(CircuitState.FORCED_OPEN);
 
     assertThat(breaker.describe()).contains("state: FORCED_OPEN, until it is set otherwise");
   }
 
   @Test
-  void leavesOutWhatIsNotSet() {
+  void omitsUnsetOptions() {
     CircuitBreaker plain =
         CircuitBreaker.builder().openWait(Duration.ofSeconds(5), 1, Duration.ofSeconds(5)).build();
 

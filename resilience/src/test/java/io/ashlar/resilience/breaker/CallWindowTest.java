@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The windows by themselves: what a model of the breaker does not reach. */
+/** Tests the window behavior that the breaker's model test does not cover. */
 @Tag("jdk")
 class CallWindowTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -25,7 +25,7 @@ class CallWindowTest {
   }
 
   @Test
-  void forgetsEverythingAfterALongSilence() {
+  void forgetsEverythingAfterALongIdlePeriod() {
     for (long silence : new long[] {10 * SECOND, 11 * SECOND, SECOND << 32, Long.MAX_VALUE / 2}) {
       TimeWindow window = new TimeWindow(10 * SECOND, 10, 1, 1, 0);
       add(window, 100, CallWindow.FAILED, 0);
@@ -49,7 +49,7 @@ class CallWindowTest {
 
   /** Red when {@code number} follows the clock back: the new outcome lands in an old slice. */
   @Test
-  void countsInThePresentWhenTheClockStepsBack() {
+  void usesTheLatestSliceWhenTheClockMovesBackward() {
     TimeWindow window = new TimeWindow(10 * SECOND, 10, 1, 1, 0);
     add(window, 1, CallWindow.GOOD, 20 * SECOND);
 
@@ -81,7 +81,7 @@ class CallWindowTest {
 
   /** Every outcome added by any thread is in exactly one slot or slice. */
   @Test
-  void losesNothingAmongThreads() throws Exception {
+  void losesNoOutcomesUnderConcurrency() throws Exception {
     int threads = 4;
     int each = 200_000;
     CountWindow byCount = new CountWindow(1_000_000, 1);
@@ -135,7 +135,7 @@ class CallWindowTest {
 
   /** Counts of a slice are longs of their own: none runs into its neighbour. */
   @Test
-  void growsWithoutLossWhereThreadsMeet() {
+  void addsStripesUnderContentionWithoutLosingOutcomes() {
     TimeWindow window = new TimeWindow(SECOND, 1, 1, 8, 0);
 
     add(window, 3_000_000, CallWindow.FAILED | CallWindow.SLOW, 1);

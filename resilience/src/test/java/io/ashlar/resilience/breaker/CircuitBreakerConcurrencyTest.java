@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Threads that really run, again and again from one starting line. */
+/** Tests races between real threads. */
 @Tag("jdk")
 class CircuitBreakerConcurrencyTest {
   private static final int THREADS = 4;
@@ -102,7 +102,7 @@ class CircuitBreakerConcurrencyTest {
 
   /** Red when a transition is told without asking which thread won the comparison. */
   @Test
-  void tellsOneTransitionWhenSeveralThreadsWouldOpenIt() throws Exception {
+  void reportsOneTransitionWhenThreadsRaceToOpenTheCircuit() throws Exception {
     Queue<CircuitTransition> opened = new ConcurrentLinkedQueue<>();
     CircuitBreaker breaker =
         CircuitBreaker.builder()

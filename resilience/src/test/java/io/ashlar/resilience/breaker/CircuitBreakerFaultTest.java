@@ -47,7 +47,7 @@ class CircuitBreakerFaultTest {
    * is thrown while reporting.
    */
   @Seeds(1_000)
-  void losesNoProbeWhateverThrows(SeededRandom random) {
+  void leaksNoProbesWhicheverCallbackThrows(SeededRandom random) {
     Plan plan = new Plan(random);
     VirtualTime clock = new VirtualTime();
     plan.over = true;

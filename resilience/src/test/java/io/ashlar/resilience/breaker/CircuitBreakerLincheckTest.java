@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 /**
  * An open circuit whose wait is just over, with two probes, and two callers that take, give back
  * and report as they please: what they see is what some sequential order would show. Each has the
- * operations of a group to itself, so the permit that it remembers is its own. Red when a slot is
- * written instead of compared.
+ * operations of a group to itself, so the permit that it remembers is its own. This test fails if a
+ * slot is written instead of compared.
  */
 @Tag("jdk")
 @Order(2)
@@ -76,7 +76,7 @@ public class CircuitBreakerLincheckTest {
   }
 
   @Test
-  void explainsEveryInterleavingTriedBySomeSequentialOrder() {
+  void isLinearizable() {
     new ModelCheckingOptions()
         .iterations(SCENARIOS)
         .invocationsPerIteration(100)

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Random histories in virtual time, compared with the rules written down as a table and a log of
  * outcomes. Calls stay in flight for long, are reported in any order, late, or never; states are
- * set by hand now and then. After each step: same state, same admissions, same counts.
+ * set manually now and then. After each step: same state, same admissions, same counts.
  */
 class CircuitBreakerModelTest {
   private static final int OPERATIONS = 600;

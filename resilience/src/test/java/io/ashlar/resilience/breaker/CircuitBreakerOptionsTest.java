@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** What is out of range is rejected where it is said, with its value. */
+/** Checks that an invalid option is rejected immediately, with its value in the message. */
 class CircuitBreakerOptionsTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -21,7 +21,7 @@ class CircuitBreakerOptionsTest {
   }
 
   @Test
-  void rejectsWindowsThatCannotBe() {
+  void rejectsInvalidWindows() {
     assertRejected("countWindow=0, must be from 1 to 1000000", () -> builder.countWindow(0));
     assertRejected("countWindow=1000001", () -> builder.countWindow(1_000_001));
     assertRejected(
@@ -33,7 +33,7 @@ class CircuitBreakerOptionsTest {
   }
 
   @Test
-  void rejectsSharesThatAreNone() {
+  void rejectsFractionsOutOfRange() {
     for (double share : new double[] {0, -1, 1.1, 50, Double.NaN}) {
       assertRejected("failureRate=" + share, () -> builder.failureRate(share));
       assertRejected("slowCallRate=" + share, () -> builder.slowCallRate(share, SECOND));
@@ -45,7 +45,7 @@ class CircuitBreakerOptionsTest {
   }
 
   @Test
-  void rejectsTimesAndNumbersThatMakeNoSense() {
+  void rejectsInvalidDurationsAndCounts() {
     assertRejected("probes=0", () -> builder.probes(0));
     assertRejected("probes=1001", () -> builder.probes(1_001));
     assertRejected("probeLease=PT0S", () -> builder.probeLease(Duration.ZERO));
@@ -88,7 +88,7 @@ class CircuitBreakerOptionsTest {
   }
 
   @Test
-  void usesTheRealClockAndChanceByDefault() {
+  void usesTheSystemClockAndRandomnessByDefault() {
     CircuitBreaker breaker = CircuitBreaker.builder().countWindow(1).build();
 
     breaker.release(breaker.tryAcquire(), breaker.startNanos(), Outcome.FAILURE);
@@ -100,7 +100,7 @@ class CircuitBreakerOptionsTest {
 
   /** The reader of another's clock reads none twice. */
   @Test
-  void takesTheTimeFromItsCaller() {
+  void measuresLatencyFromTheCallersStartTime() {
     CircuitBreaker breaker = builder.countWindow(2).slowCallRate(1, SECOND).ticker(() -> 0).build();
     long second = SECOND.toNanos();
 

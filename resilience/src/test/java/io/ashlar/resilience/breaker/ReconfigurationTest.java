@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Other options while calls go on: nothing that has been counted is lost. */
+/** Checks that changing the options at run time loses no recorded outcomes. */
 @Tag("jdk")
 class ReconfigurationTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -66,7 +66,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void judgesByTheNewThresholdFromTheNextBadOutcomeOn() {
+  void appliesTheNewThresholdAtTheNextFailure() {
     CircuitBreaker breaker = builder().build();
     report(breaker, true);
     report(breaker, true);
@@ -82,7 +82,7 @@ class ReconfigurationTest {
 
   /** Red when an open circuit closes, or waits again, because its options change. */
   @Test
-  void staysOpenAsLongAsItWasSaid() {
+  void keepsTheCurrentOpenWait() {
     CircuitBreaker breaker = builder().build();
     breaker.transitionTo(CircuitState.OPEN);
     clock.advance(Duration.ofMillis(400));
@@ -120,7 +120,7 @@ class ReconfigurationTest {
 
   /** Red when no thread looks at the probes again by the new thresholds. */
   @Test
-  void concludesAProbationThatTheNewThresholdsDecide() {
+  void newThresholdsCanEndTheHalfOpenState() {
     CircuitBreaker breaker = builder().probes(4).failureRate(1).build();
     breaker.transitionTo(CircuitState.HALF_OPEN);
     report(breaker, false);
@@ -155,7 +155,7 @@ class ReconfigurationTest {
    * check.
    */
   @Test
-  void takesNoCallForSlowThatBeganBeforeCallsWereTimed() {
+  void callStartedBeforeTimingWasEnabledIsNotSlow() {
     clock.set(-SECOND.toNanos()); // where any other number would be long ago
     CircuitBreaker breaker = builder().build();
     long permit = breaker.tryAcquire();
@@ -173,7 +173,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void beginsAnEmptyWindowWhenItIsOfAnotherKind() {
+  void changingTheWindowTypeClearsTheWindow() {
     CircuitBreaker breaker = builder().build();
     report(breaker, false);
 
@@ -238,7 +238,7 @@ class ReconfigurationTest {
 
   /** Red when defaults that follow from other options are frozen by the first ones. */
   @Test
-  void derivesAgainWhatIsNotSet() {
+  void recomputesDerivedDefaults() {
     CircuitBreaker breaker = CircuitBreaker.builder().countWindow(200).ticker(clock).build();
     assertThat(breaker.describe()).contains("of at least 20 calls");
 
@@ -265,7 +265,7 @@ class ReconfigurationTest {
 
   /** Concurrent calls and changes: no outcome is lost, for the window fits. */
   @Test
-  void losesNoOutcomeWhileCallsGoOn() throws Exception {
+  void losesNoOutcomesOfConcurrentCalls() throws Exception {
     CircuitBreaker breaker =
         CircuitBreaker.builder().countWindow(1_000_000).failureRate(1).ticker(clock).build();
     List<Thread> callers = new ArrayList<>();

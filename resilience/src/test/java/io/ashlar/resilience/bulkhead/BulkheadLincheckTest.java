@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Entering and leaving: what callers see is what some sequential order would show. Red when {@code
- * tryAcquire} writes instead of comparing.
+ * Entering and leaving: what callers see is what some sequential order would show. This test fails
+ * if {@code tryAcquire} writes instead of comparing.
  */
 @Tag("ci")
 @Tag("jdk")
@@ -40,7 +40,7 @@ public class BulkheadLincheckTest {
   }
 
   @Test
-  void explainsEveryInterleavingTriedBySomeSequentialOrder() {
+  void isLinearizable() {
     new ModelCheckingOptions()
         .iterations(SCENARIOS)
         .invocationsPerIteration(100)

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Threads that come, wait, give up and are interrupted, with a limit that changes under them: never
- * more inside than allowed at most, and at rest no caller and no permit is left.
+ * Runs concurrent callers while the limit changes. Checks that the highest limit is never exceeded
+ * and that no permit leaks.
  */
 @Tag("jdk")
 class BulkheadStressTest {
@@ -28,7 +28,7 @@ class BulkheadStressTest {
   private static final int HIGHEST_LIMIT = 3;
 
   @Test
-  void losesNoPermitAndAdmitsNoneTooMany() throws Exception {
+  void neitherLeaksPermitsNorExceedsTheLimit() throws Exception {
     Bulkhead bulkhead = Bulkhead.builder(2).queue(3).build();
     AtomicInteger inside = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();

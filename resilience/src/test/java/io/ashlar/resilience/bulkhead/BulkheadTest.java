@@ -96,7 +96,7 @@ class BulkheadTest {
   }
 
   @Test
-  void waitsNoLongerThanTold() throws Exception {
+  void waitsNoLongerThanMaxWait() throws Exception {
     Bulkhead bulkhead = Bulkhead.builder(1).queue(1).build();
     bulkhead.tryAcquire();
 
@@ -113,7 +113,7 @@ class BulkheadTest {
 
   /** Red when {@code admitWaiting} does not look at the deadline: a dead man gets the place. */
   @Test
-  void passesOverThoseWhoseTimeIsOver() {
+  void skipsWaitersThatHaveTimedOut() {
     VirtualTime clock = new VirtualTime();
     Bulkhead bulkhead = Bulkhead.builder(1).queue(2).ticker(clock).build();
     bulkhead.tryAcquire();
@@ -147,7 +147,7 @@ class BulkheadTest {
   }
 
   @Test
-  void takesNothingForAThreadThatComesInterrupted() {
+  void alreadyInterruptedThreadAcquiresNoPermit() {
     Bulkhead bulkhead = Bulkhead.builder(1).queue(1).build();
     assertThat(bulkhead.tryAcquire()).isTrue();
     Thread.currentThread().interrupt();
@@ -197,7 +197,7 @@ class BulkheadTest {
   }
 
   @Test
-  void mayBeEnteredFromWithin() {
+  void allowsNestedCalls() {
     Bulkhead bulkhead = Bulkhead.builder(2).build();
 
     int result = bulkhead.call(() -> 1 + bulkhead.call(() -> 1));
@@ -233,7 +233,7 @@ class BulkheadTest {
   }
 
   @Test
-  void rejectsOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     assertThatThrownBy(() -> Bulkhead.builder(0)).hasMessage("limit=0, must be >= 1");
     assertThatThrownBy(() -> Bulkhead.builder(1).queue(-1)).hasMessage("queue=-1, must be >= 0");
     assertThatThrownBy(() -> Bulkhead.builder(1).name(" ")).hasMessageContaining("blank");

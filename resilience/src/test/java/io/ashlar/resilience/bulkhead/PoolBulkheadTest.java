@@ -73,7 +73,7 @@ class PoolBulkheadTest {
   }
 
   @Test
-  void makesCallsInDaemonsOfItsOwn() {
+  void runsCallsInItsOwnDaemonThreads() {
     Thread thread = pool.call(Thread::currentThread);
 
     assertThat(thread.getName()).isEqualTo("stock-1");
@@ -84,7 +84,7 @@ class PoolBulkheadTest {
 
   /** Red when the permit returns after the result. */
   @Test
-  void hasAFreePermitWhenTheResultIsThere() {
+  void releasesThePermitBeforeReturningTheResult() {
     try (PoolBulkhead tight = PoolBulkhead.builder(1).build()) {
       for (int i = 0; i < 1_000; i++) {
         assertThat(tight.call(() -> 1)).isEqualTo(1);
@@ -108,7 +108,7 @@ class PoolBulkheadTest {
 
   /** The call runs on and keeps its permit. Red when its result is lost. */
   @Test
-  void leavesACallBehindWhenTheDeadlinePasses() {
+  void abandonsACallWhenTheDeadlinePasses() {
     CountDownLatch begun = new CountDownLatch(1);
     Thread caller = Thread.currentThread();
     // A call that has not begun in time is rejected instead, so the time starts once it has.
@@ -178,7 +178,7 @@ class PoolBulkheadTest {
   }
 
   @Test
-  void throwsWhatTheCallThrows() {
+  void rethrowsTheCallsException() {
     CancellationException own = new CancellationException("of something else");
 
     assertThatThrownBy(() ->
@@ -278,7 +278,7 @@ class PoolBulkheadTest {
   }
 
   @Test
-  void rejectsOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     assertThatThrownBy(() -> PoolBulkhead.builder(0))
         .hasMessage("threads=0, must be from 1 to 10000");
     assertThatThrownBy(() -> PoolBulkhead.builder(10_001)).hasMessageContaining("10001");

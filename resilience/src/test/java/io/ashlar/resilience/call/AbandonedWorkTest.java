@@ -15,7 +15,7 @@ class AbandonedWorkTest {
 
   /** Red when guards create an object for each call while any work was left behind anywhere. */
   @Test
-  void costsOtherThreadsNoMemory() {
+  void causesNoAllocationInOtherThreads() {
     CompletableFuture<Integer> hangs = new CompletableFuture<>();
     Background.run(
             () -> {

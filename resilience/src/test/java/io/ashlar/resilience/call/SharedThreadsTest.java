@@ -13,7 +13,7 @@ class SharedThreadsTest {
    * for it.
    */
   @Test
-  void runsWhatIsDueItselfWhereNoThreadCanBeHad() {
+  void runsTheTaskInlineIfNoThreadCanBeCreated() {
     List<String> told = new ArrayList<>();
 
     SharedThreads.handOver(

@@ -44,7 +44,7 @@ class EventStreamTest {
   }
 
   @Test
-  void tellsWhatABreakerDoesInAThreadThatIsNoCallers() {
+  void deliversBreakerEventsInABackgroundThread() {
     EventStream events = EventStream.ofDefaults();
     Queue<ResilienceEvent> seen = new ConcurrentLinkedQueue<>();
     Queue<String> threads = new ConcurrentLinkedQueue<>();
@@ -87,7 +87,7 @@ class EventStreamTest {
   }
 
   @Test
-  void keepsTheOrderAndTellsOneAtATime() {
+  void deliversEventsInOrderAndOneAtATime() {
     EventStream events = EventStream.of(100, tasks::add);
     List<ResilienceEvent> seen = new ArrayList<>();
     events.subscribe(seen::add);
@@ -106,7 +106,7 @@ class EventStreamTest {
 
   /** Red when the queue is not bounded, or what is lost is not counted. */
   @Test
-  void losesWhatComesWhileTheQueueIsFullAndCountsIt() {
+  void dropsAndCountsEventsWhileTheQueueIsFull() {
     EventStream events = EventStream.of(3, tasks::add);
     List<ResilienceEvent> seen = new ArrayList<>();
     Subscription slow = events.subscribe(seen::add);
@@ -152,7 +152,7 @@ class EventStreamTest {
 
   /** Red when what a listener throws ends its task: further events find no thread at work. */
   @Test
-  void goesOnAfterAListenerThatThrows() {
+  void continuesAfterAListenerThrows() {
     EventStream events = EventStream.of(8, tasks::add);
     AtomicInteger heard = new AtomicInteger();
     Subscription broken =
@@ -197,7 +197,7 @@ class EventStreamTest {
   }
 
   @Test
-  void tellsNothingAfterTheEnd() {
+  void deliversNothingAfterClose() {
     EventStream events = EventStream.of(8, tasks::add);
     List<ResilienceEvent> seen = new ArrayList<>();
     Subscription subscription = events.subscribe(seen::add);
@@ -215,7 +215,7 @@ class EventStreamTest {
 
   /** Many callers, one at a time: each event is told or lost. */
   @Test
-  void tellsOrLosesEachEvent() throws Exception {
+  void everyEventIsDeliveredOrCountedAsLost() throws Exception {
     EventStream events = EventStream.of(64);
     AtomicInteger inside = new AtomicInteger();
     Subscription subscription =
@@ -248,7 +248,7 @@ class EventStreamTest {
   }
 
   @Test
-  void rejectsWhatMakesNoSense() {
+  void rejectsInvalidArguments() {
     assertThatThrownBy(() -> EventStream.of(0)).hasMessageStartingWith("capacity=0");
     assertThatThrownBy(() -> EventStream.of(1 << 25)).hasMessageStartingWith("capacity=33554432");
     assertThatThrownBy(() -> EventStream.of(1, null)).hasMessage("executor");

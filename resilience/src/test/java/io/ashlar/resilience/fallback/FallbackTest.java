@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 
-/** A chain of ever more modest responses. */
+/** Tests chains of fallback steps. */
 @Tag("jdk")
 class FallbackTest {
   private static String down() {
@@ -66,7 +66,7 @@ class FallbackTest {
 
   /** Red when a fallback keeps the last result: it may belong to another user. */
   @Test
-  void givesNoCallTheResultOfAnother() {
+  void neverReusesAnotherCallsResult() {
     Fallback<String> fallback = Fallback.<String>builder().toValue("unknown").build();
 
     assertThat(fallback.call(() -> "the balance of Alice")).isEqualTo("the balance of Alice");
@@ -154,7 +154,7 @@ class FallbackTest {
   }
 
   @Test
-  void keepsTheFlagOfAStepThatIsInterrupted() {
+  void preservesTheInterruptFlagOfAnInterruptedStep() {
     Fallback<String> fallback =
         Fallback.<String>builder()
             .to(failure -> {
@@ -168,7 +168,7 @@ class FallbackTest {
   }
 
   @Test
-  void rejectsOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     FallbackBuilder<String> builder = Fallback.builder();
 
     assertThatThrownBy(builder::build).isInstanceOf(IllegalStateException.class);
@@ -179,7 +179,7 @@ class FallbackTest {
 
   /** Red when what steps throw is added to it each time, without end. */
   @Test
-  void doesNotLetAnExceptionGrowThatIsThrownAgainAndAgain() {
+  void boundsTheSuppressedExceptionsOfAReusedException() {
     IllegalStateException always = new IllegalStateException("down");
     Fallback<String> fallback = Fallback.<String>builder().to(failure -> alsoDown()).build();
 

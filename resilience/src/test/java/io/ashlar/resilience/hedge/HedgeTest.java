@@ -75,7 +75,7 @@ class HedgeTest {
 
   /** Red when what a listener throws keeps the attempt from beginning. */
   @Test
-  void tellsOfEachExtraAttempt() {
+  void reportsEachExtraAttempt() {
     List<HedgeEvent> events = new CopyOnWriteArrayList<>();
     Hedge hedge =
         Hedge.builder(timer)
@@ -170,7 +170,7 @@ class HedgeTest {
   }
 
   @Test
-  void failsByTheFirstFailureWhenAllFail() {
+  void reportsTheFirstFailureWhenAllAttemptsFail() {
     CompletableFuture<String> future =
         hedge(Duration.ofMillis(1), 2).callAsync(Call.cancellable(this::begin));
     awaitBegun(2);
@@ -183,7 +183,7 @@ class HedgeTest {
 
   /** Red when {@code Race.finished} puts a loser's failure in the place of the result. */
   @Test
-  void hearsNothingOfALateLoser() {
+  void ignoresALateLosingAttempt() {
     CompletableFuture<String> stubborn =
         new CompletableFuture<>() {
           @Override
@@ -212,7 +212,7 @@ class HedgeTest {
    * Red when {@code Race.attemptIfAffordable} cancels the result where it finds the account empty.
    */
   @Test
-  void letsCallsGoOnWhenNoMoreCanBeAfforded() {
+  void skipsExtraAttemptsWhenTheBudgetIsEmpty() {
     Hedge hedge = Hedge.builder(timer).after(Duration.ZERO).maxExtra(0.5, 1).build();
     CompletableFuture<String> first = hedge.callAsync(Call.cancellable(this::begin));
     Awaitility.await().atMost(BOUND).until(() -> hedge.unaffordable() == 1);
@@ -245,7 +245,7 @@ class HedgeTest {
   }
 
   @Test
-  void takesWhatTheCallThrowsForItsFailure() {
+  void treatsASynchronousExceptionAsAFailedAttempt() {
     Hedge hedge = hedge(Duration.ofHours(1), 2);
 
     assertThatThrownBy(() ->
@@ -262,7 +262,7 @@ class HedgeTest {
   }
 
   @Test
-  void waitsAloneForAStageThatCannotBeCancelled() {
+  void supportsAStageThatCannotBeCancelled() {
     CompletableFuture<String> inner = new CompletableFuture<>();
 
     CompletableFuture<String> future =
@@ -285,7 +285,7 @@ class HedgeTest {
   }
 
   @Test
-  void makesAsManyAttemptsAsItMay() {
+  void makesUpToMaxAttempts() {
     Hedge hedge = hedge(Duration.ofMillis(1), 3);
     hedge.callAsync(() -> CompletableFuture.completedFuture("saves an attempt up")).join();
     CompletableFuture<String> future = hedge.callAsync(Call.cancellable(this::begin));
@@ -333,14 +333,14 @@ class HedgeTest {
   }
 
   @Test
-  void takesACallWithoutAStageForAFailedOne() {
+  void treatsANullStageAsAFailure() {
     CompletableFuture<String> future = hedge(Duration.ofHours(1), 2).callAsync(() -> null);
 
     assertThatThrownBy(future::join).hasRootCauseMessage("the call's stage");
   }
 
   @Test
-  void passesOnWhatFailedAndNotItsWrapper() {
+  void propagatesTheUnwrappedFailure() {
     CompletableFuture<String> first = new CompletableFuture<>();
     CompletableFuture<String> future =
         hedge(Duration.ofHours(1), 2).callAsync(() -> first.thenApply(text -> text + "!"));
@@ -385,7 +385,7 @@ class HedgeTest {
   }
 
   @Test
-  void knowsLatenciesToAnEighth() {
+  void quantileErrorIsAtMostAnEighth() {
     for (long nanos = 0; nanos < 100_000; nanos++) {
       long highest = LatencyQuantile.highest(LatencyQuantile.classOf(nanos));
       assertThat(highest).isBetween(nanos, nanos + nanos / 8);
@@ -418,7 +418,7 @@ class HedgeTest {
   }
 
   @Test
-  void leavesABlockingCallWhenTheDeadlinePasses() {
+  void abandonsABlockingCallWhenTheDeadlinePasses() {
     Hedge hedge = hedge(Duration.ofHours(1), 2);
     CountDownLatch never = new CountDownLatch(1);
 
@@ -433,7 +433,7 @@ class HedgeTest {
   }
 
   @Test
-  void rejectsOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     HedgeBuilder builder = Hedge.builder(timer);
 
     assertThatThrownBy(() -> Hedge.builder(null)).hasMessage("scheduler");

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Threads that really run and meet on new keys. */
+/** Tests threads that race to add new keys. */
 @Tag("jdk")
 class KeyedConcurrencyTest {
   private static final int THREADS = 4;

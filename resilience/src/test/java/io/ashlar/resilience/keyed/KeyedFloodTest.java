@@ -161,7 +161,7 @@ class KeyedFloodTest {
   @Tag("behaviour")
   @ParameterizedTest
   @EnumSource
-  void servesItsKeysInAFloodOfNewOnes(Kind kind) {
+  void servesExistingKeysDuringAFloodOfNewOnes(Kind kind) {
     Shares shares = print(kind, 64, FULL_CAPACITY);
 
     assertThat(shares.early()).isBetween(.98, 1.02);
@@ -171,7 +171,7 @@ class KeyedFloodTest {
   @ParameterizedTest
   @EnumSource
   @Tag("soak")
-  void servesItsKeysInTheWholeFlood(Kind kind) {
+  void servesExistingKeysDuringAFullScaleFlood(Kind kind) {
     for (int capacity : new int[] {FULL_CAPACITY, FULL_CAPACITY / 4}) {
       Shares shares = print(kind, 1, capacity);
 

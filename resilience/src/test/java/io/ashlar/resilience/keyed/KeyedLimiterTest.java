@@ -65,7 +65,7 @@ class KeyedLimiterTest {
   }
 
   @Test
-  void saysWhenToComeAgain() {
+  void reportsRetryAfter() {
     KeyedLimiter limiter = limiter(Rate.perSecond(10), 2, 1_000);
     limiter.request(7, 2, clock.now());
 
@@ -79,7 +79,7 @@ class KeyedLimiterTest {
   }
 
   @Test
-  void namesThoseDeepestInDebt() {
+  void listsTheTopConsumers() {
     KeyedLimiter limiter = limiter(Rate.perSecond(10), 10, 1_000);
     limiter.request("a", 3, clock.now());
     limiter.request("b", 9, clock.now());
@@ -165,7 +165,7 @@ class KeyedLimiterTest {
    * two takes nothing from the other. Red when the parent is charged before the key is asked.
    */
   @Test
-  void keepsTheLimitOfAllKeysTogether() {
+  void parentLimitsAllKeysTogether() {
     RateLimiter tenant =
         RateLimiter.builder().limit(Limit.tokenBucket(Rate.perSecond(10), 5)).ticker(clock).build();
     KeyedLimiter users =
@@ -202,7 +202,7 @@ class KeyedLimiterTest {
   }
 
   @Test
-  void takesAClockThatStepsBackForOneThatStandsStill() {
+  void treatsABackwardClockAsStopped() {
     KeyedLimiter limiter = limiter(Rate.perSecond(10), 2, 100);
     assertThat(limiter.request("a", 2, clock.now())).isZero();
     clock.advance(5 * SECOND);
@@ -219,7 +219,7 @@ class KeyedLimiterTest {
 
   /** Red when more is given back than was taken, or nothing to the parent. */
   @Test
-  void takesBackWhatWasNotUsed() {
+  void refundsUnusedPermits() {
     RateLimiter tenant =
         RateLimiter.builder().limit(Limit.tokenBucket(Rate.perSecond(1), 5)).ticker(clock).build();
     KeyedLimiter limiter =
@@ -247,7 +247,7 @@ class KeyedLimiterTest {
 
   /** Red when a key in debt begins again, or when the burst is that of before. */
   @Test
-  void changesItsLimitAndKeepsWhatWasTaken() {
+  void changingTheLimitPreservesUsage() {
     KeyedLimiter limiter = limiter(Rate.perSecond(10), 10, 1_000);
     limiter.request(1, 10, clock.now());
     limiter.request(2, 5, clock.now());
@@ -269,7 +269,7 @@ class KeyedLimiterTest {
   }
 
   @Test
-  void rejectsChangesThatItsTicksCannotCount() {
+  void rejectsALimitOutsideTheTickRange() {
     KeyedLimiter limiter = limiter(Rate.perSecond(1), 1, 10);
 
     assertThatThrownBy(() -> limiter.setLimit(Limit.tokenBucket(Rate.perSecond(1), 0)))
@@ -282,7 +282,7 @@ class KeyedLimiterTest {
   }
 
   @Test
-  void rejectsOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     KeyedLimiterBuilder builder = KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(1), 1));
 
     assertThatThrownBy(() -> KeyedLimiter.builder(null)).hasMessage("limit");

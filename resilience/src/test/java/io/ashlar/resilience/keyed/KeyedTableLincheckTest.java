@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 /**
  * New keys of one set of which six cells are taken, with space for one of them, while time passes:
  * each gets what is its own in some order of the calls, also when one takes the cell of another
- * whose debt has run out. Red when a key is brought in without the lock, or {@code request} writes
- * a charge without comparing.
+ * whose debt has run out. This test fails if a key is brought in without the lock, or {@code
+ * request} writes a charge without comparing.
  */
 @Tag("jdk")
 @Order(4)
@@ -44,7 +44,7 @@ public class KeyedTableLincheckTest {
   }
 
   @Test
-  void explainsEveryInterleavingTriedBySomeSequentialOrder() {
+  void isLinearizable() {
     new ModelCheckingOptions()
         .iterations(SCENARIOS)
         .invocationsPerIteration(100)

@@ -26,7 +26,7 @@ class KeyedTableTest {
 
   /** Red when {@code claim} clears a cell of a full set for a newcomer. */
   @Test
-  void throwsOutNoKeyThatIsInDebt() {
+  void neverEvictsAKeyInDebt() {
     KeyedTable table = new KeyedTable(1, TOLERANCE, 0, false);
     for (int i = 0; i < KEYS; i++) {
       use(table, key(0, i), TOLERANCE, 0);
@@ -43,7 +43,7 @@ class KeyedTableTest {
   }
 
   @Test
-  void givesNewcomersOfAFullSetOneBucketTogether() {
+  void newKeysInAFullSetShareOneBucket() {
     KeyedTable table = new KeyedTable(1, TOLERANCE, 0, false);
     for (int i = 0; i < KEYS; i++) {
       use(table, key(0, i), TOLERANCE, 0);
@@ -58,7 +58,7 @@ class KeyedTableTest {
 
   /** Red when a newcomer begins without the debt of the last cell: 600 and 1,000 within 500. */
   @Test
-  void beginsACellWithTheDebtOfTheSharedOne() {
+  void newCellInheritsTheSharedBucketsDebt() {
     KeyedTable table = new KeyedTable(1, TOLERANCE, 0, false);
     use(table, key(0, 0), 500, 0);
     for (int i = 1; i < KEYS; i++) {
@@ -91,7 +91,7 @@ class KeyedTableTest {
    * seem to be in debt again. Red when {@code sweep} clears nothing.
    */
   @Test
-  void forgetsADebtBeforeItsTicksComeAgain() {
+  void clearsADebtBeforeTheTicksWrapAround() {
     for (int steps : new int[] {3, 5, 64, 1_000}) {
       KeyedTable table = new KeyedTable(64, TOLERANCE, 0, false);
       for (int set = 0; set < 64; set++) {
@@ -112,7 +112,7 @@ class KeyedTableTest {
   }
 
   @Test
-  void forgetsAllDebtsInASilenceOfAWholeCycle() {
+  void clearsAllDebtsAfterAWholeIdleCycle() {
     KeyedTable table = new KeyedTable(4, TOLERANCE, 0, false);
     for (int set = 0; set < 4; set++) {
       use(table, key(set, 0), TOLERANCE, 0);
@@ -130,7 +130,7 @@ class KeyedTableTest {
    * Red when it believes what it has read before it moves the time on.
    */
   @Test
-  void seesNoDebtInTheFirstCallAfterASilenceOfAWholeCycle() {
+  void firstCallAfterAWholeIdleCycleSeesNoDebt() {
     long newcomer = key(0, 20);
 
     assertThat(use(crowdedSet(), key(0, 0), TOLERANCE, CYCLE)).isZero();
@@ -151,7 +151,7 @@ class KeyedTableTest {
 
   /** What is swept is idle: debts that have not run out survive any number of sweeps. */
   @Test
-  void sweepsNoDebtAway() {
+  void sweepPreservesOutstandingDebts() {
     long tolerance = 1 << 20;
     KeyedTable table = new KeyedTable(1, tolerance, 0, false);
     table.request(key(0, 0), tolerance, tolerance, 0);
@@ -164,7 +164,7 @@ class KeyedTableTest {
 
   /** Red when the last cell is given back to, or more than the key's own debt is. */
   @Test
-  void takesBackWhatAKeyOwesAndNothingOfOthers() {
+  void refundAffectsOnlyTheKeysOwnDebt() {
     KeyedTable table = new KeyedTable(1, TOLERANCE, 0, false);
     for (int i = 0; i < KEYS; i++) {
       use(table, key(0, i), TOLERANCE, 0);
@@ -213,7 +213,7 @@ class KeyedTableTest {
   }
 
   @Test
-  void tellsWhatIsWrongWithIt() {
+  void emptyTableSatisfiesItsInvariants() {
     assertThat(new KeyedTable(2, TOLERANCE, 0, false).fault()).isNull();
     assertThat(KeyedTable.mostTolerance()).isEqualTo(CYCLE / 16);
   }

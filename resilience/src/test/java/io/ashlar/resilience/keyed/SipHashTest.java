@@ -7,7 +7,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The hash that cannot be aimed. */
+/** Tests the keyed hash function. */
 @Tag("jdk")
 class SipHashTest {
   /** Of the reference implementation's vectors those for no bytes and for the bytes 0 to 7. */
@@ -20,7 +20,7 @@ class SipHashTest {
   }
 
   @Test
-  void tellsTextsAndNumbersApart() {
+  void hashesStringsAndNumbersDifferently() {
     SipHash hash = new SipHash(1, 2);
     Set<Long> seen = new HashSet<>();
     String text = "\0\0\0\0\0\0\0\0\0";

@@ -182,7 +182,7 @@ class ArrivalPlansTest {
 
   /** The instrument itself must notice: no limiter at all has to exceed. */
   @Test
-  void wouldNoticeALimiterThatGrantsEverything() {
+  void checkDetectsALimiterThatGrantsEverything() {
     Function<VirtualTime, RateLimiter> lavish =
         clock ->
             RateLimiter.builder()

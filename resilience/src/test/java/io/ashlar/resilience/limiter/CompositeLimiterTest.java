@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** Callers join and leave the line of two limits, and a list of all grants judges the result. */
+/** Callers join and leave the queue of two limits, and a list of all grants judges the result. */
 @Tag("jdk")
 class CompositeLimiterTest {
   private static final long PERIOD = 1_000;

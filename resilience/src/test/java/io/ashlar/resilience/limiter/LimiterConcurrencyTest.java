@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Threads that really run. */
+/** Tests races between real threads. */
 @Tag("jdk")
 class LimiterConcurrencyTest {
   private static final int THREADS = 4;

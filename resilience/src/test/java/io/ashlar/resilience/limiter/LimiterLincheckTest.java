@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A token bucket in a frozen instant after a silence so long that it must wake up first: every
- * outcome of concurrent requests and refunds is that of some sequential order. Red when {@code
- * WaitQueue.request} sets the time instead of comparing it.
+ * outcome of concurrent requests and refunds is that of some sequential order. This test fails if
+ * {@code Bucket.request} sets the time instead of comparing it.
  */
 @Tag("jdk")
 @Order(1)
@@ -51,7 +51,7 @@ public class LimiterLincheckTest {
   }
 
   @Test
-  void explainsEveryInterleavingTriedBySomeSequentialOrder() {
+  void isLinearizable() {
     new ModelCheckingOptions()
         .iterations(SCENARIOS)
         .invocationsPerIteration(100)

@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** What is out of range is rejected where it is said, with its value. */
+/** Checks that an invalid option is rejected immediately, with its value in the message. */
 class LimiterOptionsTest {
   private static final Rate RATE = Rate.perMinute(60);
 
@@ -26,7 +26,7 @@ class LimiterOptionsTest {
   }
 
   @Test
-  void rejectsRatesThatAreNone() {
+  void rejectsInvalidRates() {
     assertRejected("permits=0, must be >= 1", () -> Rate.perSecond(0));
     assertRejected("period=PT0S", () -> Rate.of(1, Duration.ZERO));
     assertRejected("period=PT-1S", () -> Rate.of(1, Duration.ofSeconds(-1)));
@@ -35,14 +35,14 @@ class LimiterOptionsTest {
   }
 
   @Test
-  void rejectsBucketsThatHoldNothing() {
+  void rejectsInvalidBucketSizes() {
     assertRejected("burst=0", () -> RateLimiter.builder().limit(Limit.tokenBucket(RATE, 0)));
     assertRejected("burst=0", () -> Limit.tokenBucket(RATE, 0));
     assertRejected("capacity=-1", () -> RateLimiter.builder().limit(Limit.leakyBucket(RATE, -1)));
   }
 
   @Test
-  void rejectsWindowsThatCannotBe() {
+  void rejectsInvalidWindows() {
     assertRejected("slices=0", () -> Limit.slidingWindow(RATE, 0));
     assertRejected("slices=10001", () -> Limit.slidingWindow(RATE, 10_001));
     assertRejected("slices=5", () -> Limit.slidingWindow(Rate.of(1, Duration.ofNanos(4)), 5));
@@ -52,7 +52,7 @@ class LimiterOptionsTest {
   }
 
   @Test
-  void rejectsLimitsThatALimiterCannotKeep() {
+  void rejectsUnsupportedLimits() {
     Limit bucket = Limit.tokenBucket(RATE, 5);
     RateLimiter limiter = RateLimiter.of(bucket);
 
@@ -106,7 +106,7 @@ class LimiterOptionsTest {
   }
 
   @Test
-  void tellsWhatItIs() {
+  void toStringDescribesTheLimits() {
     assertThat(RateLimiter.builder().limit(Limit.tokenBucket(RATE, 5)).name("a").build())
         .hasToString("RateLimiter[name=a, limits=[token bucket 60/PT1M burst 5]]");
     assertThat(RateLimiter.builder().limit(Limit.leakyBucket(RATE, 5)).name("b").build())
@@ -121,7 +121,7 @@ class LimiterOptionsTest {
   }
 
   @Test
-  void buildsABucketWhereThatIsAll() {
+  void usesTheLockFreeLimiterForASingleBucket() {
     RateLimiter limiter = RateLimiter.builder().limit(Limit.tokenBucket(RATE, 3)).build();
 
     assertThat(limiter).isInstanceOf(SingleLimiter.class);
@@ -130,7 +130,7 @@ class LimiterOptionsTest {
 
   /** A unit as fine as fits, rounded so that it never grants too much. */
   @Test
-  void roundsARateThatIsTooOddForALongAgainstTheCaller() {
+  void roundsAnUnrepresentableRateDown() {
     Rate odd = Rate.of(999_999_937, Duration.ofDays(1));
 
     EmissionInterval spacing = EmissionInterval.of(odd, 999_999_937);
@@ -144,7 +144,7 @@ class LimiterOptionsTest {
   }
 
   @Test
-  void saysNeverWhereItNeverComes() {
+  void formatsAnInfiniteRetryAfterAsNever() {
     RateLimitedException never = new RateLimitedException("a", 5, RateLimiter.NEVER);
 
     assertThat(never).hasMessage("rate limiter a rejected the call, permits=5, retryAfter=never");

@@ -28,7 +28,7 @@ class VirtualThreadsTest {
   @Test
   @Tag("behaviour")
   @EnabledForJreRange(min = JRE.JAVA_21)
-  void leaveAPacedLineOneByOneWithoutAPin() throws Exception {
+  void waitingVirtualThreadsDoNotPinTheirCarriers() throws Exception {
     ExecutorService threads =
         (ExecutorService) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
     RateLimiter line = RateLimiter.of(Limit.leakyBucket(Rate.perSecond(THREADS), THREADS));

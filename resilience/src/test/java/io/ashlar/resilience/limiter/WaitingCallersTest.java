@@ -36,7 +36,7 @@ class WaitingCallersTest {
   /** Red when single permits are granted while a caller waits for several. */
   @ParameterizedTest
   @MethodSource("limits")
-  void grantsManyPermitsAlongsideAStreamOfSingleOnes(List<Limit> limits) throws Exception {
+  void largeRequestIsNotStarvedBySmallOnes(List<Limit> limits) throws Exception {
     RateLimiter limiter = RateLimiter.of(limits.toArray(Limit[]::new));
     AtomicBoolean stop = new AtomicBoolean();
     Thread others =
@@ -59,7 +59,7 @@ class WaitingCallersTest {
 
   /** Red when a caller that leaves keeps its permits, or some methods do not see them. */
   @Test
-  void takesNothingForACallerThatLeaves() {
+  void callerThatGivesUpConsumesNoPermits() {
     VirtualTime time = new VirtualTime();
     RateLimiter limiter =
         RateLimiter.builder()
@@ -148,7 +148,7 @@ class WaitingCallersTest {
   /** Red when a leaky bucket alongside other limits has a line without end. */
   @ParameterizedTest
   @MethodSource("companies")
-  void rejectsCallersWhenTheLineOfALeakyBucketIsFull(Function<Limit, List<Limit>> company) {
+  void rejectsCallersWhenTheLeakyBucketsQueueIsFull(Function<Limit, List<Limit>> company) {
     VirtualTime time = new VirtualTime();
     Limit bucket = Limit.leakyBucket(Rate.perSecond(1), 3);
     RateLimiter limiter = limiter(time, company.apply(bucket));

@@ -25,7 +25,7 @@ class WindowModelTest {
   }
 
   @Seeds(100)
-  void countsAFixedWindow(SeededRandom random) {
+  void fixedWindowMatchesTheModel(SeededRandom random) {
     Rate rate = drawRate(random);
     long period = rate.periodNanos();
 
@@ -38,7 +38,7 @@ class WindowModelTest {
   }
 
   @Seeds(100)
-  void logsASlidingWindow(SeededRandom random) {
+  void slidingLogMatchesTheModel(SeededRandom random) {
     Rate rate = drawRate(random);
 
     check(
@@ -49,7 +49,7 @@ class WindowModelTest {
   }
 
   @Seeds(100)
-  void slicesASlidingWindow(SeededRandom random) {
+  void slidingWindowMatchesTheModel(SeededRandom random) {
     Rate rate = drawRate(random);
     int slices = 1 + random.nextInt((int) Math.min(rate.periodNanos(), 20));
     long slice = (rate.periodNanos() + slices - 1) / slices;

@@ -88,7 +88,7 @@ class ResilienceMetricsTest {
   }
 
   @Test
-  void measuresTheOthers() {
+  void measuresLimitersBulkheadsRetriesAndFallbacks() {
     RateLimiter bucket =
         RateLimiter.builder()
             .limit(Limit.tokenBucket(Rate.perSecond(1), 1))
@@ -134,7 +134,7 @@ class ResilienceMetricsTest {
   }
 
   @Test
-  void measuresWhatHoldsPermits() throws Exception {
+  void measuresConcurrencyLimits() throws Exception {
     LoadShedder door =
         LoadShedder.builder(1).name("door").queue(1).maxWait(Duration.ZERO).ticker(clock).build();
     AdaptiveBulkhead adaptive = AdaptiveBulkhead.ofDefaults("adaptive");
@@ -184,7 +184,7 @@ class ResilienceMetricsTest {
 
   /** Red when only those are bound that have rejected before. */
   @Test
-  void countsWhatPipelinesReject() {
+  void countsPipelineRejections() {
     ResilienceMetrics metrics = new ResilienceMetrics();
     Pipeline pipeline =
         Pipeline.builder()
@@ -228,7 +228,7 @@ class ResilienceMetricsTest {
   }
 
   @Test
-  void namesAllMetersAlike() {
+  void everyMeterHasThePrefixANameTagAndADescription() {
     new ResilienceMetrics()
         .breaker(CircuitBreaker.ofDefaults("stock"))
         .retry(Retry.ofDefaults("retry"))
@@ -265,7 +265,7 @@ class ResilienceMetricsTest {
 
   /** Red when a second guard of a name has no meters, and no one notices. */
   @Test
-  void showsTheLaterOfTwoGuardsOfOneName() {
+  void laterGuardReplacesTheMetersOfOneWithTheSameName() {
     Bulkhead later = Bulkhead.builder(7).build();
 
     new ResilienceMetrics().bulkhead(Bulkhead.builder(3).build()).bulkhead(later).bindTo(meters);

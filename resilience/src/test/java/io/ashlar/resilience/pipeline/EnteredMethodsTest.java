@@ -52,7 +52,7 @@ class EnteredMethodsTest {
   }
 
   @Test
-  void areFewerThan35ForRetryBreakerAndBulkhead() throws Exception {
+  void retryBreakerAndBulkheadEnterFewerThan35Methods() throws Exception {
     VirtualMachine machine = launch();
     List<String> entered = new ArrayList<>();
     try {

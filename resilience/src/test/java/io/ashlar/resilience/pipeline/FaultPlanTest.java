@@ -246,7 +246,7 @@ class FaultPlanTest {
    * what was cancelled; when an outer bulkhead is left by each attempt.
    */
   @Seeds(1_000)
-  void isAtRestWithNothingInFlightWhateverThrows(SeededRandom seeded) {
+  void releasesAllPermitsWhicheverCallbackThrows(SeededRandom seeded) {
     random = seeded;
     simulation = Simulation.of(seeded.nextLong());
     simulation.runFor(Duration.ofMillis(1));

@@ -46,9 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Guards that are right by themselves, and went wrong when they met each other or a second caller.
- */
+/** Regression tests for interactions between guards, and between concurrent callers. */
 @Timeout(60)
 class GuardPairsTest {
   private static final long MILLI = 1_000_000;

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Pipelines around calls that respond by a stage. */
+/** Pipelines around asynchronous calls. */
 @Tag("jdk")
 class PipelineStageTest {
   private final VirtualTime clock = new VirtualTime();

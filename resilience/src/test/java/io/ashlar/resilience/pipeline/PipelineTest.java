@@ -34,7 +34,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Mechanisms in company: their order, and that each gives back what it took. */
+/** Tests the order of the guards in a pipeline, and that each releases its permits. */
 @Tag("jdk")
 class PipelineTest {
   private final VirtualTime clock = new VirtualTime();
@@ -45,7 +45,7 @@ class PipelineTest {
   }
 
   @Test
-  void putsItsPartsInTheOrderThatMakesSense() {
+  void appliesGuardsInTheDocumentedOrder() {
     Pipeline pipeline =
         Pipeline.builder()
             .bulkhead(Bulkhead.builder(1).build())
@@ -65,7 +65,7 @@ class PipelineTest {
   }
 
   @Test
-  void showsTheBreakerEachAttempt() {
+  void breakerRecordsEachAttempt() {
     CircuitBreaker breaker = CircuitBreaker.builder().countWindow(3).ticker(clock).build();
     Pipeline pipeline = Pipeline.builder().retry(retry()).breaker(breaker).ticker(clock).build();
 
@@ -84,7 +84,7 @@ class PipelineTest {
   }
 
   @Test
-  void takesNoPermitForWhatTheBreakerRejectsAndNoRejectionForAFailure() {
+  void rejectedCallsUseNoPermitAndDoNotCountAsFailures() {
     CircuitBreaker breaker = CircuitBreaker.builder().countWindow(1).ticker(clock).build();
     RateLimiter bucket =
         RateLimiter.builder().limit(Limit.tokenBucket(Rate.perSecond(1), 1)).ticker(clock).build();
@@ -135,7 +135,7 @@ class PipelineTest {
   }
 
   @Test
-  void saysThatItWasInterruptedAndKeepsTheFlag() {
+  void reportsAnInterruptAndPreservesTheFlag() {
     Pipeline pipeline = Pipeline.builder().timeLimiter(TimeLimiter.of(Duration.ofHours(1))).build();
     Background<Boolean> caller =
         Background.run(() -> {
@@ -160,7 +160,7 @@ class PipelineTest {
 
   /** Red when the first of several attempts reads it again. */
   @Test
-  void readsTheClockOnceForAllOnTheWayIn() {
+  void guardsShareOneClockReadOnEntry() {
     CircuitBreaker breaker = CircuitBreaker.builder().ticker(clock).build();
     RateLimiter bucket =
         RateLimiter.builder()
@@ -183,7 +183,7 @@ class PipelineTest {
 
   /** What Hystrix called a command, in short. */
   @Test
-  void isACommandWithBreakerTimeoutIsolationAndFallback() {
+  void combinesBreakerTimeoutIsolationAndFallback() {
     Pipeline isolated =
         Pipeline.builder()
             .breaker(CircuitBreaker.builder().name("stock").countWindow(2).build())
@@ -206,7 +206,7 @@ class PipelineTest {
 
   /** Red when the bulkhead releases only what went well, or the breaker is not told of errors. */
   @Seeds(300)
-  void losesNothingWhateverThrows(SeededRandom random) {
+  void leaksNoPermitsWhicheverCallbackThrows(SeededRandom random) {
     CircuitBreaker breaker =
         CircuitBreaker.builder()
             .countWindow(5)
@@ -273,7 +273,7 @@ class PipelineTest {
   }
 
   @Test
-  void rejectsOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     PipelineBuilder builder = Pipeline.builder();
 
     assertThatThrownBy(builder::build).isInstanceOf(IllegalStateException.class);

@@ -25,7 +25,7 @@ import java.util.Objects;
  * has the last word, by a unique key on sale and buyer and a count that cannot be below 0; this
  * class shields it from buyers that would get nothing.
  *
- * <p>Thread-safe, also between processes. Its methods block until Redis responds or the time-out is
+ * <p>Thread-safe, also between processes. Its methods block until Redis responds or the timeout is
  * over.
  */
 public final class FlashSale {

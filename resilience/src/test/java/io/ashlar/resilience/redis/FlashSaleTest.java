@@ -83,7 +83,7 @@ class FlashSaleTest {
   }
 
   @Test
-  void sellsAPieceAgainThatCameBack() {
+  void resellsAReturnedItem() {
     FlashSale sale = sale("book");
     sale.open(1, HOUR);
     sale.buy("ann");
@@ -98,7 +98,7 @@ class FlashSaleTest {
   }
 
   @Test
-  void staysAsItIsWhenItIsOpenedAgain() {
+  void reopeningChangesNothing() {
     FlashSale sale = sale("lamp");
     assertThat(sale.buy("ann")).isEqualTo(Purchase.CLOSED);
     assertThat(sale.left()).isZero();
@@ -113,7 +113,7 @@ class FlashSaleTest {
 
   /** Red without {@code PEXPIRE} in {@code sale-open.lua}. */
   @Test
-  void isForgottenWhenItIsOver() {
+  void expiresWhenTheSaleEnds() {
     sale("chair").open(5, HOUR);
     sale("chair").buy("ann");
 

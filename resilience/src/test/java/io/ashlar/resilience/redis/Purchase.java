@@ -1,6 +1,6 @@
 package io.ashlar.resilience.redis;
 
-/** What became of the wish to buy a piece of a {@link FlashSale}. */
+/** The result of an attempt to buy an item in a {@link FlashSale}. */
 public enum Purchase {
   // The script returns the ordinal.
 

@@ -92,7 +92,7 @@ class RedisLimiterTest {
   }
 
   @Test
-  void saysWhenToComeAgain() {
+  void reportsRetryAfter() {
     RedisLimiter limiter = bucket("wait", 2).build();
 
     assertThat(limiter.request("key", 2)).isZero();
@@ -127,7 +127,7 @@ class RedisLimiterTest {
 
   /** Red when {@code Script.run} does not catch {@code RedisNoScriptException}. */
   @Test
-  void sendsItsScriptAgainToAServerThatHasForgottenIt() {
+  void resendsTheScriptIfTheServerHasLostIt() {
     RedisLimiter limiter = bucket("script", 2).build();
     limiter.tryAcquire("key");
 
@@ -240,7 +240,7 @@ class RedisLimiterTest {
    * Red when an asynchronous call fails while Redis does not respond, or has forgotten a script.
    */
   @Test
-  void startsAsynchronousCallsByTheLocalLimitWhileRedisIsGone() {
+  void asynchronousCallsUseTheLocalLimitWhileRedisIsDown() {
     try (RedisServer mortal = RedisServer.startOrSkip();
         RedisClient client = RedisClient.create(mortal.uri())) {
       RedisLimiter limiter =
@@ -291,7 +291,7 @@ class RedisLimiterTest {
    * told of responses, it stays open.
    */
   @Test
-  void goesOnWithALocalLimitWhileRedisIsGoneAndBackToIt() throws Exception {
+  void fallsBackToALocalLimitUntilRedisRecovers() throws Exception {
     try (RedisServer mortal = RedisServer.startOrSkip();
         RedisClient client = RedisClient.create(mortal.uri())) {
       CircuitBreaker breaker =
@@ -336,7 +336,7 @@ class RedisLimiterTest {
   }
 
   @Test
-  void isMeasured() {
+  void publishesMetrics() {
     SimpleMeterRegistry meters = new SimpleMeterRegistry();
     RedisLimiter limiter = bucket("measured", 1).build();
     new ResilienceMetrics().redisLimiter(limiter).bindTo(meters);

@@ -74,7 +74,7 @@ class ScriptModelTest {
 
   /** Red when {@code token-bucket.lua} writes its time by {@code ..} instead of {@code format}. */
   @Seeds(6)
-  void decideAsTheLocalLimitersDo(SeededRandom random) {
+  void scriptsAgreeWithTheLocalLimiters(SeededRandom random) {
     long permits = 1 + random.nextLong(20);
     Duration period = Duration.ofMillis(10 * (1 + random.nextLong(500)));
     Rate rate = Rate.of(permits, period);
@@ -111,7 +111,7 @@ class ScriptModelTest {
    */
   @Seeds(4)
   @Tag("ci")
-  void keepAStrictLimitWhileTheServersTimeGoesBack(SeededRandom random) {
+  void scriptsEnforceTheLimitWhenTheServerClockMovesBackward(SeededRandom random) {
     Rate rate = Rate.of(10, Duration.ofSeconds(1));
     ScriptArguments charge = ScriptArguments.slidingWindow(rate, 10);
     List<Long> granted = new ArrayList<>();
@@ -139,7 +139,7 @@ class ScriptModelTest {
    * token-bucket.lua} writes its time by {@code ..}.
    */
   @Test
-  void countExactlyWhereALongWouldNotFitIntoADouble() {
+  void scriptsCountExactlyDespiteDoublePrecision() {
     ScriptArguments many =
         ScriptArguments.tokenBucket(Rate.of(1_000_003, Duration.ofDays(1)), 1_000_003);
     redis.flushall();
@@ -159,7 +159,7 @@ class ScriptModelTest {
   }
 
   @Test
-  void costAWholeNumberOfPartsOfAMicrosecond() {
+  void permitCostIsAnExactFractionOfAMicrosecond() {
     assertThat(terms(Rate.perSecond(3), 9)).containsExactly("1000000", "3", "9000000");
     assertThat(terms(Rate.perSecond(100), 20)).containsExactly("10000", "1", "200000");
     assertThat(terms(Rate.of(1, Duration.ofNanos(3)), 7)).containsExactly("3", "1000", "21");

@@ -26,7 +26,7 @@ class RegistryTest {
       Registry.of(name -> name + " " + made.incrementAndGet());
 
   @Test
-  void givesTheSameOneForTheSameName() {
+  void returnsTheSameGuardForTheSameName() {
     Registry<CircuitBreaker> breakers =
         Registry.of(name -> CircuitBreaker.builder().name(name).failureRate(0.4).build());
     breakers.define("payment", name -> CircuitBreaker.builder().name(name).probes(1).build());
@@ -43,7 +43,7 @@ class RegistryTest {
   }
 
   @Test
-  void changesAllThatHasBeenMade() {
+  void existingGuardsCanBeReconfigured() {
     Registry<CircuitBreaker> breakers = Registry.of(CircuitBreaker::ofDefaults);
     CircuitBreaker held = breakers.get("stock");
 
@@ -112,7 +112,7 @@ class RegistryTest {
   }
 
   @Test
-  void keepsNothingOfAMakingThatFailed() {
+  void storesNothingIfTheFactoryThrows() {
     registry.define(
         "broken",
         name -> {
@@ -127,7 +127,7 @@ class RegistryTest {
   }
 
   @Test
-  void makesANewOneForANameThatWasRemoved() {
+  void recreatesARemovedGuard() {
     String first = registry.get("a");
 
     assertThat(registry.remove("a")).contains(first);
@@ -137,7 +137,7 @@ class RegistryTest {
 
   /** Red when a listener is not told of those that are there, or of one that is made later. */
   @Test
-  void tellsOfEachOneOnce() {
+  void notifiesListenersOncePerGuard() {
     List<String> told = new ArrayList<>();
     registry.get("a");
 
@@ -161,7 +161,7 @@ class RegistryTest {
 
   /** Red when the first listener that throws keeps the others from hearing. */
   @Test
-  void tellsAllListenersWhicheverThrows() {
+  void notifiesAllListenersEvenIfOneThrows() {
     List<String> told = new ArrayList<>();
     registry.forEach(made -> {
       throw new IllegalStateException("one");

@@ -36,13 +36,13 @@ class BackoffTest {
   }
 
   @Test
-  void staysWhereItIsFixed() {
+  void fixedBackoffIsConstant() {
     assertThat(Backoff.fixed(FIRST).nanos(9, 77, random)).isEqualTo(1_000);
     assertThat(Backoff.none().nanos(9, 77, random)).isZero();
   }
 
   @Test
-  void drawsFullJitterFromNothingToAll() {
+  void fullJitterRangesFromZeroToTheFullDelay() {
     Backoff backoff = Backoff.fullJitter(FIRST, MOST);
 
     assertThat(draws(backoff, 3, 0).min()).hasValue(0);
@@ -51,7 +51,7 @@ class BackoffTest {
   }
 
   @Test
-  void drawsEqualJitterFromHalfToAll() {
+  void equalJitterRangesFromHalfToTheFullDelay() {
     Backoff backoff = Backoff.equalJitter(FIRST, MOST);
 
     assertThat(draws(backoff, 3, 0).min()).hasValue(2_000);
@@ -60,7 +60,7 @@ class BackoffTest {
   }
 
   @Test
-  void drawsDecorrelatedJitterFromTheFirstToThreeTimesTheLast() {
+  void decorrelatedJitterRangesFromTheFirstDelayToThreeTimesTheLast() {
     Backoff backoff = Backoff.decorrelatedJitter(FIRST, MOST);
 
     assertThat(draws(backoff, 1, 0).min()).hasValue(1_000);
@@ -71,7 +71,7 @@ class BackoffTest {
   }
 
   @Test
-  void rejectsTimesThatMakeNoSense() {
+  void rejectsInvalidDurations() {
     assertThatThrownBy(() -> Backoff.fixed(Duration.ofNanos(-1)))
         .hasMessageStartingWith("wait=PT-0.000000001S");
     assertThatThrownBy(() -> Backoff.exponential(Duration.ofDays(367), MOST))

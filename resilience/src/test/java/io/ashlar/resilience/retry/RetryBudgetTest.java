@@ -55,7 +55,7 @@ class RetryBudgetTest {
 
   /** Red when the balance is written without comparing. */
   @Test
-  void paysOutToManyThreadsWhatWasPaidIn() throws Exception {
+  void concurrentWithdrawalsMatchTheDeposits() throws Exception {
     RetryBudget budget =
         RetryBudget.builder()
             .capacity(1_000_000)
@@ -85,7 +85,7 @@ class RetryBudgetTest {
   }
 
   @Test
-  void rejectsOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     assertThatThrownBy(() -> RetryBudget.builder().perSuccess(0)).hasMessageContaining("=0.0");
     assertThatThrownBy(() -> RetryBudget.builder().perSuccess(1.1)).hasMessageContaining("=1.1");
     assertThatThrownBy(() -> RetryBudget.builder().perSuccess(Double.NaN))

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 
-/** Retries of calls that respond by a stage. */
+/** Retries of asynchronous calls. */
 @Tag("jdk")
 class RetryStageTest {
   private static final Duration LONG = Duration.ofHours(1);
@@ -73,7 +73,7 @@ class RetryStageTest {
   }
 
   @Test
-  void triesAgainUntilItSucceeds() {
+  void retriesUntilItSucceeds() {
     Retry retry = builder().build();
     int[] calls = new int[1];
 
@@ -89,7 +89,7 @@ class RetryStageTest {
   }
 
   @Test
-  void givesTheLastFailureAsItIs() {
+  void propagatesTheLastFailureUnchanged() {
     IOException failure = new IOException("down");
 
     CompletableFuture<String> future = builder().build().callAsync(() -> failed(failure));
@@ -98,7 +98,7 @@ class RetryStageTest {
   }
 
   @Test
-  void takesWhatTheCallThrowsForItsFailure() {
+  void treatsASynchronousExceptionAsAFailedAttempt() {
     Retry retry = builder().build();
 
     CompletableFuture<String> future =

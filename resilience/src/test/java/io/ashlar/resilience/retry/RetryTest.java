@@ -43,7 +43,7 @@ class RetryTest {
   }
 
   @Test
-  void triesAgainAfterWaitsThatGrow() throws Exception {
+  void retriesWithGrowingDelays() throws Exception {
     List<RetryEvent> events = new ArrayList<>();
     IOException failure = new IOException("down");
     Retry retry = builder().maxAttempts(4).onRetry(events::add).build();
@@ -64,7 +64,7 @@ class RetryTest {
   }
 
   @Test
-  void goesOnAfterAnAttemptThatItsCallerHasMade() throws Exception {
+  void continuesAfterAFirstAttemptMadeByTheCaller() throws Exception {
     Retry retry = builder().maxElapsed(Duration.ofSeconds(2)).build();
     IOException failure = new IOException("down");
 
@@ -83,7 +83,7 @@ class RetryTest {
   }
 
   @Test
-  void givesTheLastFailureAsItIs() {
+  void propagatesTheLastFailureUnchanged() {
     IOException failure = new IOException("down");
     Retry retry = builder().build();
 
@@ -95,7 +95,7 @@ class RetryTest {
   }
 
   @Test
-  void givesTheLastResultWhenNoneWasGood() {
+  void returnsTheLastResultIfAllAreRejected() {
     Retry retry = builder().retryIfResult(result -> result.equals(503)).build();
 
     assertThat(retry.call(() -> calls.incrementAndGet() < 9 ? 503 : 200)).isEqualTo(503);
@@ -118,7 +118,7 @@ class RetryTest {
   }
 
   @Test
-  void neverRetriesAnErrorOfTheMachineAndOthersOnlyWhenAsked() {
+  void neverRetriesVirtualMachineErrorsAndOtherErrorsOnlyIfConfigured() {
     Retry asked = builder().retryIf(failure -> true).build();
 
     assertThatThrownBy(() -> asked.call(() -> fail(new StackOverflowError())))
@@ -162,7 +162,7 @@ class RetryTest {
   }
 
   @Test
-  void waitsAsLongAsTheServiceAsks() throws Exception {
+  void honorsRetryAfter() throws Exception {
     Retry retry =
         builder()
             .retryAfter(failure -> failure.getMessage() == null ? null : Duration.ofSeconds(7))
@@ -201,7 +201,7 @@ class RetryTest {
 
   /** Red when the flag is cleared, or the interrupt takes the place of the failure. */
   @Test
-  void endsAWaitByAnInterruptAndKeepsFlagAndFailure() {
+  void interruptEndsTheBackoffAndPreservesTheFlagAndTheFailure() {
     IOException failure = new IOException("down");
     Retry retry = builder().park(nanos -> Thread.currentThread().interrupt()).build();
 
@@ -212,7 +212,7 @@ class RetryTest {
   }
 
   @Test
-  void isPaidByTheBudget() throws Exception {
+  void retriesConsumeTheBudget() throws Exception {
     RetryBudget budget =
         RetryBudget.builder().capacity(2).perSuccess(0.5).oneFreeEvery(Duration.ZERO).build();
     Retry retry = builder().maxAttempts(9).budget(budget).build();
@@ -232,7 +232,7 @@ class RetryTest {
   }
 
   @Test
-  void isFreeWithoutABudget() {
+  void makesAllAttemptsWithoutABudget() {
     Retry retry = builder().maxAttempts(500).backoff(Backoff.none()).withoutBudget().build();
 
     assertThatThrownBy(() -> retry.call(failing(999, new IOException("down"))))
@@ -259,7 +259,7 @@ class RetryTest {
   }
 
   @Test
-  void survivesWhatItCallsWhenThatThrows() throws Exception {
+  void survivesExceptionsFromCallbacks() throws Exception {
     Retry retry =
         builder()
             .onRetry(event -> {
@@ -307,7 +307,7 @@ class RetryTest {
   }
 
   @Test
-  void rejectsOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     assertThatThrownBy(() -> Retry.builder().maxAttempts(0)).hasMessageContaining("maxAttempts=0");
     assertThatThrownBy(() -> Retry.builder().maxAttempts(1001)).hasMessageContaining("=1001");
     assertThatThrownBy(() -> Retry.builder().maxElapsed(Duration.ZERO))
@@ -329,7 +329,7 @@ class RetryTest {
    * Red when a time that no long can hold is an error, after which the call is retried immediately.
    */
   @Test
-  void leavesAServiceAloneThatAsksForLongerThanThereIsTime() {
+  void givesUpIfRetryAfterIsTooLong() {
     IOException busy = new IOException("come again never");
     Retry retry = builder().retryAfter(failure -> Duration.ofSeconds(Long.MAX_VALUE)).build();
 

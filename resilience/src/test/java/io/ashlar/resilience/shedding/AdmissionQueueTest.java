@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whose turn it is and who is sent away, as rules without threads or clocks. */
+/** Tests the admission and rejection rules, without threads or clocks. */
 class AdmissionQueueTest {
   private static final long MILLI = Duration.ofMillis(1).toNanos();
   private static final long TARGET = 5 * MILLI;
@@ -47,7 +47,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void servesInTheOrderOfArrivalWhileTheQueueIsYoung() {
+  void servesInArrivalOrderWithoutOverload() {
     Waiter first = come(NORMAL, 0);
     Waiter second = come(NORMAL, MILLI);
 
@@ -107,7 +107,7 @@ class AdmissionQueueTest {
 
   /** CoDel with one waiter. Red when {@code overdue} does not ask whether it is the only one. */
   @Test
-  void neverShedsTheOnlyOneForWaiting() {
+  void neverShedsTheOnlyWaiterForQueueDelay() {
     Waiter only = come(NORMAL, 0);
 
     room.tidy(Duration.ofMinutes(1).toNanos());
@@ -116,7 +116,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void shedsNothingCriticalForWaiting() {
+  void neverShedsCriticalRequestsForQueueDelay() {
     Waiter first = come(CRITICAL, 0);
     come(CRITICAL, 0);
 
@@ -125,7 +125,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void passesACriticalRequestOverWhenHalfOfItsPatienceIsUsedUp() {
+  void criticalRequestsSwitchToLifoAfterHalfOfTheirMaximumWait() {
     Waiter first = come(CRITICAL, 0, 200 * MILLI);
     Waiter second = come(CRITICAL, 90 * MILLI, 200 * MILLI);
     Waiter third = come(CRITICAL, 95 * MILLI, 200 * MILLI);
@@ -162,7 +162,7 @@ class AdmissionQueueTest {
 
   /** Red when {@code turn} does not look whether the critical class is late. */
   @Test
-  void givesNoTurnWhileSomethingCriticalIsLate() {
+  void servesNoLowerClassWhileACriticalRequestIsLate() {
     Waiter sheddable = come(SHEDDABLE, 0);
     for (int i = 0; i < AdmissionQueue.MAX_SKIPS; i++) {
       come(NORMAL, i);
@@ -175,7 +175,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void rejectsANewcomerWhenItIsFull() {
+  void rejectsANewRequestWhenFull() {
     List<Waiter> there = fill(NORMAL, 0);
     Waiter late = come(NORMAL, MILLI);
 
@@ -184,7 +184,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void makesRoomForTheMoreCriticalWhenItIsFull() {
+  void moreCriticalRequestDisplacesAnotherWhenFull() {
     List<Waiter> there = fill(SHEDDABLE, 0);
     Waiter normal = come(NORMAL, MILLI);
 
@@ -195,7 +195,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void keepsTheOnlyOneOfAClassButForTheCritical() {
+  void onlyACriticalRequestDisplacesTheLastWaiterOfAClass() {
     Waiter sheddable = come(SHEDDABLE, 0);
     for (int i = 0; i < 9; i++) {
       come(NORMAL, 0);
@@ -239,7 +239,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void makesRoomOfThoseWhoseDeadlineHasPassed() {
+  void freesCapacityByRemovingExpiredRequests() {
     for (int i = 0; i < 10; i++) {
       come(NORMAL, 0, 10 * MILLI + i);
     }

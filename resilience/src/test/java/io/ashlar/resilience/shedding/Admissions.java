@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/** Requests that wait without a thread, and whose permits a test returns by hand. */
+/** Requests that wait without a thread, and whose permits a test returns manually. */
 final class Admissions {
   private Admissions() {}
 

@@ -19,9 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Threads and futures that come, wait, give up, are interrupted and cancelled, with a limit that
- * changes under them: never more inside than allowed at most, and at rest no caller and no permit
- * is left.
+ * Runs concurrent callers while the limit changes. Checks that the highest limit is never exceeded
+ * and that no permit leaks.
  */
 @Tag("jdk")
 class LoadShedderStressTest {
@@ -41,7 +40,7 @@ class LoadShedderStressTest {
   private final AtomicInteger admitted = new AtomicInteger();
 
   @Test
-  void losesNoPermitAndAdmitsNoneTooMany() throws Exception {
+  void neitherLeaksPermitsNorExceedsTheLimit() throws Exception {
     ExecutorService executor = Executors.newFixedThreadPool(THREADS);
     List<Future<?>> all = new ArrayList<>();
 

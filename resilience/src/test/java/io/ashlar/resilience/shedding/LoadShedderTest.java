@@ -59,7 +59,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void showsHowToServeTheCriticalFirst() throws Exception {
+  void runsACallWithAGivenCriticality() throws Exception {
     // snippet: shedding
     LoadShedder door = LoadShedder.builder(20).queue(500).build();
     int reply = door.forCriticality(Criticality.NORMAL).call(() -> 7);
@@ -150,7 +150,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void tellsWhetherTheNewestGoFirst() {
+  void reportsOverload() {
     shedder.tryAcquire();
     Admissions.admit(shedder, NORMAL, LONG, clock);
     CompletableFuture<Void> newest = Admissions.admit(shedder, NORMAL, LONG, clock);
@@ -165,7 +165,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void waitsNoLongerThanTold() {
+  void waitsNoLongerThanMaxWait() {
     LoadShedder real = LoadShedder.builder(1).maxWait(Duration.ofHours(1)).build();
     real.tryAcquire();
 
@@ -179,7 +179,7 @@ class LoadShedderTest {
 
   /** Red when the room does not look at the deadline: a dead man gets the place. */
   @Test
-  void passesOverThoseWhoseTimeIsOver() {
+  void skipsWaitersThatHaveTimedOut() {
     shedder.tryAcquire();
     Background<Boolean> late = waiter(CRITICAL, Duration.ofMinutes(30));
     Background<Boolean> next = waiter(NORMAL, Duration.ofMinutes(90));
@@ -208,7 +208,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void takesNothingForAThreadThatComesInterrupted() {
+  void alreadyInterruptedThreadAcquiresNoPermit() {
     assertThat(shedder.tryAcquire()).isTrue();
     Thread.currentThread().interrupt();
 
@@ -239,7 +239,7 @@ class LoadShedderTest {
 
   /** Red when {@code FutureWaiter.tell} does not look whether the future took it. */
   @Test
-  void takesThePermitBackFromOneCancelledWhileItIsAdmitted() {
+  void releasesThePermitOfACallCancelledDuringAdmission() {
     shedder.tryAcquire();
     CompletableFuture<Void> first = Admissions.admit(shedder, NORMAL, LONG, clock);
     CompletableFuture<Void> second = Admissions.admit(shedder, NORMAL, LONG, clock);
@@ -282,7 +282,7 @@ class LoadShedderTest {
    * the other. Red when {@code Deliveries} tells whom it should note.
    */
   @Test
-  void servesALongQueueFromWithinItself() {
+  void drainsALongQueueWhoseCallbacksReleasePermits() {
     int many = 20_000;
     LoadShedder endless =
         LoadShedder.builder(1).maxWait(Duration.ofHours(1)).queue(many).ticker(clock).build();
@@ -303,7 +303,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void mayBeEnteredFromWithin() throws Exception {
+  void allowsNestedCalls() throws Exception {
     shedder.setLimit(2);
 
     int result =
@@ -362,7 +362,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void cancelsInwards() {
+  void propagatesCancellation() {
     CompletableFuture<Integer> inner = new CompletableFuture<>();
     CompletableFuture<Integer> future =
         shedder.forCriticality(NORMAL).callAsync(Call.cancellable(() -> inner));
@@ -394,7 +394,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void runsOnWithAStageThatCannotBeCancelled() {
+  void supportsAStageThatCannotBeCancelled() {
     CompletableFuture<Integer> inner = new CompletableFuture<>();
     CompletableFuture<Integer> future =
         shedder.forCriticality(NORMAL).callAsync(inner::minimalCompletionStage);
@@ -498,7 +498,7 @@ class LoadShedderTest {
   }
 
   @Test
-  void rejectsOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     assertThatThrownBy(() -> LoadShedder.builder(0).maxWait(Duration.ofHours(1)))
         .hasMessage("limit=0, must be >= 1");
     LoadShedderBuilder builder = LoadShedder.builder(1).maxWait(Duration.ofHours(1));
@@ -551,7 +551,7 @@ class LoadShedderTest {
    * their turn: this one sleeps on though it has its place.
    */
   @Test
-  void wakesThreadsBeforeItRunsWhatHangsOnStages() {
+  void wakesThreadsBeforeRunningDependentStages() {
     CountDownLatch served = new CountDownLatch(1);
     shedder.tryAcquire();
     CompletableFuture<Boolean> first =

@@ -245,7 +245,7 @@ class OverloadTest {
   /** Red when the turns of the lower classes are not denied while the critical one is late. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void losesNothingCriticalAsLongAsThatFits(long seed) {
+  void servesAllCriticalRequestsWithinCapacity(long seed) {
     Run run = shedding(seed, 1.5, 2.55, 0.95);
 
     print("critical alone 0.95", seed, run);
@@ -269,7 +269,7 @@ class OverloadTest {
   /** Red when a critical queue that has got too long is served in the order of arrival. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void deliversTheWholeCapacityWhenTheCriticalAloneIsTooMuch(long seed) {
+  void keepsFullGoodputWhenCriticalRequestsAloneExceedCapacity(long seed) {
     Run run = shedding(seed, 1, 1, 3);
 
     print("critical alone 3", seed, run);

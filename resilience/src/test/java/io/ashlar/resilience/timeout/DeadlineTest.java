@@ -27,7 +27,7 @@ class DeadlineTest {
   private final AtomicInteger calls = new AtomicInteger();
 
   @Test
-  void isThereForWhatIsDoneUnderIt() throws Exception {
+  void isCurrentInsideItsCall() throws Exception {
     Deadline deadline = Deadline.after(SECOND, clock);
 
     assertThat(Deadline.current()).isNull();
@@ -62,7 +62,7 @@ class DeadlineTest {
 
   /** Red when a call that throws leaves its deadline to whatever the thread does next. */
   @Test
-  void isGoneWhenTheCallThrows() {
+  void isClearedWhenTheCallThrows() {
     Deadline deadline = Deadline.after(SECOND, clock);
 
     assertThatThrownBy(() ->
@@ -88,7 +88,7 @@ class DeadlineTest {
   }
 
   @Test
-  void isTakenToAnotherThreadByHand() throws Exception {
+  void mustBePassedToAnotherThreadExplicitly() throws Exception {
     Deadline deadline = Deadline.after(SECOND, clock);
 
     Deadline there = Background.run(() -> deadline.call(Deadline::current)).result();
@@ -99,7 +99,7 @@ class DeadlineTest {
   }
 
   @Test
-  void isGivenToTheCallOfATimeLimiter() throws Exception {
+  void propagatesThroughATimeLimiter() throws Exception {
     TimeLimiter limiter = TimeLimiter.builder(SECOND).ticker(clock).build();
     Deadline sooner = Deadline.after(Duration.ofMillis(900), clock);
 
@@ -138,7 +138,7 @@ class DeadlineTest {
 
   /** Red when a call is begun whose result no caller waits for. */
   @Test
-  void letsNoTimeLimiterBeginWhenItIsOver() {
+  void timeLimiterRejectsCallsAfterTheDeadline() {
     TimeLimiter limiter = TimeLimiter.builder(SECOND).name("stock").build();
     Deadline over = Deadline.after(SECOND, clock);
     clock.advance(SECOND);
@@ -182,7 +182,7 @@ class DeadlineTest {
 
   /** Red when later attempts, made by the scheduler's thread, find no deadline. */
   @Test
-  void goesWithTheAttemptsOfAStage() {
+  void propagatesToAsynchronousRetries() {
     Retry retry = Retry.builder().backoff(Backoff.none()).withoutBudget().ticker(clock).build();
     Deadline deadline = Deadline.after(SECOND, clock);
 
@@ -198,7 +198,7 @@ class DeadlineTest {
   }
 
   @Test
-  void rejectsWhatMakesNoSense() {
+  void rejectsInvalidArguments() {
     assertThatThrownBy(() -> Deadline.after(Duration.ZERO)).hasMessageStartingWith("time=PT0S");
     assertThatThrownBy(() -> Deadline.after(null)).hasMessage("time");
     assertThatThrownBy(() -> Deadline.at(0, null)).hasMessage("ticker");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 
-/** What a time limiter promises, and the mistakes that time-outs are known for. */
+/** What a time limiter promises, and the mistakes that timeouts are known for. */
 @Tag("jdk")
 class TimeLimiterTest {
   private static final Duration SHORT = Duration.ofMillis(100);
@@ -52,7 +52,7 @@ class TimeLimiterTest {
   }
 
   @Test
-  void givesTheResultOrTheFailureAsItIs() throws Exception {
+  void propagatesTheResultOrFailureUnchanged() throws Exception {
     TimeLimiter limiter = TimeLimiter.of(LONG);
     IOException failure = new IOException("down");
 
@@ -205,7 +205,7 @@ class TimeLimiterTest {
 
   /** Red in most runs when the inner limiter clears the interrupt of the outer one. */
   @Test
-  void interruptsWhatFollowsAfterAnInnerTimeLimit() {
+  void outerInterruptSurvivesAnInnerTimeLimit() {
     TimeLimiter outer = TimeLimiter.builder(Duration.ofMillis(1)).inCallerThread().build();
     TimeLimiter inner = TimeLimiter.builder(LONG).inCallerThread().build();
     AtomicBoolean wentOn = new AtomicBoolean();
@@ -423,7 +423,7 @@ class TimeLimiterTest {
   }
 
   @Test
-  void rejectsOptionsThatMakeNoSense() {
+  void rejectsInvalidOptions() {
     assertThatThrownBy(() -> TimeLimiter.of(Duration.ofSeconds(-1)))
         .hasMessageStartingWith("limit=PT-1S");
     assertThatThrownBy(() -> TimeLimiter.of(Duration.ZERO)).hasMessageStartingWith("limit=PT0S");
@@ -443,7 +443,7 @@ class TimeLimiterTest {
    * time: the other is reported when this one has given up.
    */
   @Test
-  void isNotLateBecauseOfWhatHangsOnAnotherTimeOut() {
+  void blockedTimeoutCallbackDoesNotDelayOtherTimeouts() {
     TimeLimiter limiter = TimeLimiter.of(Duration.ofMillis(300));
     CountDownLatch both = new CountDownLatch(2);
     List<CompletableFuture<Boolean>> waits = new ArrayList<>();

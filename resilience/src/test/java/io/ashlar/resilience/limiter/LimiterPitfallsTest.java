@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The mistakes that limiters are known for, one test each. */
 @Tag("jdk")
-class LimiterTrapTest {
+class LimiterPitfallsTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private final VirtualTime clock = new VirtualTime();
 
@@ -65,7 +65,7 @@ class LimiterTrapTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void takesAClockThatStepsBackForOneThatStandsStill(Kind kind) {
+  void treatsABackwardClockAsStopped(Kind kind) {
     RateLimiter limiter = kind.build(clock);
     assertThat(limiter.tryAcquire(10)).isTrue();
 
@@ -122,7 +122,7 @@ class LimiterTrapTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void holdsNoMoreAfterYearsOfSilence(Kind kind) {
+  void staysWithinItsCapacityAfterYearsOfIdleness(Kind kind) {
     RateLimiter limiter = kind.build(clock);
     limiter.tryAcquire(10);
 
@@ -138,7 +138,7 @@ class LimiterTrapTest {
    * {@code seen}: after such a silence the bucket seems to be in debt for the time of its burst.
    */
   @Test
-  void isFullAfterASilenceThatWrapsItsUnitAround() {
+  void isFullAfterAnIdlePeriodThatWrapsTheTimestamp() {
     RateLimiter bucket = bucket(Rate.of(999_999_937, Duration.ofSeconds(1)), 500_000_000);
     long wrap = (1L << 62) / 999_999_937 * 4; // 2^64 units, rounded down to nanoseconds
     bucket.tryAcquire(500_000_000);
@@ -185,7 +185,7 @@ class LimiterTrapTest {
   }
 
   @Test
-  void rejectsACapacityThatCannotBeCounted() {
+  void rejectsACapacityThatWouldOverflow() {
     Rate rate = Rate.perSecond(1_000_000_000);
 
     assertThatThrownBy(() -> RateLimiter.of(Limit.tokenBucket(rate, Long.MAX_VALUE)))
@@ -234,7 +234,7 @@ class LimiterTrapTest {
    */
   @ParameterizedTest
   @MethodSource("kinds")
-  void holdsNoMoreAfterARefundThanWhenItWasNew(Kind kind) {
+  void refundNeverExceedsTheCapacity(Kind kind) {
     RateLimiter limiter = kind.build(clock);
     limiter.tryAcquire(4);
 
@@ -253,7 +253,7 @@ class LimiterTrapTest {
   /** Red when {@code acquire} waits before it decides. */
   @ParameterizedTest
   @MethodSource("kinds")
-  void rejectsAHopelessWaitImmediately(Kind kind) throws InterruptedException {
+  void rejectsImmediatelyIfTheWaitWouldBeTooLong(Kind kind) throws InterruptedException {
     RateLimiter limiter = kind.build(clock);
     limiter.tryAcquire(10);
     long begin = clock.now();
@@ -267,7 +267,7 @@ class LimiterTrapTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void waitsAsLongAsItTakes(Kind kind) throws InterruptedException {
+  void waitsUntilPermitsAreAvailable(Kind kind) throws InterruptedException {
     RateLimiter limiter = kind.build(clock);
     limiter.tryAcquire(10);
     long wait = limiter.estimate(3, clock.now());
@@ -281,7 +281,7 @@ class LimiterTrapTest {
   /** Red when {@code Patience.await} does not cancel: three permits are lost. */
   @ParameterizedTest
   @MethodSource("kinds")
-  void givesBackWhatAnInterruptedThreadHadReserved(Kind kind) {
+  void refundsThePermitsOfAnInterruptedThread(Kind kind) {
     AtomicLong parked = new AtomicLong();
     RateLimiter limiter =
         switch (kind) {
@@ -316,7 +316,7 @@ class LimiterTrapTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void takesNothingForAThreadThatComesInterrupted(Kind kind) {
+  void alreadyInterruptedThreadAcquiresNoPermit(Kind kind) {
     RateLimiter limiter = kind.build(clock);
     assertThat(limiter.tryAcquire(1)).isTrue();
     Thread.currentThread().interrupt();
@@ -330,7 +330,7 @@ class LimiterTrapTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void rejectsToGrantLessThanOnePermit(Kind kind) {
+  void rejectsRequestsForLessThanOnePermit(Kind kind) {
     RateLimiter limiter = kind.build(clock);
 
     assertThatThrownBy(() -> limiter.tryAcquire(0)).hasMessage("permits=0, must be >= 1");

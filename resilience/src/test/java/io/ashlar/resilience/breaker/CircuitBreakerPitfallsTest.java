@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The mistakes that circuit breakers are known for, one test each. */
 @Tag("jdk")
-class CircuitBreakerTrapTest {
+class CircuitBreakerPitfallsTest {
   private static final Duration WAIT = Duration.ofSeconds(5);
   private static final Duration LEASE = Duration.ofSeconds(3);
 
@@ -45,7 +45,7 @@ class CircuitBreakerTrapTest {
 
   /** Red when neither the phase nor the stamp of a permit is compared. */
   @Test
-  void isNotClosedByCallsOfTheTimeBeforeItOpened() {
+  void staleSuccessesDoNotCloseTheCircuit() {
     CircuitBreaker breaker = builder().build();
     long early1 = breaker.tryAcquire();
     long early2 = breaker.tryAcquire();
@@ -86,7 +86,7 @@ class CircuitBreakerTrapTest {
 
   /** Red when a report is accepted by its slot alone: the dead caller's success would close it. */
   @Test
-  void takesNoReportOfALeaseThatHasEnded() {
+  void ignoresTheOutcomeOfAnExpiredLease() {
     CircuitBreaker breaker = builder().probes(3).failureRate(0.6).build();
     halfOpen(breaker);
     long late = breaker.tryAcquire();
@@ -110,7 +110,7 @@ class CircuitBreakerTrapTest {
    * Red when the permit does not carry a stamp: the slot's first tenant ends the second's lease.
    */
   @Test
-  void tellsTheTenantsOfASlotApart() {
+  void distinguishesSuccessiveProbesInTheSameSlot() {
     CircuitBreaker breaker = builder().probes(1).build();
     halfOpen(breaker);
     long first = breaker.tryAcquire();
@@ -185,7 +185,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void startsAgainAtAResetWithCallsInProgress() {
+  void resetIgnoresInFlightCalls() {
     CircuitBreaker breaker = builder().build();
     long underWay = breaker.tryAcquire();
     fail(breaker, 1);
@@ -200,7 +200,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void rejectsAMinimumOfCallsThatItsWindowNeverHas() {
+  void rejectsMinimumCallsAboveTheWindowSize() {
     CircuitBreakerBuilder builder = builder().countWindow(10).minimumCalls(11);
 
     assertThatThrownBy(builder::build)
@@ -268,7 +268,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void waitsLongerEachTimeAndShorterAgainAfterAStableTime() {
+  void openWaitGrowsAndResetsAfterAStablePeriod() {
     CircuitBreaker breaker =
         builder()
             .probes(1)
@@ -296,7 +296,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void leavesAShareOfTheWaitToChance() {
+  void appliesJitterToTheOpenWait() {
     long most = WAIT.toNanos();
     for (double luck : new double[] {0, 0.25, 0.999}) {
       long bits = (long) (luck * (1L << 53)) << 11;
@@ -309,7 +309,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void opensWithoutChanceWhenTheGeneratorIsBroken() {
+  void opensWithoutJitterIfTheRandomGeneratorThrows() {
     CircuitBreaker breaker =
         builder()
             .waitJitter(0.4)
@@ -326,7 +326,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void letsAGrowingShareInAfterItHasClosed() {
+  void rampsUpTrafficAfterClosing() {
     CircuitBreaker breaker =
         builder().probes(1).countWindow(1_000).ramp(0.1, Duration.ofSeconds(100)).build();
     halfOpen(breaker);
@@ -357,7 +357,7 @@ class CircuitBreakerTrapTest {
 
   /** A call admitted in the ramp is reported after its end: one phase to calls. */
   @Test
-  void opensFromTheRampToo() {
+  void canReopenDuringRampUp() {
     CircuitBreaker breaker = builder().probes(1).ramp(0.5, Duration.ofSeconds(10)).build();
     halfOpen(breaker);
     breaker.release(breaker.tryAcquire(), breaker.startNanos(), Outcome.SUCCESS);
@@ -386,7 +386,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void keepsTheStatesThatAreSetByHand() {
+  void staysInManuallySetStates() {
     CircuitBreaker breaker = builder().build();
 
     breaker.transitionTo(CircuitState.DISABLED);
@@ -407,7 +407,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void tellsEachTransitionOnceAndSurvivesAListenerThatThrows() {
+  void reportsEachTransitionOnceEvenIfAListenerThrows() {
     List<CircuitTransition> seen = new ArrayList<>();
     CircuitBreaker breaker =
         builder()
@@ -426,7 +426,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void mayBeUsedInsideItsOwnCalls() {
+  void isReentrant() {
     CircuitBreaker breaker = builder().countWindow(10).build();
 
     int result = breaker.call(() -> 1 + breaker.call(() -> 1));
@@ -436,7 +436,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void sparesTheServiceAnInterrupt() {
+  void interruptDoesNotCountAsAFailure() {
     CircuitBreaker breaker = builder().build();
 
     for (int i = 0; i < 5; i++) {
@@ -453,7 +453,7 @@ class CircuitBreakerTrapTest {
   }
 
   @Test
-  void takesAnyNumberForAPermitAndNoHarm() {
+  void ignoresInvalidPermits() {
     CircuitBreaker breaker = builder().build();
     halfOpen(breaker);
     long probe = breaker.tryAcquire();
