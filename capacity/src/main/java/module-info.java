@@ -1,8 +1,8 @@
 /**
  * Capacity planning: estimates that can be checked, queues, scalability laws and cost.
  *
- * <p>Start with {@link io.ashlar.capacity.model.CapacityModel}. Optional are fastexcel, touched
- * only when a workbook is written, and picocli, for the command line.
+ * <p>Start with {@link io.ashlar.capacity.model.CapacityModel}. The optional dependencies are
+ * fastexcel, for writing workbooks, and picocli, for the command line.
  */
 module io.ashlar.capacity {
   requires com.fasterxml.jackson.core;

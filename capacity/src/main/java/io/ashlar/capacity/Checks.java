@@ -1,6 +1,6 @@
 package io.ashlar.capacity;
 
-/** Rejects values that no quantity of this module can have, by name and value. */
+/** Validates arguments. Each exception message includes the argument's name and value. */
 final class Checks {
   private Checks() {}
 

@@ -15,7 +15,7 @@ public record DataRate(double bytesPerSecond) implements Comparable<DataRate> {
   /**
    * Creates a bandwidth.
    *
-   * @param bytesPerSecond see the record
+   * @param bytesPerSecond finite and not negative
    * @throws IllegalArgumentException if the value is out of range
    */
   public DataRate {
@@ -68,7 +68,7 @@ public record DataRate(double bytesPerSecond) implements Comparable<DataRate> {
   }
 
   /**
-   * Returns the data that is moved in a time.
+   * Returns the amount of data that is transferred in the given time.
    *
    * @param time not negative
    * @return the size, in decimal units
@@ -92,7 +92,7 @@ public record DataRate(double bytesPerSecond) implements Comparable<DataRate> {
    * Divides by a bandwidth.
    *
    * @param part above zero
-   * @return how many of these parts make the bandwidth
+   * @return the ratio of this bandwidth to {@code part}
    */
   public double dividedBy(DataRate part) {
     return bytesPerSecond / Checks.positive("part", part.bytesPerSecond);

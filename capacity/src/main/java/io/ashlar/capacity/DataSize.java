@@ -5,8 +5,8 @@ import java.time.Duration;
 
 /**
  * An amount of data, which remembers whether it was given in decimal or binary units. Two sizes are
- * equal if they have the same bytes and are of the same kind; {@link #compareTo} looks at the bytes
- * alone.
+ * equal if they have the same number of bytes and are both decimal or both binary; {@link
+ * #compareTo} looks at the bytes alone.
  *
  * <p>Immutable. Exact up to 9 PB, with a relative error of at most 1.2e-16 beyond.
  */
@@ -40,7 +40,7 @@ public final class DataSize implements Comparable<DataSize> {
    * Converts the size.
    *
    * @param unit decimal or binary
-   * @return how many of these units the size has
+   * @return the size in the given unit
    */
   public double in(DataUnit unit) {
     return bytes / unit.bytes();
@@ -67,9 +67,9 @@ public final class DataSize implements Comparable<DataSize> {
   }
 
   /**
-   * Returns the traffic of that many transfers of this size.
+   * Returns the bandwidth needed for transfers of this size at the given rate.
    *
-   * @param transfers how many there are in a second
+   * @param transfers the transfer rate
    * @return the bandwidth
    */
   public DataRate times(Rate transfers) {
@@ -77,7 +77,7 @@ public final class DataSize implements Comparable<DataSize> {
   }
 
   /**
-   * Returns the traffic that moves this size in a time.
+   * Returns the bandwidth needed to transfer this amount of data in the given time.
    *
    * @param time above zero
    * @return the bandwidth
@@ -90,7 +90,7 @@ public final class DataSize implements Comparable<DataSize> {
    * Divides by a size.
    *
    * @param part above zero
-   * @return how many of these parts make the size, a fraction included
+   * @return the ratio of this size to {@code part}, not rounded
    */
   public double dividedBy(DataSize part) {
     return bytes / Checks.positive("part", part.bytes);
@@ -111,7 +111,10 @@ public final class DataSize implements Comparable<DataSize> {
     return Double.hashCode(bytes) * 31 + Boolean.hashCode(binary);
   }
 
-  /** {@return the size in the largest unit of its kind that it fills, such as {@code 29.2 PB}} */
+  /**
+   * {@return the size in the largest decimal or binary unit that does not exceed it, such as {@code
+   * 29.2 PB}}
+   */
   @Override
   public String toString() {
     return NumberFormatter.bytes(bytes, binary);

@@ -52,7 +52,7 @@ public enum DataUnit {
     return bytes;
   }
 
-  /** {@return whether the unit is a power of 1,024, which a byte is not} */
+  /** {@return whether the unit is a power of 1,024} This is false for {@link #BYTE}. */
   public boolean isBinary() {
     return binary;
   }

@@ -1,8 +1,8 @@
 package io.ashlar.capacity;
 
 /**
- * How many machines carry a load. Each method divides a load by the limit of one machine and rounds
- * up, see {@link #whole}.
+ * Calculates how many machines a load requires. Each method divides a load by the capacity of one
+ * machine and rounds up, see {@link #whole}.
  */
 public final class Fleet {
   /**
@@ -17,8 +17,8 @@ public final class Fleet {
   private Fleet() {}
 
   /**
-   * Rounds up to whole machines, but ignores the noise of floating-point arithmetic: 700.0000000001
-   * machines are 700.
+   * Rounds up to whole machines, but ignores floating-point error. For example, 700.0000000001
+   * becomes 700.
    *
    * @param machines a quotient, finite
    * @return the next integer, unless the excess over an integer is below one part in a billion
@@ -29,11 +29,11 @@ public final class Fleet {
   }
 
   /**
-   * Returns how many servers carry a load if each may run at its limit. Use a limit that was
+   * Returns how many servers a load requires if each may run at its limit. Use a limit that was
    * measured while response times were still good.
    *
    * @param load load at the peak
-   * @param limit load of one server, above zero
+   * @param limit maximum throughput of one server, above zero
    * @return the number of servers
    */
   public static long servers(Rate load, Rate limit) {
@@ -41,10 +41,10 @@ public final class Fleet {
   }
 
   /**
-   * Returns how many servers carry a load and keep headroom.
+   * Returns how many servers a load requires at a target utilization.
    *
    * @param load load at the peak
-   * @param limit the most that one server can do, above zero
+   * @param limit maximum throughput of one server, above zero
    * @param target utilization to stay below, above 0 and less than 100 %: at 100 % a queue grows
    *     without bound
    * @return the number of servers
@@ -62,12 +62,12 @@ public final class Fleet {
   }
 
   /**
-   * Returns how many machines are needed so that the loss of one availability zone leaves enough.
+   * Returns how many machines are needed to handle the load even after one availability zone fails.
    * Each zone gets the same number.
    *
    * @param machines machines that the load needs, not negative
    * @param zones at least 2
-   * @return the machines of all zones together
+   * @return the total number of machines in all zones
    * @throws IllegalArgumentException if an argument is out of range
    */
   public static long withSpareZone(long machines, int zones) {
@@ -91,7 +91,8 @@ public final class Fleet {
   }
 
   /**
-   * Returns how many primaries, and so shards, a database needs. Caches do not take writes off it.
+   * Returns how many primaries, and so shards, a database needs. There is no hit ratio parameter,
+   * because a cache does not reduce the write load.
    *
    * @param writes writes at the peak
    * @param limit writes per second of one primary
@@ -105,8 +106,8 @@ public final class Fleet {
    * Returns how many cache nodes hold the working set.
    *
    * @param data all data that is read through the cache, without replicas
-   * @param hotShare share of it that most requests are about, at most 100 %
-   * @param node memory of a node for data, above zero
+   * @param hotShare fraction of the data that receives most requests, at most 100 %
+   * @param node usable memory per node, above zero
    * @return the number of nodes
    */
   public static long cacheNodes(DataSize data, Percent hotShare, DataSize node) {

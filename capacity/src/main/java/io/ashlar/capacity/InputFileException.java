@@ -1,7 +1,7 @@
 package io.ashlar.capacity;
 
 /**
- * A model, a price book or a table of measurements that cannot be used. The message begins with
+ * Thrown when a model, a price book or a table of measurements is invalid. The message begins with
  * {@code file:line:column:}, which editors turn into a link, and contains the offending value.
  */
 public final class InputFileException extends RuntimeException {
@@ -20,7 +20,7 @@ public final class InputFileException extends RuntimeException {
    * Creates an exception about a whole line or a whole file.
    *
    * @param file name of the file
-   * @param line line in it from 1, or 0 if the problem has no line
+   * @param line the 1-based line number, or 0 if the problem has no line
    * @param problem what is wrong, with the value
    */
   public InputFileException(String file, int line, String problem) {
@@ -31,8 +31,8 @@ public final class InputFileException extends RuntimeException {
    * Creates an exception about a position in a file.
    *
    * @param file name of the file
-   * @param line line in it from 1, or 0 if the problem has no line
-   * @param column column in that line from 1, or 0 if the problem concerns the whole line
+   * @param line the 1-based line number, or 0 if the problem has no line
+   * @param column the 1-based column number, or 0 if the problem concerns the whole line
    * @param problem what is wrong, with the value
    */
   public InputFileException(String file, int line, int column, String problem) {
@@ -47,12 +47,12 @@ public final class InputFileException extends RuntimeException {
     return file;
   }
 
-  /** {@return the line from 1, or 0 if the problem has none} */
+  /** {@return the 1-based line number, or 0 if the problem has none} */
   public int line() {
     return line;
   }
 
-  /** {@return the column from 1, or 0 if the problem concerns a whole line or file} */
+  /** {@return the 1-based column number, or 0 if the problem concerns a whole line or file} */
   public int column() {
     return column;
   }

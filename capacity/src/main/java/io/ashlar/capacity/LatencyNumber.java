@@ -1,9 +1,9 @@
 package io.ashlar.capacity;
 
 /**
- * Round numbers to estimate with, after Jeff Dean's list (Building Software Systems at Google,
- * 2010) and its later revisions. They are orders of magnitude: measure your own machines before you
- * rely on one.
+ * Typical latencies for back-of-the-envelope estimates, based on Jeff Dean's list (Building
+ * Software Systems at Google, 2010) and its later revisions. They are orders of magnitude: measure
+ * your own machines before you rely on one.
  */
 public enum LatencyNumber {
   /** A read that hits the first-level cache. */
@@ -16,15 +16,15 @@ public enum LatencyNumber {
   MUTEX("uncontended lock and unlock", 25),
   /** A read from main memory. */
   MEMORY("main memory reference", 100),
-  /** One kilobyte on a link of 1 Gbps. */
+  /** Sending one kilobyte over a link of 1 Gbps. */
   SEND_KILOBYTE("send 1 kB over 1 Gbps", 8_000),
   /** A random read of a solid-state disk. */
   SSD_READ("random read from an SSD", 16_000),
-  /** There and back within a data center. */
+  /** A network round trip within a data center. */
   ROUND_TRIP("round trip in a data center", 500_000),
   /** A seek of a rotating disk. */
   DISK_SEEK("seek of a rotating disk", 10_000_000),
-  /** From California to the Netherlands and back. */
+  /** A network round trip from California to the Netherlands and back. */
   INTERCONTINENTAL("round trip between continents", 150_000_000);
 
   private final String title;
@@ -35,7 +35,7 @@ public enum LatencyNumber {
     this.nanos = nanos;
   }
 
-  /** {@return the operation's name for readers} */
+  /** {@return the operation's display name} */
   public String title() {
     return title;
   }

@@ -16,9 +16,9 @@ public enum LintRule {
   RATIO_CONTRADICTION("a stated ratio contradicts the inputs"),
   /** A database that is sized for all reads although the model has a cache. */
   CACHE_IGNORED("a database is sized as if there were no cache"),
-  /** A cache that holds all data instead of the part that most requests are about. */
+  /** A cache that holds all data instead of the working set. */
   CACHE_FOR_ALL_DATA("a cache is sized for all data"),
-  /** A number of machines that follows from no limit of one machine. */
+  /** A machine count that is not derived from the capacity of one machine. */
   UNDEFINED_CAPACITY("machines have no stated limit"),
   /** An input that multiplies a result twice. */
   DOUBLE_FACTOR("the same factor is applied twice"),
@@ -26,11 +26,11 @@ public enum LintRule {
   MIXED_UNITS("decimal and binary units are mixed"),
   /** Machines that are sized for the average although the peak is known. */
   MEAN_FOR_PEAK("machines are sized for the average load"),
-  /** Machines that are used more than the model's target allows. */
+  /** Machines whose utilization exceeds the model's target. */
   UTILIZATION("machines are used above their target"),
-  /** The mean of percentiles, which is no percentile of anything. */
+  /** An average of percentiles, which is not itself a percentile. */
   AVERAGED_PERCENTILES("percentiles are averaged"),
-  /** A constant that converts a unit which the model converts as well. */
+  /** A constant that converts a unit manually, although the model already converts it. */
   DOUBLE_CONVERSION("a unit is converted twice"),
   /** A fleet that runs close to its limit at the peak. */
   NO_HEADROOM("machines have no headroom"),

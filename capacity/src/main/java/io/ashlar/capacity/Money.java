@@ -9,8 +9,8 @@ import java.util.Locale;
 
 /**
  * An exact amount of money. Products and sums keep all decimals; {@link #rounded} rounds to the
- * currency's smallest coin, which belongs at the end of a bill. Amounts of different currencies
- * cannot be added.
+ * currency's minor unit, such as cents, and should be applied only to the final total. Amounts of
+ * different currencies cannot be added.
  *
  * @param amount the amount, which may be negative, as a discount is
  * @param currency the currency
@@ -23,7 +23,7 @@ public record Money(BigDecimal amount, Currency currency) implements Comparable<
    * @param amount a number, for example {@code 0.023} or {@code 5,000}
    * @param currency an ISO 4217 code, for example {@code USD}
    * @return the amount
-   * @throws IllegalArgumentException if the text is no number or there is no such currency
+   * @throws IllegalArgumentException if the text is not a number or there is no such currency
    */
   public static Money of(String amount, String currency) {
     return new Money(Numeral.parse(amount), Currency.getInstance(currency));
@@ -64,7 +64,8 @@ public record Money(BigDecimal amount, Currency currency) implements Comparable<
   /**
    * Multiplies the amount.
    *
-   * @param factor finite; its shortest decimal digits count, so 0.1 is a tenth
+   * @param factor a finite number, interpreted by its decimal representation, so 0.1 is exactly one
+   *     tenth
    * @return the product, not rounded
    */
   public Money times(double factor) {
@@ -72,7 +73,7 @@ public record Money(BigDecimal amount, Currency currency) implements Comparable<
   }
 
   /**
-   * Divides by an amount, for example to find out after how many months an investment pays.
+   * Divides by an amount, for example to find out after how many months an investment pays off.
    *
    * @param other of the same currency, not zero
    * @return the quotient
@@ -86,7 +87,7 @@ public record Money(BigDecimal amount, Currency currency) implements Comparable<
   }
 
   /**
-   * Rounds to the smallest coin of the currency, halves to the even neighbor.
+   * Rounds to the currency's minor unit, such as cents, using half-even (banker's) rounding.
    *
    * @return the rounded amount
    */

@@ -3,7 +3,7 @@ package io.ashlar.capacity;
 import io.ashlar.capacity.text.NumberFormatter;
 
 /**
- * A share or a factor in percent. It may exceed 100 %, as growth does.
+ * A percentage. It may exceed 100 %, for example as a growth rate.
  *
  * @param fraction 0.2 for 20 %, finite and not negative
  */
@@ -11,9 +11,9 @@ public record Percent(double fraction) implements Comparable<Percent> {
   private static final double HUNDRED = 100;
 
   /**
-   * Creates a share.
+   * Creates a percentage from a fraction.
    *
-   * @param fraction see the record
+   * @param fraction 0.2 for 20 %, finite and not negative
    * @throws IllegalArgumentException if the value is out of range
    */
   public Percent {
@@ -21,7 +21,7 @@ public record Percent(double fraction) implements Comparable<Percent> {
   }
 
   /**
-   * Creates a share.
+   * Creates a percentage.
    *
    * @param percent 20 for 20 %
    * @return the share
@@ -31,7 +31,7 @@ public record Percent(double fraction) implements Comparable<Percent> {
   }
 
   /**
-   * {@return the rest to 100 %, such as misses for a hit ratio}
+   * {@return 100 % minus this percentage, such as the miss ratio for a hit ratio}
    *
    * @throws IllegalArgumentException if this is more than 100 %
    */

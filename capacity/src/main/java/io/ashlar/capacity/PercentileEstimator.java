@@ -3,17 +3,21 @@ package io.ashlar.capacity;
 import java.util.Arrays;
 
 /**
- * Ways to read a percentile from a sample. They differ where a sample is small: the 95th percentile
- * of 1..100 is 95, 95.95 or 95.05. So a percentile without its estimator is not comparable.
+ * Methods for estimating a percentile from a sample. They differ where a sample is small: the 95th
+ * percentile of 1..100 is 95, 95.95 or 95.05. Percentiles are therefore comparable only if they use
+ * the same estimator.
  *
- * <p>Percentiles of several machines cannot be averaged: join the samples, or their histograms, and
- * read the percentile from the whole.
+ * <p>Percentiles of several machines cannot be averaged: merge the samples, or their histograms,
+ * and read the percentile from the whole.
  *
  * <p>The names R-6 and R-7 are those of Hyndman and Fan, Sample Quantiles in Statistical Packages
  * (1996).
  */
 public enum PercentileEstimator {
-  /** The smallest value that at least the given share of the sample does not exceed. */
+  /**
+   * The smallest sample value that is greater than or equal to at least the given percentage of the
+   * values.
+   */
   NEAREST_RANK {
     @Override
     double at(double[] sorted, double share) {

@@ -14,7 +14,7 @@ public record Rate(double perSecond) implements Comparable<Rate> {
   /**
    * Creates a rate.
    *
-   * @param perSecond see the record
+   * @param perSecond finite and not negative
    * @throws IllegalArgumentException if the value is out of range
    */
   public Rate {
@@ -24,7 +24,7 @@ public record Rate(double perSecond) implements Comparable<Rate> {
   /**
    * Creates a rate.
    *
-   * @param count how many there are in a second
+   * @param count the number of events per second, finite and not negative
    * @return the rate
    */
   public static Rate perSecond(double count) {
@@ -63,10 +63,10 @@ public record Rate(double perSecond) implements Comparable<Rate> {
   }
 
   /**
-   * Returns how many there are in a time.
+   * Returns the number of events in the given time.
    *
    * @param time not negative
-   * @return the count, a fraction included
+   * @return the count, not rounded
    */
   public double times(Duration time) {
     return perSecond * fraction(time);
@@ -85,7 +85,7 @@ public record Rate(double perSecond) implements Comparable<Rate> {
    * Divides by a rate.
    *
    * @param part above zero
-   * @return how many of these parts make the rate
+   * @return the ratio of this rate to {@code part}
    */
   public double dividedBy(Rate part) {
     return perSecond / Checks.positive("part", part.perSecond);

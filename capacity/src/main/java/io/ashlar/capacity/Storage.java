@@ -2,7 +2,7 @@ package io.ashlar.capacity;
 
 import java.time.Duration;
 
-/** How much disk a stream of new data fills. */
+/** Calculates the disk space needed to retain a stream of new data. */
 public final class Storage {
   private static final double SECONDS_PER_YEAR = 365 * 86_400.0;
 
@@ -11,10 +11,10 @@ public final class Storage {
   /**
    * Returns the storage for constant traffic.
    *
-   * @param written new data
+   * @param written the rate at which new data is written
    * @param kept how long data is kept
-   * @param copies how often each byte is stored, at least 1
-   * @return the size, copies included
+   * @param copies the replication factor, at least 1
+   * @return the total size of all replicas
    */
   public static DataSize needed(DataRate written, Duration kept, double copies) {
     return needed(written, kept, copies, new Percent(0));
@@ -26,9 +26,9 @@ public final class Storage {
    *
    * @param written new data at the rate of the first year
    * @param kept how long data is kept, counted from the start
-   * @param copies how often each byte is stored, at least 1
-   * @param growthPerYear 50 % for half as much again each year
-   * @return the size, copies included
+   * @param copies the replication factor, at least 1
+   * @param growthPerYear the annual growth of the write rate; 50 % multiplies it by 1.5 each year
+   * @return the total size of all replicas
    */
   public static DataSize needed(
       DataRate written, Duration kept, double copies, Percent growthPerYear) {

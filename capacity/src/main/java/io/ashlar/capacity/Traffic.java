@@ -1,8 +1,8 @@
 package io.ashlar.capacity;
 
 /**
- * Turns people into load. The average of a day says what must be stored; machines are sized for the
- * peak.
+ * Estimates request rates from user counts. Use the daily average to size storage, and the peak to
+ * size machines.
  */
 public final class Traffic {
   private static final double SECONDS_PER_DAY = 86_400;
@@ -12,8 +12,8 @@ public final class Traffic {
   /**
    * Returns the average load of a day: {@code users x requestsPerDay / 86,400}.
    *
-   * @param users people active on a day
-   * @param requestsPerDay requests of one of them
+   * @param users the number of daily active users
+   * @param requestsPerDay the number of requests per user per day
    * @return requests per second
    */
   public static Rate average(double users, double requestsPerDay) {
@@ -25,8 +25,8 @@ public final class Traffic {
   /**
    * Returns the load in the busiest seconds: the average times a factor.
    *
-   * @param users people active on a day
-   * @param requestsPerDay requests of one of them
+   * @param users the number of daily active users
+   * @param requestsPerDay the number of requests per user per day
    * @param peakFactor the peak as a multiple of the average, at least 1; 2 to 5 is common
    * @return requests per second
    */

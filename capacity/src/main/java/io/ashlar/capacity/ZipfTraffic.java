@@ -10,9 +10,9 @@ import java.util.function.DoubleUnaryOperator;
  *
  * <h2>Assumptions</h2>
  *
- * <p>Requests are independent of each other, popularity does not change, objects have one size and
- * the cache is warm. Real traffic has temporal locality, which raises the hit ratio, and new
- * objects, which lower it.
+ * <p>Requests are independent of each other, popularity does not change, objects all have the same
+ * size and the cache is warm. Real traffic has temporal locality, which raises the hit ratio, and
+ * new objects, which lower it.
  *
  * <h2>LRU</h2>
  *
@@ -52,7 +52,7 @@ public final class ZipfTraffic {
   private final double total;
 
   /**
-   * Describes traffic.
+   * Creates a traffic model.
    *
    * @param objects number of distinct objects, from 1 to 10^18
    * @param exponent skew from 0 (uniform) to 4; web traffic usually has 0.6 to 1.2

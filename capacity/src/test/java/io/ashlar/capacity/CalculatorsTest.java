@@ -76,7 +76,7 @@ class CalculatorsTest {
 
   /** Red when `whole` is `Math.ceil`: 0.7 / 0.1 is 6.999999999999999, 0.3 / 0.1 the other way. */
   @Test
-  void ignoresTheNoiseOfFloatingPointWhenItRoundsUp() {
+  void ignoresFloatingPointErrorWhenRoundingUp() {
     assertThat(Fleet.whole(700.0000000001)).isEqualTo(700);
     assertThat(Fleet.whole(700.001)).isEqualTo(701);
     assertThat(Fleet.whole(0)).isZero();

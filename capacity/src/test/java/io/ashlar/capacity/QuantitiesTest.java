@@ -22,7 +22,7 @@ class QuantitiesTest {
 
   /** Red when GIBIBYTE counts 10^9 bytes. */
   @Test
-  void tellsGigabytesFromGibibytes() {
+  void distinguishesGigabytesFromGibibytes() {
     DataSize decimal = DataSize.of(256, GIGABYTE);
     DataSize binary = DataSize.of(256, GIBIBYTE);
 
@@ -37,7 +37,7 @@ class QuantitiesTest {
 
   /** Red when the factor of eight is forgotten, or applied twice. */
   @Test
-  void tellsBitsFromBytes() {
+  void distinguishesBitsFromBytes() {
     DataRate link = DataRate.ofBitsPerSecond(1e9);
 
     assertThat(link.dividedBy(DataSize.of(1, MEGABYTE)).perSecond()).isEqualTo(125);
@@ -70,7 +70,7 @@ class QuantitiesTest {
 
   @ParameterizedTest
   @ValueSource(doubles = {-1, Double.NaN, Double.POSITIVE_INFINITY})
-  void rejectsValuesThatNoQuantityHas(double value) {
+  void rejectsInvalidValues(double value) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Rate.perSecond(value))
         .withMessageContaining("perSecond=" + value);
@@ -80,7 +80,7 @@ class QuantitiesTest {
   }
 
   @Test
-  void rejectsToDivideByNothing() {
+  void rejectsDivisionByZero() {
     Rate none = Rate.perSecond(0);
 
     assertThatIllegalArgumentException()
@@ -102,7 +102,7 @@ class QuantitiesTest {
   }
 
   @Test
-  void rejectsToMixCurrencies() {
+  void rejectsMixedCurrencies() {
     Money dollars = Money.of("1", "USD");
 
     assertThatIllegalArgumentException()

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command, which only knows its subcommands. */
+/** The top-level command, which dispatches to its subcommands. */
 @Command(
     name = "capacity",
     mixinStandardHelpOptions = true,

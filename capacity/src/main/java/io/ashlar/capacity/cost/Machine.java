@@ -16,9 +16,9 @@ public record Machine(Rate limit, Money monthly, Availability availability) {
   /**
    * Creates a kind of machine.
    *
-   * @param limit see the record
-   * @param monthly see the record
-   * @param availability see the record
+   * @param limit load that one carries with good response times, above zero
+   * @param monthly price for a month, above zero
+   * @param availability of one machine by itself, its zone not counted
    * @throws IllegalArgumentException if limit or price is zero
    */
   public Machine {

@@ -30,7 +30,7 @@ public final class Price {
    * Where and when a price was valid.
    *
    * @param name name of the item
-   * @param title its name for readers
+   * @param title its display name
    * @param unit what is sold, such as {@code GB}
    * @param text the price as stated, such as {@code 0.023 USD/GB/month}
    * @param date the day on which the price was valid

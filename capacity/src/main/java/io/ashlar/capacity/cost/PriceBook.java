@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Prices from a YAML file. Each has a date, a region and a source, because prices change; the month
- * that bills are for has a stated length, since 720, 730 and 744 hours differ by 3 %.
+ * Prices from a YAML file. Each has a date, a region and a source, because prices change. The price
+ * book also states the length of a billing month, because 720, 730 and 744 hours differ by 3 %.
  *
  * <p>Immutable.
  */
@@ -53,7 +53,7 @@ public final class PriceBook {
   /**
    * Reads a price book from text.
    *
-   * @param file name for messages
+   * @param file the file name to use in error messages
    * @param text YAML
    * @return the prices
    * @throws InputFileException if a price is incomplete or wrong
@@ -90,7 +90,7 @@ public final class PriceBook {
    * {@return a price}
    *
    * @param name name of an item; {@code NAME.reserved} is its price with a commitment
-   * @throws IllegalArgumentException if there is none; the message suggests a similar name
+   * @throws IllegalArgumentException if the name is unknown; the message suggests a similar name
    */
   public Price price(String name) {
     Price price = prices.get(name);
@@ -105,7 +105,7 @@ public final class PriceBook {
     return price;
   }
 
-  /** {@return the prices in the order of the file} */
+  /** {@return the prices in file order} */
   public Collection<Price> prices() {
     return prices.values();
   }

@@ -49,7 +49,7 @@ final class PriceReader {
     this.units = units;
   }
 
-  /** Reads an item and adds its price, and that with a commitment if it has one. */
+  /** Reads an item and adds its price, and its reserved price if it has one. */
   static void read(String name, YamlValue item, Units units, Map<String, Price> prices) {
     PriceReader reader = new PriceReader(name, item, units);
     reader.attributes.keySet().forEach(key -> reader.known(key, ATTRIBUTES));

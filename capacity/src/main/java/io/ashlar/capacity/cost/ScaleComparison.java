@@ -9,10 +9,10 @@ import java.util.Optional;
  * Compares one larger machine with several smaller ones for the same load: scaling up with scaling
  * out.
  *
- * <p>Small machines that work together lose throughput to what they share. That loss is their
- * {@code contention}, alpha of Amdahl's law; a load test finds it, see {@link
+ * <p>Small machines that work together lose throughput because they share resources. This {@code
+ * contention} is the alpha of Amdahl's law, and you can estimate it from a load test with {@link
  * io.ashlar.capacity.scalability.ScalabilityAnalysis}. The fleet is down while fewer machines work
- * than the load needs, so spares count twice: they cost money and save downtime.
+ * than the load needs, so spare machines raise the cost but reduce downtime.
  */
 public final class ScaleComparison {
   private static final int MAX_MACHINES = 100_000;
@@ -35,9 +35,9 @@ public final class ScaleComparison {
     /**
      * Creates the description.
      *
-     * @param contention see the record
-     * @param spares see the record
-     * @param zone see the record
+     * @param contention share of the work that they cannot do side by side, at least 0 and below 1
+     * @param spares machines beyond those that the load needs
+     * @param zone availability of what all machines need, the large one included
      * @throws IllegalArgumentException if a value is out of range
      */
     public ScaleOutOptions {
@@ -58,7 +58,7 @@ public final class ScaleComparison {
    * @param machines how many machines
    * @param throughput the most that they carry together
    * @param monthly price of all of them
-   * @param availability share of time in which they carry the load
+   * @param availability fraction of time in which they carry the load
    */
   public record Choice(int machines, Rate throughput, Money monthly, Availability availability) {}
 

@@ -26,7 +26,10 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
   private static final Set<String> WORK =
       Set.of("request", "query", "read", "write", "transaction", "call");
 
-  /** Written out, since the JVM takes longer to make this method than to read a model. */
+  /**
+   * Implemented explicitly, because bootstrapping a record's generated method takes longer than
+   * reading a model.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Dimension dimension

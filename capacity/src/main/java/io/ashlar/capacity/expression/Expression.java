@@ -64,7 +64,7 @@ public sealed interface Expression {
     }
   }
 
-  /** Minus. */
+  /** A unary minus. */
   record Negation(Expression operand) implements Expression {
     @Override
     public List<Expression> operands() {
@@ -77,7 +77,7 @@ public sealed interface Expression {
     }
   }
 
-  /** Two operands. */
+  /** A binary operation. */
   record Operation(Operator operator, Expression left, Expression right) implements Expression {
     @Override
     public List<Expression> operands() {

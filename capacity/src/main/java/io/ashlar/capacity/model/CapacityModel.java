@@ -50,11 +50,11 @@ import java.util.Optional;
  *   peak_load: load * peak_factor
  * }</pre>
  *
- * <p>Sizes, times, rates and money are told apart: a formula that adds bytes to seconds is rejected
- * when the model is read. An input can be a range, such as {@code 150 KB to 300 KB}, and can grow;
- * see {@link #range}, {@link #forecast} and {@link #limits}. The first call that needs ranges runs
- * a simulation. It throws an {@link InputFileException} if a formula is undefined for some values
- * within the ranges. The language is described in {@code docs/guide.md}.
+ * <p>Sizes, times, rates and money have distinct dimensions, so a formula that adds bytes to
+ * seconds is rejected when the model is read. An input can be a range, such as {@code 150 KB to 300
+ * KB}, and can grow; see {@link #range}, {@link #forecast} and {@link #limits}. The first call that
+ * needs ranges runs a simulation. It throws an {@link InputFileException} if a formula is undefined
+ * for some values within the ranges. The language is described in {@code docs/guide.md}.
  */
 public final class CapacityModel {
   private final Plan plan;
@@ -66,10 +66,10 @@ public final class CapacityModel {
   /**
    * Reads a model from a file.
    *
-   * @param file a YAML file; files that it names are found next to it
+   * @param file a YAML file; the files that it refers to are resolved relative to its directory
    * @return the model
    * @throws IOException if the file cannot be read
-   * @throws InputFileException if the model makes no sense; the message names file, line and value
+   * @throws InputFileException if the model is invalid; the message names file, line and value
    */
   public static CapacityModel load(Path file) throws IOException {
     String text = TextFile.read(file);
@@ -80,10 +80,10 @@ public final class CapacityModel {
   /**
    * Reads a model from text.
    *
-   * @param file name for messages
+   * @param file the file name to use in error messages
    * @param text YAML
    * @return the model
-   * @throws InputFileException if the model makes no sense; the message names file, line and value
+   * @throws InputFileException if the model is invalid; the message names file, line and value
    */
   public static CapacityModel parse(String file, String text) {
     return new CapacityModel(PlanReader.read(file, text, ModelFiles::shipped));
@@ -118,11 +118,11 @@ public final class CapacityModel {
   }
 
   /**
-   * {@return this model with another value for an input}
+   * {@return a copy of this model with a different value for an input}
    *
    * @param input name of the input
-   * @param value a number or a range, such as {@code 300 M} or {@code 2 GB to 5 GB}. Without a unit
-   *     it has that of the input, but a percentage needs its sign.
+   * @param value a number or a range, such as {@code 300 M} or {@code 2 GB to 5 GB}. A value
+   *     without a unit inherits the input's unit, but a percentage needs its percent sign.
    * @throws IllegalArgumentException if there is no such input or the value does not fit
    */
   public CapacityModel with(String input, String value) {
@@ -130,7 +130,8 @@ public final class CapacityModel {
   }
 
   /**
-   * {@return this model with another size of its simulation} The default is 10,000 trials.
+   * {@return a copy of this model with a different number of Monte Carlo trials} The default is
+   * 10,000 trials.
    *
    * @param trials at least 100; each takes 8 bytes for each entry that depends on a range
    * @throws IllegalArgumentException if there are too few
@@ -140,7 +141,8 @@ public final class CapacityModel {
   }
 
   /**
-   * {@return this model with another seed of its simulation} The same seed gives the same ranges.
+   * {@return a copy of this model with a different random seed} The same seed gives the same
+   * ranges.
    *
    * @param seed any number; the default is 1
    */
@@ -158,13 +160,13 @@ public final class CapacityModel {
    *
    * @param name name in the model
    * @return its value
-   * @throws IllegalArgumentException if there is none; the message suggests a similar name
+   * @throws IllegalArgumentException if the name is unknown; the message suggests a similar name
    */
   public ModelValue value(String name) {
     return modelValue(plan.value(name));
   }
 
-  /** {@return all inputs and results, in the order of the file} */
+  /** {@return all inputs and results, in file order} */
   public List<ModelValue> values() {
     return plan.values().values().stream().map(CapacityModel::modelValue).toList();
   }
@@ -173,8 +175,8 @@ public final class CapacityModel {
    * Returns the median and the 90 % interval of an input or a result.
    *
    * @param name name in the model
-   * @return its range in the first month; that of {@code cost_of_ownership} covers all months
-   * @throws IllegalArgumentException if there is none, or the trials do not fit into the heap
+   * @return its range in the first month; the range of {@code cost_of_ownership} covers all months
+   * @throws IllegalArgumentException if the name is unknown, or the trials do not fit into the heap
    */
   public ModelRange range(String name) {
     Value value = plan.value(name);
@@ -185,8 +187,8 @@ public final class CapacityModel {
    * Returns the range of an input or a result in each month, from at most 10,000 trials.
    *
    * @param name name in the model
-   * @return one range for each month of the model's period; one in all if nothing grows
-   * @throws IllegalArgumentException if there is none
+   * @return one range for each month of the model's period; a single range if nothing grows
+   * @throws IllegalArgumentException if the name is unknown
    */
   public List<ModelRange> forecast(String name) {
     Value value = plan.value(name);
@@ -195,7 +197,9 @@ public final class CapacityModel {
     return simulation.forecast(name).stream().map(spread -> modelRange(value, spread)).toList();
   }
 
-  /** {@return when the entries under {@code limits} reach them, in the order of the file} */
+  /**
+   * {@return a forecast of when each entry under {@code limits} reaches its limit, in file order}
+   */
   public List<LimitForecast> limits() {
     Timeline timeline = plan.heading().timeline();
     List<LimitForecast> limits = new ArrayList<>();
@@ -228,18 +232,18 @@ public final class CapacityModel {
   /**
    * Looks for likely mistakes.
    *
-   * @return the findings in the order of the file; empty if there are none
+   * @return the findings in file order; empty if there are none
    */
   public List<LintFinding> lint() {
     return Linter.check(plan);
   }
 
   /**
-   * Explains how a result comes about, down to the inputs.
+   * Explains how a result is computed, down to the inputs.
    *
    * @param name name in the model
    * @return lines of text
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if the name is unknown
    */
   public String explain(String name) {
     return Explanation.of(plan, name);
@@ -304,7 +308,7 @@ public final class CapacityModel {
   }
 
   /**
-   * Writes the model as one HTML page that needs no other file.
+   * Writes the model as a self-contained HTML page.
    *
    * @return HTML
    */
@@ -323,9 +327,10 @@ public final class CapacityModel {
   }
 
   /**
-   * Draws the charts that the model asks for, its costs, tornado charts and forecasts.
+   * Draws the charts that the model defines, together with its cost charts, tornado charts and
+   * forecasts.
    *
-   * @return an SVG picture by its title; empty if there are none
+   * @return a map from chart title to SVG image; empty if there are none
    */
   public Map<String, String> toCharts() {
     return Charts.files(plan);

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * When an entry reaches its limit.
+ * A forecast of when a model entry reaches its limit.
  *
  * @param name name of the entry
  * @param limit its limit
@@ -21,10 +21,10 @@ public record LimitForecast(
   /**
    * Creates a forecast.
    *
-   * @param name see the record
-   * @param limit see the record
-   * @param probabilities see the record
-   * @param start see the record
+   * @param name name of the entry
+   * @param limit its limit
+   * @param probabilities the cumulative probability of reaching the limit, for each month
+   * @param start the first month of the period; empty if the model states none
    */
   public LimitForecast {
     probabilities = List.copyOf(probabilities);
@@ -36,9 +36,9 @@ public record LimitForecast(
   }
 
   /**
-   * Returns the month by which the limit has been reached with a probability.
+   * Returns the month by which the limit has been reached with at least the given probability.
    *
-   * @param probability 50 % for the median, 5 % for a date to plan with
+   * @param probability 50 % for the median, 5 % for a conservative planning date
    * @return the month, from 1; empty if the probability stays lower during the whole period
    */
   public OptionalInt month(Percent probability) {
@@ -50,7 +50,7 @@ public record LimitForecast(
   /**
    * Returns {@link #month} as a date.
    *
-   * @param probability 50 % for the median, 5 % for a date to plan with
+   * @param probability 50 % for the median, 5 % for a conservative planning date
    * @return the month; empty if the probability stays lower during the whole period
    * @throws IllegalStateException if the model has no {@code start}
    */

@@ -8,11 +8,11 @@ package io.ashlar.capacity.model;
  * @param unit the unit in which the model shows it, such as {@code TB/day}; empty for a plain
  *     number
  * @param baseValue the value in bytes, seconds and currency units, without a prefix
- * @param text number and unit for readers, such as {@code 694,444 reads/s}
+ * @param text number and unit, formatted for display, such as {@code 694,444 reads/s}
  */
 public record ModelValue(String name, double number, String unit, double baseValue, String text) {
 
-  /** {@return number and unit for readers} */
+  /** {@return number and unit, formatted for display} */
   @Override
   public String toString() {
     return text;

@@ -2,7 +2,7 @@ package io.ashlar.capacity.output;
 
 import java.util.stream.IntStream;
 
-/** Round values for the marks of an axis. */
+/** Chooses round values for axis ticks. */
 final class Axis {
   private Axis() {}
 

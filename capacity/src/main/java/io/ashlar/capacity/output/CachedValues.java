@@ -15,9 +15,9 @@ import java.util.zip.ZipOutputStream;
  * Adds the values of formulas to a workbook.
  *
  * <p>A viewer that does not calculate shows the value stored next to a formula, and 0 without one.
- * The library writes formulas alone. So each formula is given to it with its value in an XML
- * comment, and the finished file is copied with the values at their place. Its times are removed on
- * the way: the same model gives the same bytes.
+ * The fastexcel library writes only formulas. We therefore pass each value in an XML comment inside
+ * its formula, and move the values into place while copying the finished file. The copy also drops
+ * timestamps, so the same model always produces the same bytes.
  */
 final class CachedValues {
   private static final Pattern VALUE = Pattern.compile("<!--([^>]*)--></f>");

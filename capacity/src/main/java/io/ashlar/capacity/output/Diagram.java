@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Draws the architecture: boxes with their numbers, and arrows from callers to the called.
+ * Draws the architecture: boxes with their numbers, and arrows from callers to callees.
  *
- * <p>A layered drawing after Sugiyama (1981). Each box stands one column to the right of its last
- * caller; an arrow that passes a column gets a place of its own there; the order within a column
- * follows the mean place of the neighbors, which keeps most arrows from crossing.
+ * <p>The layout is a layered drawing, following Sugiyama (1981). Each box stands one column to the
+ * right of its last caller; an arrow that passes a column gets a dummy node there; the order within
+ * a column follows the mean position of the neighbors, which keeps most arrows from crossing.
  */
 public final class Diagram {
 
@@ -74,7 +74,7 @@ public final class Diagram {
     return plan.heading().boxes().isEmpty() ? null : new Diagram(plan).draw();
   }
 
-  /** {@return the picture as a file; a sentence if the model has no architecture} */
+  /** {@return the picture as a file} Throws if the model has no architecture. */
   public static String file(Plan plan) {
     Svg drawn = draw(plan);
     if (drawn == null) {

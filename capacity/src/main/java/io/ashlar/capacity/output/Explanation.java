@@ -8,7 +8,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** How a result comes about: its formula, the same with numbers, and so on down to the inputs. */
+/**
+ * Explains how a result is computed: shows its formula, substitutes the values, and repeats this
+ * down to the inputs.
+ */
 public final class Explanation {
   private final Plan plan;
   private final Set<String> shown = new HashSet<>();

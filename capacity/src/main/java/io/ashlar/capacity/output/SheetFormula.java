@@ -22,7 +22,7 @@ import java.util.List;
  * bytes. So each part of a formula carries the factor between the two: factors of a product are
  * collected and written once, at the end. Where they cancel, the formula reads like the model's.
  *
- * <p>Files of spreadsheets store formulas in English with commas and points, whatever the user's
+ * <p>Spreadsheet files store formulas in English with commas and points, whatever the user's
  * language.
  */
 final class SheetFormula implements Visitor<SheetFormula.Scaled> {

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes a model as an Excel workbook: named inputs, results as live formulas, costs and prices.
  *
- * <p>A spreadsheet that recalculates the workbook gets Java's numbers; one that changes an input
- * gets those of {@code --set}.
+ * <p>Recalculating the workbook gives the same results as the Java model, and editing an input cell
+ * has the same effect as {@code --set}.
  */
 public final class WorkbookWriter {
   private static final String INPUTS = "Inputs";

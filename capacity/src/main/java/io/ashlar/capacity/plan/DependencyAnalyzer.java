@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Which entries a model's entries are made of, and how. The linter's view of a plan. */
+/** Analyzes the dependencies between a model's entries for the linter. */
 final class DependencyAnalyzer {
   private static final Set<Function> ROUNDING =
       EnumSet.of(Function.ROUND, Function.FLOOR, Function.SIGNIFICANT);

@@ -7,7 +7,7 @@ import java.util.Map;
  * A part of the architecture, as a box of its diagram.
  *
  * @param name its name in the model
- * @param title its name for readers
+ * @param title its display name
  * @param shows entries whose values stand in the box
  * @param targets the boxes that it calls, each with the entry that labels the arrow or an empty
  *     text

@@ -22,8 +22,8 @@ import java.util.Set;
 /**
  * Finds likely mistakes in a model.
  *
- * <p>The rules look at formulas, dimensions and values. Where those do not tell, they look at
- * names, see {@link NameClassifier}. {@code docs/design.md} lists the words.
+ * <p>The rules look at formulas, dimensions and values. Where those are not enough, the rules also
+ * use entry names; see {@link NameClassifier}. {@code docs/design.md} lists the words.
  */
 public final class Linter {
   /** The utilization above which a fleet has no headroom for a failure or a wrong estimate. */
@@ -53,7 +53,7 @@ public final class Linter {
     this.conversions = new UnitConversionChecker(plan);
   }
 
-  /** {@return the findings in the order of the file} */
+  /** {@return the findings in file order} */
   public static List<LintFinding> check(Plan plan) {
     Linter linter = new Linter(plan);
     for (Value value : plan.values().values()) {

@@ -56,7 +56,7 @@ public final class Plan {
    * The title of a model, and how it is to be shown.
    *
    * @param file name of its file, for messages
-   * @param title its name for readers
+   * @param title its display name
    * @param about a sentence or two; may be empty
    * @param features what its users can do; may be empty
    * @param summary names of the entries that stand for the whole
@@ -151,7 +151,7 @@ public final class Plan {
   /**
    * Returns the value of an entry.
    *
-   * @throws IllegalArgumentException if there is none; the message suggests a similar name
+   * @throws IllegalArgumentException if the name is unknown; the message suggests a similar name
    */
   public Value value(String name) {
     Value value = values.get(name);

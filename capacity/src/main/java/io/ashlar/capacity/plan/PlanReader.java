@@ -74,7 +74,7 @@ public final class PlanReader {
    * @param file its name, for messages
    * @param text its content
    * @param files reads another file that the model names, such as its price book
-   * @throws InputFileException if the model makes no sense; the message names file, line and value
+   * @throws InputFileException if the model is invalid; the message names file, line and value
    */
   public static Plan read(String file, String text, UnaryOperator<String> files) {
     return new PlanReader(file, files).read(YamlValue.parse(file, text));

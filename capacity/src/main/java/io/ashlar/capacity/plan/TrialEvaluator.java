@@ -33,7 +33,7 @@ import java.util.function.IntConsumer;
  * The units were checked when the plan was read, which leaves loops over arrays of doubles.
  *
  * <p>A column is computed as rarely as possible: once if it is constant, once per block if it
- * depends on a range, and once per month only if it grows and the caller follows it.
+ * depends on a range, and once per month only if it grows and the caller needs its monthly values.
  */
 final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
   /** Small enough for the processor's cache. */

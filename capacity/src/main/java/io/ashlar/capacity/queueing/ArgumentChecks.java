@@ -4,7 +4,7 @@ import io.ashlar.capacity.Rate;
 import io.ashlar.capacity.text.Seconds;
 import java.time.Duration;
 
-/** Checks of arguments, which name the value. */
+/** Validates arguments. Each exception message includes the argument's name and value. */
 final class ArgumentChecks {
   private ArgumentChecks() {}
 

@@ -1,7 +1,7 @@
 package io.ashlar.capacity.queueing;
 
 /**
- * Erlang's formulas (1917) for a group of equal servers and random arrivals.
+ * Erlang's formulas (1917) for a group of identical servers and random arrivals.
  *
  * <p>The <em>offered load</em> is the arrival rate times the mean service time: the number of
  * servers that would be busy on average if there were enough of them. Its unit is the erlang.
@@ -9,10 +9,10 @@ package io.ashlar.capacity.queueing;
  * <h2>No factorials</h2>
  *
  * <p>The textbook formula divides {@code a^c / c!} by a sum of such terms, which overflows a double
- * beyond 170 servers. Here the blocking probability grows server by server: {@code B(0) = 1} and
- * {@code B(k) = a B(k-1) / (k + a B(k-1))}. Each step damps the rounding errors of those before, so
- * the result is good to 12 digits for a million servers, at about 3 ns a server. See Jagerman, Some
- * Properties of the Erlang Loss Function (1974).
+ * beyond 170 servers. Here the blocking probability is computed by a recurrence over the number of
+ * servers: {@code B(0) = 1} and {@code B(k) = a B(k-1) / (k + a B(k-1))}. Each step damps the
+ * rounding errors of those before, so the result is good to 12 digits for a million servers, at
+ * about 3 ns a server. See Jagerman, Some Properties of the Erlang Loss Function (1974).
  */
 public final class Erlang {
   private static final int MAX_SERVERS = 100_000_000;
@@ -48,7 +48,7 @@ public final class Erlang {
   }
 
   /**
-   * Returns how many servers keep the loss at or below a limit.
+   * Returns how many servers are needed to keep the blocking probability at or below a limit.
    *
    * @param load offered load in erlangs, not negative
    * @param maxBlocking highest probability of a loss, above 0
@@ -86,7 +86,7 @@ public final class Erlang {
   }
 
   /**
-   * Returns the load that a number of servers carries with a given loss.
+   * Returns the offered load at which the servers have the given blocking probability.
    *
    * @param servers at least 1
    * @param blocking probability of a loss, above 0 and below 1

@@ -8,10 +8,11 @@ import java.time.Duration;
 /**
  * M/M/c/K: a bounded queue. An arrival that finds it full is rejected.
  *
- * <p>The states with a free server weigh {@code 1 / B} together, relative to the state in which all
- * servers are busy and no request waits, B being Erlang's blocking probability; each further
- * request weighs {@code r = load / servers} times the one before. Above {@code r = 1} all weights
- * are taken relative to the full queue instead, so that none overflows.
+ * <p>State probabilities are computed as weights, relative to the state in which all servers are
+ * busy and no request waits. The states without a waiting request have a total weight of {@code 1 /
+ * B}, where B is Erlang's blocking probability. Each additional waiting request multiplies the
+ * weight by {@code r = load / servers}. Above {@code r = 1} all weights are taken relative to the
+ * full queue instead, so that none overflows.
  */
 public final class FiniteQueue implements QueueModel {
   private final double arrivals;

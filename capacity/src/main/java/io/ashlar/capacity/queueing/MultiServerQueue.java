@@ -7,12 +7,12 @@ import io.ashlar.capacity.text.Seconds;
 import java.time.Duration;
 
 /**
- * M/M/c: random arrivals, exponential service times, one queue in front of equal servers. M/M/1 is
- * the case of one server.
+ * M/M/c: random arrivals, exponential service times, one queue in front of identical servers. M/M/1
+ * is the case of one server.
  *
  * <p>The wait is zero with probability {@code 1 - C}, C being Erlang's waiting probability, and
  * exponential with rate {@code k = servers x service - arrivals} otherwise. The response adds an
- * independent service time, whence {@code P(R > t) = e^-st + C s (e^-st - e^-kt) / (k - s)}.
+ * independent service time, which gives {@code P(R > t) = e^-st + C s (e^-st - e^-kt) / (k - s)}.
  */
 public final class MultiServerQueue implements QueueModel {
   private final double arrivals;
@@ -36,8 +36,8 @@ public final class MultiServerQueue implements QueueModel {
    * @param serviceTime mean time to serve one request
    * @param level the objective
    * @return the smallest number of servers
-   * @throws IllegalArgumentException if no number of servers is enough, since serving a request
-   *     takes too long without any wait
+   * @throws IllegalArgumentException if no number of servers is enough, because the service time
+   *     alone violates the objective
    */
   public static int serversFor(Rate rate, Duration serviceTime, ServiceLevel level) {
     double arrivals = ArgumentChecks.positive("rate", rate.perSecond());
@@ -82,7 +82,7 @@ public final class MultiServerQueue implements QueueModel {
    * Returns a percentile of the time in the queue.
    *
    * @param percentile below 100 %
-   * @return the time; 0 if fewer requests wait
+   * @return the time; zero if at least that percentage of requests does not wait
    */
   public Duration waitPercentile(Percent percentile) {
     double late = tail(percentile);

@@ -7,13 +7,13 @@ import java.time.Duration;
 /**
  * A queue in the steady state: requests arrive, wait for a free server and are served in order.
  *
- * <p>Names follow Kendall: arrivals / service times / servers / capacity. M stands for Poisson
- * arrivals or exponential times, G for any distribution. Implementations are immutable. The
+ * <p>Names follow Kendall's notation: arrivals / service times / servers / capacity. M stands for
+ * Poisson arrivals or exponential times, G for any distribution. Implementations are immutable. The
  * factories throw an {@link IllegalArgumentException} if a rate or a service time is zero, or if
  * the queue would grow without bound.
  */
 public interface QueueModel {
-  /** {@return the share of time that a server is busy, between 0 and 1} */
+  /** {@return the fraction of time that a server is busy, between 0 and 1} */
   double utilization();
 
   /** {@return the mean time in the queue, before service} */
@@ -34,7 +34,7 @@ public interface QueueModel {
   }
 
   /**
-   * Describes M/M/1: one server.
+   * Models M/M/1: one server.
    *
    * @param arrivals arrival rate
    * @param serviceTime mean time to serve one request
@@ -45,7 +45,7 @@ public interface QueueModel {
   }
 
   /**
-   * Describes M/M/c: a queue in front of several equal servers.
+   * Models M/M/c: a queue in front of several identical servers.
    *
    * @param arrivals arrival rate
    * @param serviceTime mean time to serve one request
@@ -58,7 +58,7 @@ public interface QueueModel {
   }
 
   /**
-   * Describes M/M/c/K: arrivals that find the system full are rejected, so any load is stable.
+   * Models M/M/c/K: arrivals that find the system full are rejected, so any load is stable.
    *
    * @param arrivals arrival rate
    * @param serviceTime mean time to serve one request
@@ -72,7 +72,7 @@ public interface QueueModel {
   }
 
   /**
-   * Describes M/G/1: one server with service times of any distribution, by the Pollaczek-Khinchine
+   * Models M/G/1: one server with service times of any distribution, by the Pollaczek-Khinchine
    * formula.
    *
    * @param arrivals arrival rate
@@ -88,15 +88,16 @@ public interface QueueModel {
   }
 
   /**
-   * Describes G/G/c by the Allen-Cunneen approximation: the wait of M/M/c, scaled by the mean of
-   * the two squared coefficients of variation. It is most accurate at high utilization.
+   * Models G/G/c by the Allen-Cunneen approximation: the wait of M/M/c, scaled by the mean of the
+   * two squared coefficients of variation. It is most accurate at high utilization.
    *
    * @param arrivals arrival rate
    * @param serviceTime mean time to serve one request
    * @param servers more than the arrival rate times the service time
    * @param arrivalVariation variance of the times between arrivals over their squared mean; 1 for
    *     Poisson arrivals
-   * @param serviceVariation the same of the service times; 0 if all take equally long
+   * @param serviceVariation variance of the service times over their squared mean; 0 if all take
+   *     equally long
    * @return the queue, which is {@linkplain #isApproximate approximate}
    */
   static QueueModel ggc(

@@ -5,14 +5,14 @@ import io.ashlar.capacity.text.Seconds;
 import java.time.Duration;
 
 /**
- * A latency objective: a share of all requests stays within a limit.
+ * A latency objective: the given percentage of requests must stay within a time limit.
  *
  * @param share above 0 % and below 100 %; 99 % for the 99th percentile
  * @param limit the longest time, above zero
- * @param measured which time counts
+ * @param measured whether the limit applies to the wait or to the response time
  */
 public record ServiceLevel(Percent share, Duration limit, Measured measured) {
-  /** The time that a service level is about. */
+  /** The latency that a service level limits. */
   public enum Measured {
     /** The time in the queue. */
     WAIT,
@@ -23,9 +23,9 @@ public record ServiceLevel(Percent share, Duration limit, Measured measured) {
   /**
    * Creates a service level.
    *
-   * @param share see the record
-   * @param limit see the record
-   * @param measured see the record
+   * @param share above 0 % and below 100 %; 99 % for the 99th percentile
+   * @param limit the longest time, above zero
+   * @param measured whether the limit applies to the wait or to the response time
    * @throws IllegalArgumentException if a value is out of range
    */
   public ServiceLevel {

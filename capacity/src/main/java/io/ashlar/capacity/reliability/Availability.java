@@ -6,18 +6,21 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The share of time in which something works.
+ * The fraction of time during which a component or system is up.
  *
- * <p>Replicas multiply availability only as far as they fail independently. Machines of one zone
- * share its power, its network and its operator's mistakes, so every method that combines replicas
- * asks for what they share.
+ * <p>Replicas improve availability only to the extent that they fail independently. Machines of one
+ * zone share its power, its network and its operator's mistakes, so every method that combines
+ * replicas also takes the availability of their shared dependencies.
  *
  * <p>The value is kept as unavailability, so that eleven nines lose no digits.
  *
- * @param unavailability share of time in which it does not work, between 0 and 1
+ * @param unavailability fraction of time in which it does not work, between 0 and 1
  */
 public record Availability(double unavailability) implements Comparable<Availability> {
-  /** Never fails: what independent replicas share. */
+  /**
+   * An availability of 100 %. Pass it as the shared availability of replicas that fail
+   * independently.
+   */
   public static final Availability ALWAYS = new Availability(0);
 
   private static final double HUNDRED = 100;
@@ -25,8 +28,8 @@ public record Availability(double unavailability) implements Comparable<Availabi
   /**
    * Creates an availability.
    *
-   * @param unavailability see the record
-   * @throws IllegalArgumentException if the value is no share
+   * @param unavailability share of time in which it does not work, between 0 and 1
+   * @throws IllegalArgumentException if the value is not between 0 and 1
    */
   public Availability {
     if (!(unavailability >= 0 && unavailability <= 1)) {
@@ -65,12 +68,12 @@ public record Availability(double unavailability) implements Comparable<Availabi
   }
 
   /**
-   * Returns the availability of replicas of which one is enough.
+   * Returns the availability of a group that is up as long as at least one replica is.
    *
    * @param replicas at least 1
    * @param each availability of one replica by itself
-   * @param shared availability of what all need, such as their zone; {@link #ALWAYS} only if no
-   *     event stops more than one of them
+   * @param shared availability of the shared dependencies, such as their zone; {@link #ALWAYS} only
+   *     if no event stops more than one of them
    * @return the availability of the group
    */
   public static Availability parallel(int replicas, Availability each, Availability shared) {
@@ -84,7 +87,7 @@ public record Availability(double unavailability) implements Comparable<Availabi
    * @param needed members that must work, at least 1
    * @param members all members, at least as many
    * @param each availability of one member by itself
-   * @param shared availability of what all need, such as their zone
+   * @param shared availability of the shared dependencies, such as their zone
    * @throws IllegalArgumentException if more are needed than there are
    */
   public static Availability atLeast(
@@ -127,7 +130,10 @@ public record Availability(double unavailability) implements Comparable<Availabi
     return Double.compare(other.unavailability, unavailability);
   }
 
-  /** {@return the value with three digits of what is missing, such as {@code 99.9975 %}} */
+  /**
+   * {@return the percentage, with enough decimals to show three significant digits of the
+   * unavailability, such as {@code 99.9975 %}}
+   */
   @Override
   public String toString() {
     return NumberFormatter.percentBelowHundred(unavailability * HUNDRED) + " %";

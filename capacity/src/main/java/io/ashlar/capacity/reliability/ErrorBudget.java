@@ -6,17 +6,17 @@ import java.time.Duration;
  * The downtime that an objective allows in a window: 43.2 minutes in 30 days at 99.9 %.
  *
  * @param objective the availability that was promised, below 100 %
- * @param window the time over which it is judged
+ * @param window the time over which availability is measured
  */
 public record ErrorBudget(Availability objective, Duration window) {
 
   /**
    * Creates a budget.
    *
-   * @param objective see the record
-   * @param window see the record
-   * @throws IllegalArgumentException if the objective is 100 %, which allows no change at all, or
-   *     the window is not above zero
+   * @param objective the availability that was promised, below 100 %
+   * @param window the time over which availability is measured
+   * @throws IllegalArgumentException if the objective is 100 %, which leaves no budget, or the
+   *     window is not above zero
    */
   public ErrorBudget {
     if (objective.unavailability() == 0) {
@@ -37,18 +37,18 @@ public record ErrorBudget(Availability objective, Duration window) {
    * Returns what is left of the budget.
    *
    * @param downtime downtime so far
-   * @return the rest; negative if it is overdrawn
+   * @return the remaining budget; negative if it is overdrawn
    */
   public Duration left(Duration downtime) {
     return allowed().minus(downtime);
   }
 
   /**
-   * Returns how many times faster than allowed the budget is being spent.
+   * Returns the burn rate, which is how many times faster than allowed the budget is being spent.
    *
    * @param errors share of requests that fail now, between 0 and 1
-   * @return 1 if the budget lasts exactly for the window, 14.4 if it is gone after 50 hours of 30
-   *     days
+   * @return 1 if the budget lasts exactly for the window, 14.4 if a 30-day budget is used up in 50
+   *     hours
    */
   public double burnRate(double errors) {
     return new Availability(errors).unavailability() / objective.unavailability();

@@ -1,4 +1,7 @@
-/** How often a system is down: the availability of its parts together, and error budgets. */
+/**
+ * Calculates a system's availability from the availability of its components, and tracks error
+ * budgets.
+ */
 @NullMarked
 package io.ashlar.capacity.reliability;
 

@@ -8,10 +8,10 @@ import java.util.Random;
 /**
  * Samples the curves that are plausible for a load test.
  *
- * <p>Each sample first chooses a size of the errors that could have produced the residuals, from
- * the inverse chi-squared distribution. It then simulates the test with such errors and fits it.
- * For a linear law the result is Student's t interval, which widens when measurements are few.
- * Resampling the residuals themselves gives intervals that are much too narrow.
+ * <p>Each sample first chooses an error variance that could have produced the residuals, from the
+ * inverse chi-squared distribution. It then simulates the test with such errors and fits it. For a
+ * linear law the result is Student's t interval, which widens when measurements are few. Resampling
+ * the residuals themselves gives intervals that are much too narrow.
  */
 final class BootstrapSampler {
   private static final int SAMPLES = 1_000;

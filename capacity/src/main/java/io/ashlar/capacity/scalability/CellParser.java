@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the numbers of a table's cells, with their units.
  *
- * <p>{@code 1,064} and {@code 1.064} have two readings. The decimal mark of the other cells
- * decides. Without one, it is the point, except in a table with semicolons.
+ * <p>{@code 1,064} and {@code 1.064} are ambiguous, so the parser uses the decimal mark of the
+ * other cells. If they have none, it assumes a decimal point, except in a semicolon-separated
+ * table.
  */
 final class CellParser {
   private static final Units UNITS = new Units(List.of(), 0);

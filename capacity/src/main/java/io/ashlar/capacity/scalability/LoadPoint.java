@@ -11,8 +11,8 @@ public record LoadPoint(double load, double throughput) {
   /**
    * Creates a measurement.
    *
-   * @param load see the record
-   * @param throughput see the record
+   * @param load users, connections, threads or machines, above 0
+   * @param throughput requests per second at that load, not negative
    * @throws IllegalArgumentException if a value is out of range
    */
   public LoadPoint {

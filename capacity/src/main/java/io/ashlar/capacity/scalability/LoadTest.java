@@ -5,11 +5,11 @@ import java.util.List;
 /**
  * The measurements of a load test, and how they were read.
  *
- * @param points the measurements in the order of the files
+ * @param points the measurements in file order
  * @param format the tool whose format was recognized, such as {@code wrk}, or {@code CSV}
  * @param loadColumn name of the column that was taken for the load
  * @param throughputColumn name of the column that was taken for the throughput
- * @param notes sentences on what was skipped, derived or assumed; show them to the user
+ * @param notes messages that explain what was skipped, derived or assumed; show them to the user
  */
 public record LoadTest(
     List<LoadPoint> points,
@@ -20,11 +20,11 @@ public record LoadTest(
   /**
    * Creates a load test.
    *
-   * @param points see the record
-   * @param format see the record
-   * @param loadColumn see the record
-   * @param throughputColumn see the record
-   * @param notes see the record
+   * @param points the measurements in the order of the files
+   * @param format the tool whose format was recognized, such as {@code wrk}, or {@code CSV}
+   * @param loadColumn name of the column that was taken for the load
+   * @param throughputColumn name of the column that was taken for the throughput
+   * @param notes messages that explain what was skipped, derived or assumed
    */
   public LoadTest {
     points = List.copyOf(points);

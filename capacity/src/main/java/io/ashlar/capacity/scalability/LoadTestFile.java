@@ -26,8 +26,8 @@ import java.util.Optional;
  *
  * <p>A cell is read completely or rejected: {@code 1.72k}, {@code 1,064.9} and {@code 12.5/min} are
  * numbers. A file in which several columns could be the load, or whose rows compare several
- * systems, is rejected with the candidates. Logs of samples are streamed, so they may be larger
- * than the heap.
+ * systems, is rejected with a message that lists the candidates. Logs of samples are streamed, so
+ * they may be larger than the heap.
  */
 public final class LoadTestFile {
   /** Characters that are inspected to recognize a format. */
@@ -39,7 +39,7 @@ public final class LoadTestFile {
    * Reads a file, and finds its columns by their names.
    *
    * @param file the output of a load generator
-   * @return the measurements in the order of the file
+   * @return the measurements in file order
    * @throws IOException if the file cannot be read
    * @throws InputFileException if a column is missing or ambiguous, or a value is not a number
    */
@@ -53,7 +53,7 @@ public final class LoadTestFile {
    * @param file the output of a load generator
    * @param loadColumn name of the column with the load, or empty to find it
    * @param throughputColumn name of the column with the throughput, or empty to find it
-   * @return the measurements in the order of the file
+   * @return the measurements in file order
    * @throws IOException if the file cannot be read
    * @throws InputFileException if a column is missing or ambiguous, or a value is not a number
    */

@@ -8,15 +8,16 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Fits three laws to a load test and chooses between them by AICc, which prefers the simpler law
- * unless the measurements clearly favor the other. With few measurements AICc charges too much for
- * a coefficient, so a law is excluded if it misses them by much more than another law does.
+ * Fits three laws to a load test and chooses between them by the corrected Akaike information
+ * criterion (AICc), which prefers the simpler law unless the measurements clearly favor the other.
+ * With few measurements AICc penalizes additional coefficients too heavily, so a law is excluded if
+ * it fits much worse than another one.
  *
  * <p>Intervals come from simulated repetitions of the test with a fixed seed, so the same
- * measurements give the same intervals. Unless the caller chooses a law, they are those of the
- * Universal Scalability Law, which includes the other two: the choice of a simpler law is itself
- * uncertain. They cover the scatter of independent measurements, not a system that follows none of
- * the laws. Immutable.
+ * measurements give the same intervals. Unless the caller chooses a law, the intervals are based on
+ * the Universal Scalability Law, which includes the other two: the choice of a simpler law is
+ * itself uncertain. The intervals account for independent measurement noise, but are not valid for
+ * a system that follows none of the laws. Immutable.
  */
 public final class ScalabilityAnalysis {
   private static final int MIN_LOADS = 3;
@@ -73,7 +74,7 @@ public final class ScalabilityAnalysis {
   }
 
   /**
-   * Fits one law, whatever the others say.
+   * Fits the given law, even if another one fits better.
    *
    * @param measurements at least three different loads
    * @param law the law
@@ -120,7 +121,7 @@ public final class ScalabilityAnalysis {
   }
 
   /**
-   * Returns the 95 % interval of anything that follows from the fit.
+   * Returns the 95 % confidence interval of a quantity that is derived from the fit.
    *
    * @param figure for example {@code ScalabilityFit::alpha}, or {@code fit -> fit.throughput(200)}
    *     for a prediction. It also receives fits without a peak or a limit.
@@ -142,7 +143,7 @@ public final class ScalabilityAnalysis {
     return new Interval(low, high);
   }
 
-  /** {@return sentences that a reader must know before using the fit; empty if there are none} */
+  /** {@return warnings about the reliability of the fit; empty if there are none} */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     if (typicalError(best, points) > MAX_ERROR) {

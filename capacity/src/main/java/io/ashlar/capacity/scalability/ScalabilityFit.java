@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /**
- * A law with coefficients: {@code X(N) = gamma N / (1 + alpha (N - 1) + beta N (N - 1))}.
+ * A scalability law with fitted coefficients: {@code X(N) = gamma N / (1 + alpha (N - 1) + beta N
+ * (N - 1))}.
  *
  * @param law the law; Amdahl's has beta 0, the linear one also alpha 0
  * @param alpha contention: the share of work that is serial, from 0 to 1

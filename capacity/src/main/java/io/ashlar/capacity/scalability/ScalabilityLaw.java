@@ -7,8 +7,8 @@ public enum ScalabilityLaw {
   /** A part of the work is serial, so that throughput approaches a limit (Amdahl, 1967). */
   AMDAHL("Amdahl's law", 2),
   /**
-   * Beyond that, each pair of workers costs time to keep consistent, so that throughput has a peak
-   * and falls behind it (Gunther's Universal Scalability Law, 1993).
+   * In addition to the serial work, each pair of workers spends time staying consistent, so
+   * throughput peaks and then declines (Gunther's Universal Scalability Law, 1993).
    */
   USL("Universal Scalability Law", 3);
 
@@ -20,7 +20,7 @@ public enum ScalabilityLaw {
     this.parameters = parameters;
   }
 
-  /** {@return the name for readers} */
+  /** {@return the display name} */
   public String title() {
     return title;
   }

@@ -10,8 +10,8 @@ import java.util.Optional;
  *
  * @param load name of the column with the load, or empty to find it
  * @param throughput name of the column with the throughput, or empty to find it
- * @param where the value that a row must have, by the name of the column; {@code *} accepts every
- *     value, and a JMH benchmark may be named by its last parts
+ * @param where a map from column name to the value that a row must have; {@code *} accepts every
+ *     value, and a JMH benchmark may be named by a suffix of its qualified name
  */
 public record Selection(
     Optional<String> load, Optional<String> throughput, Map<String, String> where) {
@@ -21,9 +21,9 @@ public record Selection(
   /**
    * Creates a selection.
    *
-   * @param load see the record
-   * @param throughput see the record
-   * @param where see the record
+   * @param load name of the column with the load, or empty to find it
+   * @param throughput name of the column with the throughput, or empty to find it
+   * @param where a map from column name to the value that a row must have
    */
   public Selection {
     where = Collections.unmodifiableMap(new LinkedHashMap<>(where));
@@ -50,7 +50,7 @@ public record Selection(
   }
 
   /**
-   * Keeps only the rows that have a value in a column.
+   * Keeps only the rows that have the given value in a column.
    *
    * @param column its name in the file
    * @param value the value, or {@code *} to declare that the column does not distinguish systems

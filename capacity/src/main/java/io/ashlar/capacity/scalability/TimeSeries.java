@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Reduces the seconds of a test whose load changes to one measurement for each load.
+ * Aggregates the per-second samples of a test with a changing load into one measurement for each
+ * load.
  *
  * <p>If the load rises in steps, the second half of each step counts: the first is warm-up. If it
  * rises steadily, all seconds count. Neighboring seconds are correlated, so they are averaged

@@ -30,7 +30,7 @@ import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
- * A value of a YAML file: a text, a list or a map.
+ * A value of a YAML file: a scalar, a list or a map.
  *
  * <p>Aliases of lists and maps are rejected. A few of them, each repeating the one before, describe
  * more values than fit into memory (the "billion laughs"), and no file of this module needs them.
@@ -53,7 +53,7 @@ public final class YamlValue {
    *
    * @param file its name, for messages
    * @param text its content, at most a million characters
-   * @throws InputFileException if it is no YAML, or empty
+   * @throws InputFileException if it is empty or not valid YAML
    */
   public static YamlValue parse(String file, String text) {
     LoadSettings settings =
@@ -178,9 +178,9 @@ public final class YamlValue {
   }
 
   /**
-   * Returns the values of a map by key, in the order of the file.
+   * Returns the values of a map by key, in file order.
    *
-   * @throws InputFileException if this is no map, or has a key twice
+   * @throws InputFileException if this is not a map, or has a duplicate key
    */
   public Map<String, YamlValue> map() {
     if (!(node instanceof MappingNode mapping)) {

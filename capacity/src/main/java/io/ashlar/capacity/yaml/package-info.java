@@ -1,4 +1,4 @@
-/** YAML files whose every value knows its line. Not exported. */
+/** Parses YAML and keeps the source position of each value for error messages. Not exported. */
 @NullMarked
 package io.ashlar.capacity.yaml;
 

@@ -156,7 +156,7 @@ class CapacityAppTest {
   }
 
   @Test
-  void printsNothingOfAComparisonThatFails() {
+  void failedComparisonPrintsNoPartialOutput() {
     assertThat(run("scale", "--load", "9/s", "--large", "9/s@2USD/h", "--small", "9/s@1EUR/h"))
         .isEqualTo(1);
     assertThat(out.toString()).isEmpty();
@@ -246,7 +246,7 @@ class CapacityAppTest {
 
   /** Red when a plain number is taken for seconds. */
   @Test
-  void wantsUnitsOfTimesAndRates() {
+  void requiresUnitsForTimesAndRates() {
     assertThat(run("queue", "--rate", "900/s", "--time", "10", "--servers", "10")).isEqualTo(2);
     assertThat(run("queue", "--rate", "900", "--time", "10 ms", "--servers", "10")).isEqualTo(2);
     assertThat(run("queue", "--rate", "9/s", "--time", "1 s", "--within", "9 s", "--share", "100"))

@@ -63,7 +63,7 @@ class NotationsTest {
         "2百万 | 2000000",
         "0.02亿 | 2000000"
       })
-  void everyPlaceReadsTheSameValue(String number, double expected) throws IOException {
+  void everyParserReadsTheSameValue(String number, double expected) throws IOException {
     for (Map.Entry<String, Place> place : places().entrySet()) {
       assertThat(place.getValue().read(number))
           .as(place.getKey())
@@ -91,7 +91,7 @@ class NotationsTest {
         "$5",
         "~5"
       })
-  void everyPlaceRejectsWhatItCannotReadCompletely(String number) {
+  void everyParserRejectsPartiallyValidInput(String number) {
     places()
         .forEach((name, place) ->
             assertThat(catchThrowable(() -> place.read(number)))

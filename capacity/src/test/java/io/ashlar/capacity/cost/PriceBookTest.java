@@ -105,7 +105,7 @@ class PriceBookTest {
   }
 
   @Test
-  void tellsOnDemandFromReserved() {
+  void distinguishesOnDemandFromReservedPrices() {
     PriceBook book = book("on_demand: 0.50 USD/h, reserved: 0.30 USD/h");
 
     assertThat(book.price("item").monthly(BigDecimal.TEN)).hasToString("USD 3,650.00");
@@ -153,7 +153,7 @@ class PriceBookTest {
   }
 
   @Test
-  void shipsExamplesThatSayTheyAreExamples() {
+  void bundledPricesAreMarkedAsExamples() {
     PriceBook book =
         PriceBook.parse("example-prices.yaml", CapacityModel.sourceOf("example-prices"));
 

@@ -38,7 +38,7 @@ class ScaleComparisonTest {
 
   /** Red when throughput is the sum of the machines'. */
   @Test
-  void countsWhatTheSmallMachinesLoseToEachOther() {
+  void accountsForContentionBetweenSmallMachines() {
     ScaleOutOptions contended = new ScaleOutOptions(0.1, 0, Availability.ALWAYS);
     Choice out = ScaleComparison.of(LOAD, large, small, contended).out();
 
@@ -52,14 +52,14 @@ class ScaleComparisonTest {
   }
 
   @Test
-  void knowsNoBreakEvenWhereTheLargeMachineIsAlwaysCheaper() {
+  void hasNoBreakEvenIfTheLargeMachineIsAlwaysCheaper() {
     assertThat(ScaleComparison.of(LOAD, machine(4_000, "300"), small, FREE).breakEven()).isEmpty();
     assertThat(ScaleComparison.of(LOAD, machine(4_000, "9000"), small, FREE).breakEven())
         .contains(Rate.perSecond(4_000));
   }
 
   @Test
-  void rejectsWhatCannotBeCompared() {
+  void rejectsInvalidComparisons() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ScaleComparison.of(Rate.perSecond(5_000), large, small, FREE))
         .withMessageContaining("exceeds the 4,000/s of the one large machine");

@@ -56,7 +56,7 @@ class LinterTest {
   }
 
   @Test
-  void maximumRateIsNoAverage() {
+  void maximumRateIsNotTreatedAsAnAverage() {
     assertThat(lint("inputs: {cost: 10 us}\nresults: {max_rate: 1 / cost in requests/s}"))
         .isEmpty();
   }
@@ -316,7 +316,7 @@ class LinterTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"86400", "86,400", "(24 * 3600)", "24 / 60 / 60", "secondsPerDay"})
-  void rejectsTheSecondsOfADayBesideARatePerDay(String divisor) {
+  void rejectsManualConversionOfADailyRate(String divisor) {
     String model =
         "inputs: {users: 1 M, each: 20 requests/day, secondsPerDay: 86400}\nresults:\n  peak: ";
 

@@ -133,7 +133,7 @@ class ModelLanguageTest {
         "percentile_r6(90 %, 10, 20, 30, 40)          | 40",
         "percentile_r7(90 %, 10, 20, 30, 40)          | 37"
       })
-  void computes(String formula, String text) {
+  void evaluatesFormulas(String formula, String text) {
     assertThat(result(formula)).hasToString(text);
   }
 
@@ -198,7 +198,7 @@ class ModelLanguageTest {
         "bill(x, 1)            | bill needs a price book",
         "bill(                 | begins with an item of the price book"
       })
-  void rejectsFormulasThatMakeNoSense(String formula, String problem) {
+  void rejectsInvalidFormulas(String formula, String problem) {
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> result(formula))
         .withMessageMatching("test.yaml:6:\\d+: .*")
@@ -242,7 +242,7 @@ class ModelLanguageTest {
 
   /** Red when `month` has a default length. */
   @Test
-  void wantsTheLengthOfAMonthStated() {
+  void requiresAnExplicitMonthLength() {
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> parse("results:\n  cost: 5 USD/month"))
         .withMessageContaining("test.yaml:2")
@@ -298,7 +298,7 @@ class ModelLanguageTest {
         "{architecture: {x: {calls: y}}, results: {a: 1}} | unknown box 'y'",
         "results: {a: 1                       | test.yaml"
       })
-  void rejectsFilesThatAreNoModel(String yaml, String problem) {
+  void rejectsFilesThatAreNotModels(String yaml, String problem) {
     String text = yaml.contains("b: 1, a: b") ? yaml + "\nresults: {c: a}" : yaml;
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> parse(text))
@@ -348,7 +348,7 @@ class ModelLanguageTest {
   }
 
   @Test
-  void rejectsChangesThatDoNotFit() {
+  void rejectsInvalidOverrides() {
     CapacityModel model = parse("inputs:\n  size: 5 GB\nresults:\n  double: size * 2");
 
     assertThatIllegalArgumentException()
@@ -366,7 +366,7 @@ class ModelLanguageTest {
   }
 
   @Test
-  void showsABandwidthAsItsOperandsAreShown() {
+  void bandwidthInheritsTheDisplayUnitOfItsOperands() {
     CapacityModel model =
         parse("inputs: {film: 6 Mbps, log: 3 GB/day}\nresults: {a: film * 1000, b: log * 1000}");
 

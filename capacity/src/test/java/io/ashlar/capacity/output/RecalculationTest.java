@@ -85,14 +85,14 @@ class RecalculationTest {
   @TempDir private Path folder;
 
   @Test
-  void givesJavasNumbersForTheWorkedSystem() throws IOException, InterruptedException {
+  void matchesJavaForTheWorkedExample() throws IOException, InterruptedException {
     assertRecalculated(CapacityModel.named("microblog"));
     assertRecalculated(CapacityModel.named("microblog-classic"));
     assertRecalculated(CapacityModel.named("cdn").withTrials(100));
   }
 
   @Test
-  void givesJavasNumbersForEachFunction() throws IOException, InterruptedException {
+  void matchesJavaForEachFunction() throws IOException, InterruptedException {
     assertRecalculated(CapacityModel.parse("everything.yaml", EVERYTHING));
   }
 

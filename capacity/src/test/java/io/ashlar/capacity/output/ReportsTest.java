@@ -38,7 +38,7 @@ class ReportsTest {
   }
 
   @Test
-  void isOnePageThatLoadsNothing() {
+  void htmlReportIsSelfContained() {
     assertThat(MODEL.toHtml())
         .startsWith("<!doctype html>")
         .contains("prefers-color-scheme: dark", "Total cost of ownership", "<svg")

@@ -82,7 +82,7 @@ class WorkbookTest {
   }
 
   @Test
-  void writesFactorsAsPeopleDo() throws IOException {
+  void writesReadableConversionFactors() throws IOException {
     String sheet =
         files(
                 CapacityModel.parse(

@@ -219,7 +219,7 @@ class QueueingTest {
   }
 
   @Test
-  void describesItselfAndKeepsLittlesLaw() {
+  void describesItselfAndSatisfiesLittlesLaw() {
     Rate arrivals = Rate.perSecond(900);
     Duration service = Duration.ofMillis(10);
 

@@ -14,7 +14,7 @@ class ReliabilityTest {
   private static final Duration MONTH = Duration.ofDays(30);
 
   @Test
-  void multipliesAChain() {
+  void multipliesAvailabilitiesInSeries() {
     Availability chain = Availability.series(List.of(TWO_NINES, TWO_NINES, TWO_NINES));
 
     assertThat(chain.percent()).isCloseTo(97.0299, within(1e-9));
@@ -41,7 +41,7 @@ class ReliabilityTest {
 
   /** Red when `shared` is ignored: ten machines of one zone then have twenty nines. */
   @Test
-  void isNoBetterThanWhatAllReplicasShare() {
+  void sharedDependenciesCapAvailability() {
     Availability zone = Availability.ofPercent(99.9);
 
     Availability sameZone = Availability.parallel(10, TWO_NINES, zone);
@@ -54,7 +54,7 @@ class ReliabilityTest {
   }
 
   @Test
-  void allowsDowntime() {
+  void computesTheAllowedDowntime() {
     ErrorBudget budget = new ErrorBudget(Availability.ofPercent(99.9), MONTH);
 
     assertThat(budget.allowed()).isEqualTo(Duration.ofSeconds(43 * 60 + 12));
@@ -70,7 +70,7 @@ class ReliabilityTest {
   }
 
   @Test
-  void rejectsWhatCannotBe() {
+  void rejectsInvalidArguments() {
     assertThatIllegalArgumentException().isThrownBy(() -> new Availability(-0.1));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new ErrorBudget(TWO_NINES, Duration.ofDays(-1)));

@@ -180,7 +180,7 @@ class LoadTestFileTest {
         "Running 1s test @ x~ 1 threads and 2 connections~Requests/sec: 0.00 | :1: this run has 0 Requests/sec",
         "Running 1s test @ x~ 1 threads and 2 connections | :1: this run has no connections or no Requests/sec"
       })
-  void rejectsWhatItWouldHaveToGuess(String text, String problem) {
+  void rejectsAmbiguousInput(String text, String problem) {
     assertThatExceptionOfType(InputFileException.class)
         .isThrownBy(() -> read(text.replace('~', '\n')))
         .withMessageContaining(problem);

@@ -29,7 +29,7 @@ class ScalabilityTest {
           new LoadPoint(216, 1702.2));
 
   @Test
-  void fitsAsR() {
+  void fitAgreesWithR() {
     ScalabilityAnalysis analysis = ScalabilityAnalysis.of(SPEC);
     ScalabilityFit fit = analysis.best();
 
@@ -126,7 +126,7 @@ class ScalabilityTest {
 
   @Test
   @Tag("ci")
-  void coversTheTruthWithItsIntervals() {
+  void intervalsContainTheTrueValues() {
     int covered = 0;
     for (int seed = 0; seed < 100; seed++) {
       List<LoadPoint> points = curve(0.05, 0.002, 400, 0.03, new Random(seed));
@@ -152,7 +152,7 @@ class ScalabilityTest {
   }
 
   @Test
-  void choosesALawThatFollowsFourLoadsThatBend() {
+  void choosesANonlinearLawForFourPointsOnACurve() {
     List<LoadPoint> points =
         List.of(
             new LoadPoint(1, 1_000),
