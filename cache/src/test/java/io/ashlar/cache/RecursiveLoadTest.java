@@ -111,7 +111,7 @@ class RecursiveLoadTest {
                 "b",
                 b -> {
                   bBegan.countDown();
-                  first.awaitBlockedIn("awaitLanding");
+                  first.awaitBlockedIn("awaitCompletion");
                   try {
                     return cache.get("a", a -> "unused");
                   } catch (RecursiveLoadException e) {
@@ -227,11 +227,11 @@ class RecursiveLoadTest {
                   return "b with " + cache.get("a", x -> "?");
                 }));
     Background.await(bBegan);
-    a.awaitBlockedIn("awaitLanding");
+    a.awaitBlockedIn("awaitCompletion");
 
     a.interrupt();
     Background.await(aGaveUp);
-    b.awaitBlockedIn("awaitLanding");
+    b.awaitBlockedIn("awaitCompletion");
     bAsks.countDown();
 
     assertThat(a.result()).isEqualTo("a alone");
