@@ -23,6 +23,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The images, by the SHA-256 of the uploaded file. Equal uploads are stored once, and the content
@@ -39,12 +40,13 @@ public final class Images implements Origin {
   /** The posts, as far as they concern images. */
   @FunctionalInterface
   public interface References {
-    /** Returns whether a post shows an image. */
-    boolean shows(String hash) throws SQLException;
+    /** Returns whether a post shows an image. Its latest uploader is only a hint. */
+    boolean shows(String hash, @Nullable String uploader) throws SQLException;
   }
 
   private final SiblingBucket<String, Original> originals;
   private final Bucket<String, byte[]> sizes;
+  private final Bucket<String, String> uploaders;
   private final References references;
 
   /** A decoded picture can take 100 MB. */
@@ -59,6 +61,8 @@ public final class Images implements Origin {
             "the store",
             () -> store.siblingBucket("originals", String.class, Original.class, synced));
     sizes = Startup.await("the store", () -> store.bucket("sizes", String.class, byte[].class));
+    uploaders =
+        Startup.await("the store", () -> store.bucket("uploaders", String.class, String.class));
     decoding = Bulkhead.builder(1).name("images").queue(8).maxWait(timeouts.lease()).build();
   }
 
@@ -69,7 +73,7 @@ public final class Images implements Origin {
   }
 
   /** Checks and stores an upload, and returns its hash. */
-  public String store(InputStream upload) throws IOException {
+  public String store(String uploader, InputStream upload) throws IOException {
     return decoding.call(() -> {
       byte[] file = upload.readNBytes(MAX_BYTES + 1);
       if (file.length > MAX_BYTES) {
@@ -78,6 +82,7 @@ public final class Images implements Origin {
       BufferedImage unused = Pictures.decode(file);
       String hash = Hashes.of(file);
       originals.merge(hash, earlier -> new Original(file, Instant.now()));
+      uploaders.put(hash, uploader);
       return hash;
     });
   }
@@ -100,7 +105,7 @@ public final class Images implements Origin {
   @Override
   public byte[] fetch(String hash, ImageSize size) {
     try {
-      if (!references.shows(hash)) {
+      if (!references.shows(hash, uploaders.get(hash))) {
         return new byte[0];
       }
       byte[] file = sizes.get(key(hash, size));
@@ -125,10 +130,11 @@ public final class Images implements Origin {
       String hash = entry.getKey();
       if (entry.getValue().values().stream()
               .allMatch(original -> original.uploaded.isBefore(uploadedBefore))
-          && !references.shows(hash)) {
+          && !references.shows(hash, null)) {
         // The largest size goes first, because its presence stands for all three.
         Stream.of(ImageSize.LARGE, ImageSize.MEDIUM, ImageSize.SMALL)
             .forEach(size -> sizes.delete(key(hash, size)));
+        uploaders.delete(hash);
         originals.delete(hash, entry.getValue().context());
       }
     }

@@ -146,42 +146,31 @@ final class Population implements AutoCloseable {
     insert("following", edges, Edge::follower, Edge::followee);
     insert("followers", edges, Edge::followee, Edge::follower);
     String count =
-        "UPDATE users SET followers = n FROM (SELECT followee, count(*) n FROM followers GROUP BY followee) counts WHERE name = followee";
-    for (String shard : shards.names()) {
-      Startup.await(
-          shard,
-          () ->
-              shards.onShard(
-                  shard,
-                  transaction -> {
-                    transaction.sql().update(count);
-                    return transaction.sql().update("ANALYZE users, following, followers");
-                  }));
-    }
+        "UPDATE users SET followers = (SELECT count(*) FROM followers WHERE followee = name) WHERE name = ?";
+    edges.stream().map(Edge::followee).distinct().forEach(user -> update(user, count, user));
   }
 
-  /** Inserts rows of two columns, with one statement for each shard. The first is the shard key. */
+  /**
+   * Inserts rows of two columns, of which the first is the shard key. A transaction for each of
+   * 100,000 users would take minutes, so the rows of a shard share one bound connection. This is
+   * safe for inserts, because the database rejects a row that belongs elsewhere.
+   */
   private <T> void insert(
       String table, List<T> rows, Function<T, String> first, Function<T, String> second) {
     String insert = "INSERT INTO " + table + " SELECT * FROM unnest(?, ?) ON CONFLICT DO NOTHING";
-    Map<String, List<T>> byShard =
-        rows.stream()
-            .collect(
-                Collectors.groupingBy(
-                    row -> Startup.await("the shards", () -> shards.shardOf(first.apply(row)))));
-    byShard.forEach((shard, own) ->
-        Startup.await(
-            shard,
-            () ->
-                shards.onShard(
-                    shard,
-                    transaction ->
-                        transaction
-                            .sql()
-                            .update(
-                                insert,
-                                own.stream().map(first).toList(),
-                                own.stream().map(second).toList()))));
+    Function<T, String> shardOf =
+        row -> Startup.await("the shards", () -> shards.shardOf(first.apply(row)));
+    for (List<T> ofShard : rows.stream().collect(Collectors.groupingBy(shardOf)).values()) {
+      List<String> keys = ofShard.stream().map(first).toList();
+      update(keys.get(0), insert, keys, ofShard.stream().map(second).toList());
+      update(keys.get(0), "ANALYZE " + table);
+    }
+  }
+
+  private void update(String user, String sql, Object... parameters) {
+    Startup.await(
+        "the shard of " + user,
+        () -> shards.inTransaction(user, transaction -> transaction.sql().update(sql, parameters)));
   }
 
   @Override

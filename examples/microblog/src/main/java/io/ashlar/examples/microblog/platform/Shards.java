@@ -22,7 +22,7 @@ import javax.sql.DataSource;
  * its user. Thread-safe.
  */
 public final class Shards implements MeterBinder, AutoCloseable {
-  /** A transaction on one shard. The user is empty unless it is bound to one. */
+  /** A transaction that is bound to a user, on the shard that has the rows of that user. */
   public record Transaction(String user, String shard, Sql sql) {}
 
   /** The statements of a transaction. */
@@ -56,8 +56,7 @@ public final class Shards implements MeterBinder, AutoCloseable {
       GuardedPool pool = new GuardedPool(name, url, new Timeouts(settings.timeout()));
       pools.put(name, pool);
       builder.shard(name, pool);
-      Startup.await(name, () -> onShard(name, Shards::createTables));
-      Startup.await(name, () -> installMessaging(pool));
+      Startup.await(name, () -> createTables(pool));
     }
     try {
       sharded = Startup.await("the shards", builder::build);
@@ -67,14 +66,17 @@ public final class Shards implements MeterBinder, AutoCloseable {
     }
   }
 
-  private static boolean createTables(Transaction transaction) throws SQLException {
-    Sql sql = transaction.sql();
-    sql.list("SELECT pg_advisory_xact_lock(hashtext('microblog'))", row -> true);
-    return sql.list("SELECT to_regclass('users') IS NULL", row -> row.getBoolean(1)).get(0)
-        && sql.update(Resources.text(Shards.class, "schema.sql"));
-  }
-
-  private static boolean installMessaging(DataSource pool) {
+  /** A new database gets its schema through its own pool, because it is not a shard yet. */
+  private static boolean createTables(DataSource pool) throws SQLException {
+    try (Connection connection = pool.getConnection()) {
+      connection.setAutoCommit(false);
+      Sql sql = new Sql(connection);
+      sql.list("SELECT pg_advisory_xact_lock(hashtext('microblog'))", row -> true);
+      if (sql.list("SELECT to_regclass('users') IS NULL", row -> row.getBoolean(1)).get(0)) {
+        sql.update(Resources.text(Shards.class, "schema.sql"));
+      }
+      connection.commit();
+    }
     Schema.install(pool);
     return true;
   }
@@ -89,27 +91,11 @@ public final class Shards implements MeterBinder, AutoCloseable {
   /** Runs a transaction on the rows of one user, which cannot move meanwhile. */
   public <T> T inTransaction(String user, Work<T> work) throws SQLException {
     try (Connection connection = sharded.forKey(user).getConnection()) {
-      return commit(user, sharded.shardOf(connection), connection, work);
+      connection.setAutoCommit(false); // Closing the connection rolls back if the work has failed.
+      T result = work.run(new Transaction(user, sharded.shardOf(connection), new Sql(connection)));
+      connection.commit();
+      return result;
     }
-  }
-
-  /**
-   * Runs a transaction on a whole shard: for the setup, and for a search that tolerates failed
-   * shards.
-   */
-  public <T> T onShard(String shard, Work<T> work) throws SQLException {
-    try (Connection connection = pool(shard).getConnection()) {
-      return commit("", shard, connection, work);
-    }
-  }
-
-  /** Closing the connection rolls back if the work has failed. */
-  private static <T> T commit(String user, String shard, Connection connection, Work<T> work)
-      throws SQLException {
-    connection.setAutoCommit(false);
-    T result = work.run(new Transaction(user, shard, new Sql(connection)));
-    connection.commit();
-    return result;
   }
 
   /** {@return the name of the shard with a user's rows} */

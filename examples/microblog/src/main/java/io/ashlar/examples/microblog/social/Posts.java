@@ -172,25 +172,22 @@ public final class Posts implements MeterBinder {
         : shards.query(SELECT + matches + newest, Post::read, terms, before, count);
   }
 
-  /** Returns whether a post shows an image. Fails only if the answer depends on a failed shard. */
-  public boolean shows(String image) throws SQLException {
-    String query = "SELECT 1 FROM posts WHERE image = ? AND image <> '' LIMIT 1";
-    SQLException failure = null;
-    for (String shard : shards.names()) {
-      try {
-        if (!shards
-            .onShard(shard, transaction -> transaction.sql().list(query, row -> true, image))
-            .isEmpty()) {
-          return true;
-        }
-      } catch (SQLException e) {
-        failure = e;
-      }
-    }
-    if (failure != null) {
-      throw failure;
-    }
-    return false;
+  /**
+   * Returns whether a post shows an image.
+   *
+   * @param uploader the likely author, or null. This user's posts are searched first, so that the
+   *     image stays available while another shard is down
+   */
+  public boolean shows(String image, @Nullable String uploader) throws SQLException {
+    String query = "SELECT id FROM posts WHERE image = ? AND image <> ''";
+    Shards.Work<Boolean> amongOwnPosts =
+        transaction ->
+            !transaction
+                .sql()
+                .list(query + " AND author = ? LIMIT 1", row -> true, image, transaction.user())
+                .isEmpty();
+    return (uploader != null && shards.inTransaction(uploader, amongOwnPosts))
+        || !shards.query(query + " LIMIT 1", row -> true, image).isEmpty();
   }
 
   private void onNotice(Notice notice) {

@@ -27,7 +27,7 @@ final class Actions {
           400, "The field image must be a file. With curl, use -F image=@FILE instead of -d.");
     } else if (upload != null && (upload.size() > 0 || !upload.filename().isEmpty())) {
       try (InputStream file = upload.content()) {
-        image = services.images().store(file);
+        image = services.images().store(visit.user(), file);
       }
     }
     PostId post = services.posts().create(visit.user(), draft, image);
