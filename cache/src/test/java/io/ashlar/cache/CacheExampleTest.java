@@ -10,11 +10,10 @@ import java.io.FileNotFoundException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the README promises, one example a promise. Begin reading here. */
+/** The most common uses of this library. Begin reading here. */
 @Tag("jdk")
 class CacheExampleTest {
 
@@ -35,7 +34,7 @@ class CacheExampleTest {
   }
 
   @Test
-  void keepsWhatWasRequested() {
+  void evictionKeepsTheEntryThatWasRead() {
     LocalCache<String, Integer> ages = Cache.builder().maximumSize(2).build();
     ages.put("Ann", 30);
     ages.put("Bob", 41);
@@ -51,7 +50,7 @@ class CacheExampleTest {
   }
 
   @Test
-  void evictsInTheOrderOfTheClassicVector() {
+  void evictsInTheOrderOfTheTextbookExample() {
     List<Integer> evicted = new ArrayList<>();
     LocalCache<Integer, String> cache =
         Cache.builder()
@@ -70,7 +69,7 @@ class CacheExampleTest {
   }
 
   @Test
-  void followsAnotherRuleIfOneIsChosen() {
+  void usesTheChosenEvictionPolicy() {
     // snippet: policy
     LocalCache<String, Integer> cache =
         Cache.builder().policy(PolicyFactory.ARC).maximumSize(1_000).build();
@@ -98,7 +97,7 @@ class CacheExampleTest {
   }
 
   @Test
-  void loadsWhatIsMissing() {
+  void loadsAMissingValue() {
     Users repository = new Users();
 
     // snippet: loading
@@ -146,7 +145,7 @@ class CacheExampleTest {
   }
 
   @Test
-  void tellsWhyALoadFailed() {
+  void propagatesTheLoadersException() {
     Users repository = new Users();
     LocalCache<Long, User> users = Cache.builder().name("users").maximumSize(10_000).build();
 
@@ -159,10 +158,10 @@ class CacheExampleTest {
   }
 
   @Test
-  void doesNotKeepThatThereIsNothing() {
-    LocalCache<Long, @Nullable User> users = Cache.builder().maximumSize(10_000).build();
+  void doesNotCacheANullResult() {
+    LocalCache<Long, User> users = Cache.builder().maximumSize(10_000).build();
 
-    @Nullable User absent = users.get(7L, id -> null);
+    User absent = users.get(7L, id -> null);
     User present = users.get(7L, id -> new User(id, "late"));
 
     assertThat(absent).isNull();
@@ -170,7 +169,7 @@ class CacheExampleTest {
   }
 
   @Test
-  void boundsByWeightAndReportsWhatLeaves() {
+  void evictsByWeightAndReportsRemovals() {
     List<String> log = new ArrayList<>();
 
     // snippet: weight

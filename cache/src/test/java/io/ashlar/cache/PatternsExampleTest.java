@@ -10,11 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the guide promises of stores that are spared and written later. */
+/** Caching patterns that reduce the load on a database, such as write-behind and cache-aside. */
 @Tag("jdk")
 class PatternsExampleTest {
   private static final class Repository {
@@ -33,7 +32,7 @@ class PatternsExampleTest {
       }
     }
 
-    @Nullable Integer find(String key) {
+    Integer find(String key) {
       calls.incrementAndGet();
       return rows.get(key);
     }
@@ -61,7 +60,7 @@ class PatternsExampleTest {
   }
 
   @Test
-  void sparesTheStore() {
+  void shieldsTheStoreFromRepeatedLoads() {
     repository.rows.put("visits", 7);
 
     // snippet: stale-while-revalidate

@@ -1,6 +1,6 @@
 package io.ashlar.coordination;
 
-import static io.ashlar.coordination.Clients.eventually;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,15 +18,15 @@ import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README: each service on a group of one member. */
+/** Uses each coordination service on an embedded Raft group with one member. */
 class CoordinationExampleTest {
   @TempDir Path directory;
 
@@ -105,20 +105,20 @@ class CoordinationExampleTest {
         values -> limiter.setLimits(Limit.tokenBucket(Rate.perSecond(values.get(rate)), 10)));
     // end
     // One virtual second with 10,000 requests.
-    Callable<Long> admitted =
+    LongSupplier admitted =
         () ->
             LongStream.range(0, 10_000)
                 .filter(request -> nanos.addAndGet(100_000) > 0 && limiter.tryAcquire())
                 .count();
-    eventually().until(admitted, count -> Math.abs(count - 100) <= 1);
+    eventually(() -> assertThat(admitted.getAsLong()).isBetween(99L, 101L));
 
     ConfigStore operator = coordinator.config("shop", ConfigOptions.of());
     operator.update(values -> values.with("rate", "500"));
-    eventually().until(admitted, count -> Math.abs(count - 500) <= 1);
+    eventually(() -> assertThat(admitted.getAsLong()).isBetween(499L, 501L));
 
     operator.update(values -> values.with("rate", "5oo"));
-    eventually().until(() -> coordinator.stats().configsRejected() == 1);
-    assertThat(Clients.unchecked(admitted)).isBetween(499L, 501L);
+    eventually(() -> assertThat(coordinator.stats().configsRejected()).isOne());
+    assertThat(admitted.getAsLong()).isBetween(499L, 501L);
   }
 
   @Test

@@ -3,17 +3,27 @@ package io.ashlar.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.coordination.redis.RedisLocks;
+import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Redlock on five independent nodes, and the two ways in which it gives a lock to two holders. */
 class RedlockExampleTest {
-  @RegisterExtension final Clients clients = new Clients(Backend.REDIS);
+  private static final CoordinationOptions OPTIONS =
+      CoordinationOptions.ofDefaults()
+          .withPrefix("shop")
+          .withTimeToLive(Duration.ofMinutes(1))
+          .withTimeout(Duration.ofMinutes(1));
+
+  @AutoClose private RedisServer server;
+  private final List<RedisClient> clients = new ArrayList<>();
 
   /** Five databases of one server stand in for five servers. */
   private final List<RedisCommands<String, String>> servers = new ArrayList<>();
@@ -22,13 +32,19 @@ class RedlockExampleTest {
 
   @BeforeEach
   void connect() {
+    server = RedisServer.startOrSkip();
     for (int database = 1; database <= 5; database++) {
-      RedisClient redis =
-          clients.closing(
-              RedisClient.create("redis://127.0.0.1:" + Backend.REDIS.port() + "/" + database));
+      RedisClient redis = RedisClient.create(server.uri() + "/" + database);
+      clients.add(redis);
       servers.add(redis.connect().sync());
-      nodes.add(clients.closing(RedisLocks.of(redis, clients.options)));
+      nodes.add(RedisLocks.of(redis, OPTIONS));
     }
+  }
+
+  @AfterEach
+  void disconnect() {
+    nodes.forEach(LockProvider::close);
+    clients.forEach(RedisClient::close);
   }
 
   // snippet: redlock
@@ -66,7 +82,7 @@ class RedlockExampleTest {
   void clockThatJumpsOnOneNodeMakesTwoHolders() {
     assertThat(redlock(nodes.subList(0, 3), "report")).isNotEmpty();
 
-    servers.get(2).pexpireat(clients.name + "/locks/report", 1); // its clock passes the expiry
+    servers.get(2).pexpireat("shop/locks/report", 1); // its clock passes the expiry
 
     assertThat(redlock(nodes.subList(2, 5), "report")).isNotEmpty();
   }

@@ -1,14 +1,15 @@
 package io.ashlar.kv;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.Cluster;
+import io.ashlar.testkit.process.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the guide shows. */
+/** The most common uses of the store, with all nodes in one JVM. */
 class KvExampleTest {
   record Session(String user) {}
 
@@ -26,11 +27,8 @@ class KvExampleTest {
   // end
 
   @Test
-  void threeNodesOutliveOneOfThem() {
-    String members =
-        Stream.of("ada", "bob", "cyd")
-            .map(name -> name + "=" + LocalCluster.freeAddress())
-            .collect(Collectors.joining(","));
+  void dataSurvivesTheLossOfOneNode() {
+    String members = members("ada", "bob", "cyd");
     // snippet: cluster
     // members is "ada=localhost:4701,bob=localhost:4702,cyd=localhost:4703"
     KvNode ada = KvNode.builder(Cluster.of("ada", members)).build();
@@ -46,7 +44,7 @@ class KvExampleTest {
     System.out.println(capitals.explain("France"));
     // end
 
-    LocalCluster.awaitServing(ada);
+    awaitServing(ada);
     assertThat(capitals.get("France")).isEqualTo("Paris");
     assertThat(capitals.explain("France").toString())
         .containsPattern("is current: version \\d+\\.1 by ada");
@@ -54,32 +52,41 @@ class KvExampleTest {
   }
 
   @Test
-  void withoutAQuorumNothingIsReadOrWritten() {
-    try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd")) {
-      List<KvNode> nodes = cluster.startAll();
-      Bucket<String, Long> balances = nodes.get(0).bucket("balances", String.class, Long.class);
+  void readsAndWritesFailWithoutAQuorum() {
+    String members = members("ada", "bob", "cyd");
+    KvNode bob = start("bob", members);
+    KvNode cyd = start("cyd", members);
+    try (KvNode ada = start("ada", members)) {
+      awaitServing(ada);
+      eventually(() -> assertThat(ada.status().isHealthy()).isTrue());
+      MeterRegistry meters = new SimpleMeterRegistry();
+      new KvMetrics(ada).bindTo(meters);
+      Bucket<String, Long> balances = ada.bucket("balances", String.class, Long.class);
       balances.put("eve", 100L);
 
-      nodes.get(2).close();
+      cyd.close();
       balances.put("eve", 90L); // two of three replicas are enough
-      nodes.get(1).close();
-      LocalCluster.eventually(() -> nodes.get(0).runtime.connected() == 0);
+      bob.close();
+      eventually(() -> assertThat(meters.get("ashlar.kv.connected").gauge().value()).isZero());
 
       assertThatThrownBy(() -> balances.put("eve", 0L))
           .isInstanceOf(NotEnoughReplicasException.class)
           .hasMessageContainingAll(
               "needs 2 replicas, and 1 are available", "bob is not connected", "It had no effect");
       assertThatThrownBy(() -> balances.get("eve")).isInstanceOf(NotEnoughReplicasException.class);
+    } finally {
+      bob.close();
+      cyd.close();
     }
   }
 
   @Test
-  void siblingsKeepWhatConcurrentWritersAdd(@TempDir Path home) {
+  void concurrentWritesBecomeSiblingsThatCanBeMerged(@TempDir Path home) {
     String name = "ada";
-    String members = name + "=" + LocalCluster.freeAddress();
+    String members = members(name);
     MeterRegistry registry = new SimpleMeterRegistry();
     // A node that lists only itself must be told once to found its cluster.
-    LocalCluster.awaitServing(
+    awaitServing(
             KvNode.builder(Cluster.of(name, members).withDirectory(home).withBootstrap()).build())
         .close();
     // snippet: production
@@ -88,7 +95,7 @@ class KvExampleTest {
         KvNode.builder(Cluster.of(name, members).withDirectory(home)).serveClients().build();
     new KvMetrics(node).bindTo(registry);
     // end
-    LocalCluster.awaitServing(node);
+    awaitServing(node);
     // snippet: merge
     SiblingBucket<String, Cart> carts = node.siblingBucket("carts", String.class, Cart.class);
     Versions<Cart> read = carts.get("eve");
@@ -111,10 +118,10 @@ class KvExampleTest {
   }
 
   @Test
-  void clientKeepsSessionsThatExpire() {
-    try (LocalCluster cluster = LocalCluster.inMemory("ada")) {
-      cluster.startAll();
-      String members = "ada=" + cluster.members.get("ada");
+  void clientStoresASessionWithATimeToLive() {
+    String members = members("ada");
+    try (KvNode node = start("ada", members)) {
+      awaitServing(node);
       // snippet: client
       KvClient client = KvClient.connect(Cluster.ofClient(members));
       Bucket<String, Session> sessions = client.bucket("sessions", String.class, Session.class);
@@ -125,5 +132,24 @@ class KvExampleTest {
       assertThat(sessions.size()).isOne();
       client.close();
     }
+  }
+
+  private static String members(String... names) {
+    return Stream.of(names)
+        .map(name -> name + "=localhost:" + FreePorts.next())
+        .collect(Collectors.joining(","));
+  }
+
+  private static KvNode start(String name, String members) {
+    return KvNode.builder(Cluster.of(name, members))
+        .partitions(8)
+        .timeout(Duration.ofMinutes(1))
+        .serveClients()
+        .build();
+  }
+
+  private static KvNode awaitServing(KvNode node) {
+    eventually(() -> assertThat(node.isReadable()).isTrue());
+    return node;
   }
 }

@@ -1,17 +1,18 @@
 package io.ashlar.kv;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -48,14 +49,12 @@ class OnePortExampleTest {
   void raftAndKvShareOnePort(@TempDir Path home) {
     String members =
         Stream.of("ada", "bob", "cyd")
-            .map(name -> name + "=" + LocalCluster.freeAddress())
+            .map(name -> name + "=localhost:" + FreePorts.next())
             .collect(Collectors.joining(","));
     Process ada = start("ada", members, home.resolve("ada"));
     Process bob = start("bob", members, home.resolve("bob"));
     Process cyd = start("cyd", members, home.resolve("cyd"));
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> Stream.of(ada, bob, cyd).allMatch(each -> each.kv.isReadable()));
+    eventually(() -> assertThat(List.of(ada.kv, bob.kv, cyd.kv)).allMatch(KvNode::isReadable));
 
     ada.map.put("mode", new byte[] {1});
     ada.kv.bucket("capitals", String.class, String.class).put("France", "Paris");

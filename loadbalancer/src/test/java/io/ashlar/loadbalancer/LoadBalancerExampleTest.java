@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a newcomer needs of the balancer. The marked regions are shown in the guide. */
+/** The most common uses of the load balancer. The marked regions are shown in the guide. */
 class LoadBalancerExampleTest {
   private final Endpoint a = Endpoint.of("a", "10.0.0.1", 8080);
   private final Endpoint b = Endpoint.of("b", "10.0.0.2", 8080);
@@ -61,7 +61,7 @@ class LoadBalancerExampleTest {
   }
 
   @Test
-  void takesTurns() {
+  void roundRobinRotatesThroughTheEndpoints() {
     LoadBalancer balancer =
         LoadBalancer.builder()
             .source(EndpointSource.fixed(a, b, c))
@@ -104,7 +104,7 @@ class LoadBalancerExampleTest {
   }
 
   @Test
-  void changesWhileCallsGoOn() {
+  void canBeReconfiguredDuringACall() {
     LoadBalancer balancer = LoadBalancer.builder().source(EndpointSource.fixed(a, b, c)).build();
 
     // snippet: change
@@ -120,7 +120,7 @@ class LoadBalancerExampleTest {
   }
 
   @Test
-  void looksAfterItsEndpoints() {
+  void monitorsTheHealthOfItsEndpoints() {
     EndpointSource endpoints = EndpointSource.fixed(a, b);
 
     // snippet: health

@@ -1,42 +1,57 @@
 package io.ashlar.messaging;
 
-import static io.ashlar.messaging.Eventually.eventually;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.inbox.MessageHandler;
 import io.ashlar.messaging.kafka.KafkaBus;
+import io.ashlar.messaging.log.LogBus;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.schema.Schema;
 import io.ashlar.messaging.task.Cron;
 import io.ashlar.messaging.task.TaskOptions;
 import io.ashlar.messaging.task.TaskQueue;
 import io.ashlar.messaging.task.TaskState;
+import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.testkit.kafka.KafkaServer;
+import io.ashlar.testkit.postgres.PostgresServer;
 import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.RedisClient;
+import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The examples of the README, on a real PostgreSQL, Kafka and Redis. */
 class ReadmeExampleTest {
-  @RegisterExtension final Fixture test = new Fixture();
+  @AutoClose private final HikariDataSource dataSource = new HikariDataSource();
+
+  @BeforeEach
+  void createDatabase() throws SQLException {
+    dataSource.setJdbcUrl(PostgresServer.shared().createDatabase());
+    try (Connection connection = dataSource.getConnection()) {
+      update(connection, "CREATE TABLE orders (id text, cents bigint)");
+      update(connection, "CREATE TABLE invoices (id text, cents bigint)");
+      update(connection, "CREATE TABLE handled (position serial, payload text)");
+    }
+  }
 
   @Test
   void committedOrderIsBilledOnce() throws SQLException {
-    HikariDataSource dataSource = test.database();
-    test.run(
-        "CREATE TABLE orders (id text, cents bigint); CREATE TABLE invoices (id text, cents bigint)");
     String servers = KafkaServer.shared().bootstrapServers();
 
     // snippet: outbox and inbox
@@ -63,76 +78,113 @@ class ReadmeExampleTest {
     Inbox inbox = Inbox.builder(dataSource, bus, "orders", "billing").build(Order.class, bill);
     // end
 
-    List.of(bus, outbox, inbox).forEach(test::own);
-    eventually(() ->
-        assertThat(test.column("SELECT cents FROM invoices WHERE id = 'order-17'"))
-            .containsExactly("4999"));
-  }
-
-  @Test
-  void parkedKeyIsRepaired() {
-    AtomicBoolean hasBug = new AtomicBoolean(true);
-    Inbox inbox =
-        test.own(
-            test.inbox()
-                .maxAttempts(3)
-                .build(
-                    String.class,
-                    (connection, message) -> {
-                      if (hasBug.get() && message.payload().equals("ann pays")) {
-                        throw new IllegalStateException("unknown currency");
-                      }
-                      Fixture.record(connection, message);
-                    }));
-    test.send(test.outbox(test.bus()), "ann pays", "ann cancels", "bob pays");
-    eventually(() -> assertThat(inbox.backlog().dead()).isEqualTo(1));
-    eventually(() -> assertThat(test.effects()).containsExactly("bob pays"));
-    hasBug.set(false);
-
-    // snippet: dead letters
-    for (DeadLetter letter : inbox.listDeadLetters(100)) {
-      System.out.println(letter.failure() + "; " + letter.waiting() + " messages wait behind it");
-      inbox.retry(letter.id()); // after the fix; or inbox.discard(letter.id())
+    try (bus;
+        outbox;
+        inbox) {
+      eventually(() ->
+          assertThat(select("SELECT cents FROM invoices WHERE id = 'order-17'"))
+              .containsExactly(4_999L));
     }
-    // end
-
-    eventually(
-        () -> assertThat(test.effects()).containsExactly("bob pays", "ann pays", "ann cancels"));
   }
 
   @Test
-  void tasksRunNowLaterAndWithATransaction() throws SQLException {
-    RedisClient redis = test.own(RedisClient.create(test.own(RedisServer.startOrSkip()).uri()));
-    Outbox outbox = test.outbox(test.bus());
+  void deadLetterHoldsBackItsKeyUntilItIsRetried(@TempDir Path directory) throws SQLException {
+    Schema.install(dataSource);
+    AtomicBoolean hasBug = new AtomicBoolean(true);
+    MessageHandler<String> handler =
+        (connection, message) -> {
+          if (hasBug.get() && message.payload().equals("ann pays")) {
+            throw new IllegalStateException("unknown currency");
+          }
+          update(connection, "INSERT INTO handled (payload) VALUES (?)", message.payload());
+        };
+    String handled = "SELECT payload FROM handled ORDER BY position";
+    try (Bus bus = LogBus.open(directory);
+        Outbox outbox = Outbox.builder(dataSource, bus).build();
+        Inbox inbox =
+            Inbox.builder(dataSource, bus, "orders", "billing")
+                .maxAttempts(3)
+                .backoff(Backoff.none())
+                .pollInterval(Duration.ofMillis(30))
+                .build(String.class, handler);
+        Connection connection = dataSource.getConnection()) {
+      connection.setAutoCommit(false);
+      outbox.send(connection, "orders", "ann", "ann pays");
+      outbox.send(connection, "orders", "ann", "ann cancels");
+      outbox.send(connection, "orders", "bob", "bob pays");
+      connection.commit();
+      eventually(() -> assertThat(inbox.backlog().dead()).isEqualTo(1));
+      eventually(() -> assertThat(select(handled)).containsExactly("bob pays"));
+      hasBug.set(false);
+
+      // snippet: dead letters
+      for (DeadLetter letter : inbox.listDeadLetters(100)) {
+        System.out.println(letter.failure() + "; " + letter.waiting() + " messages wait behind it");
+        inbox.retry(letter.id()); // after the fix; or inbox.discard(letter.id())
+      }
+      // end
+
+      eventually(
+          () -> assertThat(select(handled)).containsExactly("bob pays", "ann pays", "ann cancels"));
+    }
+  }
+
+  @Test
+  void tasksRunNowLaterAndWithATransaction(@TempDir Path directory) throws SQLException {
+    Schema.install(dataSource);
     List<String> sent = new CopyOnWriteArrayList<>();
     BiConsumer<String, String> mailer = (to, idempotencyKey) -> sent.add(to);
-    Connection connection = test.own(test.database().getConnection());
-    connection.setAutoCommit(false);
+    try (RedisServer server = RedisServer.startOrSkip();
+        RedisClient redis = RedisClient.create(server.uri());
+        Bus bus = LogBus.open(directory);
+        Outbox outbox = Outbox.builder(dataSource, bus).build();
+        Connection connection = dataSource.getConnection()) {
+      connection.setAutoCommit(false);
 
-    // snippet: tasks
-    record Mail(String to) {}
-    TaskQueue<Mail> mails =
-        TaskQueue.builder(redis, "mails", Mail.class)
-            .outbox(outbox) // only for tasks inside transactions
-            .build(task -> mailer.accept(task.payload().to(), task.id()));
+      // snippet: tasks
+      record Mail(String to) {}
+      TaskQueue<Mail> mails =
+          TaskQueue.builder(redis, "mails", Mail.class)
+              .outbox(outbox) // only for tasks inside transactions
+              .build(task -> mailer.accept(task.payload().to(), task.id()));
 
-    mails.submit(new Mail("ann"));
-    TaskOptions reminder = TaskOptions.ofDefaults().withId("remind-17");
-    mails.submit(new Mail("bob"), reminder.withDelay(Duration.ofDays(3)));
-    mails.schedule("digest", Cron.of("30 2 * * *", ZoneId.of("Europe/Berlin")), new Mail("all"));
-    mails.submit(connection, new Mail("eve"), TaskOptions.ofDefaults()); // if it commits
-    // end
+      mails.submit(new Mail("ann"));
+      TaskOptions reminder = TaskOptions.ofDefaults().withId("remind-17");
+      mails.submit(new Mail("bob"), reminder.withDelay(Duration.ofDays(3)));
+      mails.schedule("digest", Cron.of("30 2 * * *", ZoneId.of("Europe/Berlin")), new Mail("all"));
+      mails.submit(connection, new Mail("eve"), TaskOptions.ofDefaults()); // if it commits
+      // end
 
-    test.own(mails);
-    connection.commit();
-    mails.submit(connection, new Mail("never"), TaskOptions.ofDefaults());
-    connection.rollback();
-    eventually(() -> assertThat(sent).contains("ann", "eve").doesNotContain("bob", "never"));
-    assertThat(mails.state("remind-17")).isEqualTo(TaskState.DELAYED);
+      try (mails) {
+        connection.commit();
+        mails.submit(connection, new Mail("never"), TaskOptions.ofDefaults());
+        connection.rollback();
+        eventually(() -> assertThat(sent).contains("ann", "eve").doesNotContain("bob", "never"));
+        assertThat(mails.state("remind-17")).isEqualTo(TaskState.DELAYED);
+      }
+    }
   }
 
   private static void update(Connection connection, String sql, Object... values)
       throws SQLException {
-    Sql.update(connection, sql, values);
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < values.length; i++) {
+        statement.setObject(i + 1, values[i]);
+      }
+      statement.execute();
+    }
+  }
+
+  /** Returns the first column of a query's result. */
+  private List<Object> select(String query) throws SQLException {
+    List<Object> values = new ArrayList<>();
+    try (Connection connection = dataSource.getConnection();
+        PreparedStatement statement = connection.prepareStatement(query);
+        ResultSet rows = statement.executeQuery()) {
+      while (rows.next()) {
+        values.add(rows.getObject(1));
+      }
+    }
+    return values;
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.network.Cluster;
 import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,15 +48,19 @@ class RaftExampleTest {
 
   @Test
   void accountSurvivesTheLossOfItsLeader() {
-    Account account = new Account();
-    RaftNode alpha = start("alpha", new Account());
-    try (RaftNode beta = start("beta", new Account());
-        RaftNode node = start("gamma", account)) {
-      assertThat(node.awaitLeader()).isNotEmpty();
-      assertThat(beta.client().callAsync(TYPES, new Withdraw(70)).join()).isTrue();
+    Map<String, Account> accounts =
+        Map.of("alpha", new Account(), "beta", new Account(), "gamma", new Account());
+    TreeMap<String, RaftNode> nodes = new TreeMap<>();
+    try {
+      accounts.forEach((name, account) -> nodes.put(name, start(name, account)));
+      String leader = nodes.get("alpha").awaitLeader();
+      assertThat(nodes.get(leader).client().callAsync(TYPES, new Withdraw(70)).join()).isTrue();
 
-      alpha.close();
+      nodes.remove(leader).close();
 
+      String survivor = nodes.firstKey();
+      RaftNode node = nodes.get(survivor);
+      Account account = accounts.get(survivor);
       // snippet: execute
       boolean paid = node.client().call(TYPES, new Withdraw(70)); // exactly once
       long balance = node.read(() -> account.balance).join(); // linearizable
@@ -62,7 +68,7 @@ class RaftExampleTest {
       assertThat(paid).isFalse();
       assertThat(balance).isEqualTo(30);
     } finally {
-      alpha.close();
+      nodes.values().forEach(RaftNode::close);
     }
   }
 

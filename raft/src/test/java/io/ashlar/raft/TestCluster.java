@@ -132,7 +132,6 @@ public final class TestCluster implements AutoCloseable {
       return (texts.size() + " texts").getBytes(UTF_8);
     }
 
-    // snippet: snapshots
     @Override
     public SnapshotTask snapshot(Path folder) {
       List<String> copy = List.copyOf(texts);
@@ -144,6 +143,5 @@ public final class TestCluster implements AutoCloseable {
       texts.clear();
       texts.addAll(Files.readAllLines(folder.resolve("texts")));
     }
-    // end
   }
 }

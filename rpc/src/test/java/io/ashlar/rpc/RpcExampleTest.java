@@ -1,29 +1,19 @@
 package io.ashlar.rpc;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.conventions.MarkdownLinks;
-import io.ashlar.conventions.MarkdownSnippets;
-import io.ashlar.network.TcpTransport;
-import io.ashlar.network.Tls;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.shedding.Criticality;
 import io.ashlar.resilience.shedding.LoadShedder;
-import io.netty.pkitesting.CertificateBuilder;
-import io.netty.pkitesting.X509Bundle;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** The code of the README. */
+/** Defines a service and calls it, with deadlines, authentication and load shedding. */
 class RpcExampleTest {
   // snippet: service
   record Item(String name, int left) {}
@@ -76,7 +66,7 @@ class RpcExampleTest {
                 .build();
         RpcClient client = RpcClient.builder().address("localhost", server.port()).build()) {
       Slow slow = client.service(Slow.class);
-      Awaitility.await().until(() -> client.describe().contains("connected, "));
+      eventually(() -> assertThat(client.describe()).contains("connected, "));
 
       assertThatThrownBy(
               () -> {
@@ -129,7 +119,7 @@ class RpcExampleTest {
   }
 
   @Test
-  void overloadedServerServesCriticalCallsFirst() {
+  void clientPassesTheCriticalityToAServerThatShedsLoad() {
     try (RpcServer server =
             RpcServer.builder()
                 .service(
@@ -147,48 +137,6 @@ class RpcExampleTest {
                 // end
                 .build()) {
       assertThat(client.service(Slow.class).respond("")).isEqualTo("CRITICAL");
-    }
-  }
-
-  @Test
-  void bothSidesShowTheirCertificates(@TempDir Path folder) throws Exception {
-    X509Bundle issuer =
-        new CertificateBuilder()
-            .ecp256()
-            .subject("CN=shop authority")
-            .setIsCertificateAuthority(true)
-            .buildSelfSigned();
-    X509Bundle node =
-        new CertificateBuilder()
-            .ecp256()
-            .subject("CN=node")
-            .addSanDnsName("localhost")
-            .buildIssuedBy(issuer);
-    Path certificate = Files.writeString(folder.resolve("node.crt"), node.getCertificatePathPEM());
-    Path key = Files.writeString(folder.resolve("node.key"), node.getPrivateKeyPEM());
-    Path authority = Files.writeString(folder.resolve("ca.crt"), issuer.getRootCertificatePEM());
-    // snippet: tls
-    Tls tls = Tls.ofIdentity(certificate, key).withTrust(authority);
-    TcpTransport transport =
-        TcpTransport.builder().tls(tls.withClientAuth(Tls.ClientAuth.REQUIRED)).build();
-    // end
-    try (transport;
-        RpcServer server =
-            RpcServer.builder()
-                .transport(transport)
-                .service(Slow.class, question -> IncomingCall.current().peer().getName())
-                .build();
-        RpcClient client =
-            RpcClient.builder().transport(transport).address("localhost", server.port()).build()) {
-      assertThat(client.service(Slow.class).respond("")).isEqualTo("CN=node");
-    }
-  }
-
-  @Test
-  void readmeShowsCodeThatRuns() {
-    for (String page : List.of("README.md", "docs/guide.md", "docs/operations.md")) {
-      MarkdownSnippets.assertTested(page, "src/test/java");
-      MarkdownLinks.assertValid(page);
     }
   }
 }

@@ -1,20 +1,22 @@
 package io.ashlar.rpc;
 
-import static io.ashlar.rpc.Resources.clientOf;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.concurrent.SubmissionPublisher;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The streams of the README. */
+/** Streams from the server, from the client, and in both directions. */
 @Timeout(60)
 class StreamExampleTest {
   // snippet: streams
@@ -52,11 +54,20 @@ class StreamExampleTest {
     }
   }
 
-  @RegisterExtension final Resources resources = new Resources();
   private final RpcServer server =
-      resources.closing(RpcServer.builder().service(Reports.class, new Archive()).build());
-  private final Reports reports =
-      resources.closing(clientOf(server).build()).service(Reports.class);
+      RpcServer.builder().service(Reports.class, new Archive()).build();
+  private final RpcClient client =
+      RpcClient.builder()
+          .address("localhost", server.port())
+          .timeout(Duration.ofMinutes(1))
+          .build();
+  private final Reports reports = client.service(Reports.class);
+
+  @AfterEach
+  void close() {
+    client.close();
+    server.close();
+  }
 
   @Test
   void serverStreamsItsResult() {
@@ -81,13 +92,40 @@ class StreamExampleTest {
   @Test
   void bothSidesStreamAtTheSameTime() {
     SubmissionPublisher<String> mine = new SubmissionPublisher<>();
-    Collector<String> theirs = Collector.of(reports.chat(mine), Long.MAX_VALUE);
+    Transcript theirs = new Transcript();
+    reports.chat(mine).subscribe(theirs);
 
     mine.submit("hello");
-    await().until(() -> theirs.messages.contains("hello"));
+    eventually(() -> assertThat(theirs.messages).contains("hello"));
     mine.submit("bye");
     mine.close();
 
     assertThat(theirs.end.join()).containsExactly("hello", "bye");
+  }
+
+  /** Collects the messages of a stream. */
+  private static final class Transcript implements Flow.Subscriber<String> {
+    final List<String> messages = new CopyOnWriteArrayList<>();
+    final CompletableFuture<List<String>> end = new CompletableFuture<>();
+
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      subscription.request(Long.MAX_VALUE);
+    }
+
+    @Override
+    public void onNext(String message) {
+      messages.add(message);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      end.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onComplete() {
+      end.complete(messages);
+    }
   }
 }

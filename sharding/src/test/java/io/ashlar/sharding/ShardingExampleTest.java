@@ -3,11 +3,14 @@ package io.ashlar.sharding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.testkit.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -15,14 +18,17 @@ import org.junit.jupiter.api.TestInstance;
 /** The common uses of a sharded data source: three orders of three users on two shards. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ShardingExampleTest {
-  private final Databases databases = new Databases();
+  @AutoClose private final HikariDataSource s0 = new HikariDataSource();
+  @AutoClose private final HikariDataSource s1 = new HikariDataSource();
   private final ShardedDataSource shop;
 
   ShardingExampleTest() throws SQLException {
+    s0.setJdbcUrl(PostgresServer.shared().createDatabase());
+    s1.setJdbcUrl(PostgresServer.shared().createDatabase());
     shop =
         ShardedDataSource.builder()
-            .shard("s0", databases.create())
-            .shard("s1", databases.create())
+            .shard("s0", s0)
+            .shard("s1", s1)
             .table("orders", "user_id")
             .referenceTable("country")
             .build();
@@ -44,7 +50,6 @@ class ShardingExampleTest {
   @AfterAll
   void close() {
     shop.close();
-    databases.close();
   }
 
   @Test

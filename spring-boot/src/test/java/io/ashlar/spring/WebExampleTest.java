@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import example.Catalog;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.breaker.CircuitBreaker;
@@ -17,6 +16,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -24,12 +25,18 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
+import org.springframework.stereotype.Service;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -42,6 +49,11 @@ import org.springframework.web.server.ResponseStatusException;
  * Begin reading here.
  */
 class WebExampleTest {
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  @EnableCaching
+  static class Application {}
+
   @RestController
   record Shop(Catalog catalog) {
     @GetMapping("/search/{user}")
@@ -112,15 +124,13 @@ class WebExampleTest {
   }
 
   @BeforeAll
-  static void start() throws IOException {
+  static void start(@TempDir Path folder) throws IOException {
+    Path yaml =
+        Files.writeString(
+            folder.resolve("application.yaml"), YAML.formatted(startServer(), startServer()));
     application =
-        Applications.builder(
-                YAML.formatted(startServer(), startServer()),
-                CacheTest.Caching.class,
-                Catalog.class,
-                Shop.class)
-            .web(WebApplicationType.SERVLET)
-            .run();
+        new SpringApplicationBuilder(Application.class, Catalog.class, Shop.class)
+            .run("--spring.config.location=" + yaml.toUri(), "--spring.main.banner-mode=off");
   }
 
   @AfterAll
@@ -187,7 +197,8 @@ class WebExampleTest {
 
   @ParameterizedTest
   @CsvSource({"full, 503, 1", "never, 503,", "late, 504,", "other, 409,"})
-  void otherRejectionsBecome503(String how, int status, String retryAfter) throws Exception {
+  void otherFailuresAreMappedToStatusCodes(String how, int status, String retryAfter)
+      throws Exception {
     HttpResponse<String> response = get("/fail/" + how);
 
     assertThat(response.statusCode()).isEqualTo(status);
@@ -257,3 +268,24 @@ class WebExampleTest {
             "\"httpServices\"");
   }
 }
+
+// snippet: catalog
+@Service
+class Catalog {
+  private final RestClient prices;
+
+  Catalog(RestClient.Builder builder) {
+    prices = builder.baseUrl("lb://prices").build();
+  }
+
+  @Cacheable(cacheNames = "prices", sync = true)
+  public String price(String item) {
+    return prices.get().uri("/{item}", item).retrieve().body(String.class);
+  }
+
+  @Guarded(value = "search", key = "#user")
+  public String search(String user) {
+    return "tea";
+  }
+}
+// end

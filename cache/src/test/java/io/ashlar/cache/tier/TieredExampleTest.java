@@ -1,5 +1,6 @@
 package io.ashlar.cache.tier;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.Cache;
@@ -8,14 +9,14 @@ import io.ashlar.testkit.redis.RedisServer;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What the guide promises of two levels. Begin reading here. */
+/** A near cache in memory, in front of a shared cache in Redis. */
 class TieredExampleTest {
 
   @Test
-  void keepsCopiesOfWhatIsInRedis() {
+  void servesRepeatedReadsFromTheNearCache() {
     try (RedisServer server = RedisServer.startOrSkip()) {
       String address = server.uri();
-      SnapshotCodec<String, String> codec = new Texts();
+      SnapshotCodec<String, String> codec = new StringCodec();
 
       // snippet: two-levels
       TieredCache<String, String> words =
@@ -28,7 +29,7 @@ class TieredExampleTest {
               .build();
       words.put("greeting", "hello"); // in Redis, for all processes
       String greeting = words.get("greeting"); // asks Redis, and keeps a copy until it changes
-      String answer = words.get("answer", key -> "42"); // if Redis has none: yours, and left there
+      String answer = words.get("answer", key -> "42"); // on a miss, loads and stores in Redis
       // end
 
       assertThat(greeting).isEqualTo("hello");
@@ -36,6 +37,28 @@ class TieredExampleTest {
       assertThat(words.get("greeting")).isEqualTo("hello");
       assertThat(words.stats().localHits()).isEqualTo(1);
       words.close();
+    }
+  }
+
+  private static final class StringCodec implements SnapshotCodec<String, String> {
+    @Override
+    public byte[] encodeKey(String key) {
+      return key.getBytes(UTF_8);
+    }
+
+    @Override
+    public String decodeKey(byte[] bytes) {
+      return new String(bytes, UTF_8);
+    }
+
+    @Override
+    public byte[] encodeValue(String value) {
+      return value.getBytes(UTF_8);
+    }
+
+    @Override
+    public String decodeValue(byte[] bytes) {
+      return new String(bytes, UTF_8);
     }
   }
 }

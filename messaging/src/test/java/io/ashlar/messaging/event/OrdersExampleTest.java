@@ -1,12 +1,15 @@
 package io.ashlar.messaging.event;
 
-import static io.ashlar.messaging.Eventually.eventually;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.ashlar.messaging.Fixture;
-import io.ashlar.messaging.engine.Sql;
+import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.messaging.schema.Schema;
+import io.ashlar.testkit.postgres.PostgresServer;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,13 +17,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
-import javax.sql.DataSource;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Orders as events: a write side, two read models, and a look into the past. */
 class OrdersExampleTest {
-  @RegisterExtension final Fixture test = new Fixture();
 
   // snippet: events
   sealed interface OrderEvent {}
@@ -46,47 +48,57 @@ class OrdersExampleTest {
 
   // end
 
-  private Instant now = Instant.parse("2026-03-02T09:00:00Z"); // a Monday
+  private static final Instant MONDAY = Instant.parse("2026-03-02T09:00:00Z");
 
-  private final EventStore<OrderEvent> store =
-      EventStore.builder(test.database(), "orders", OrderEvent.class)
-          .event("ItemAdded", ItemAdded.class)
-          .event("Paid", Paid.class)
-          .clock(() -> now)
-          .build();
-  private final Aggregate<Order, OrderEvent> orders =
-      store.aggregate(new Order(0, false), Order::after);
+  @AutoClose private final HikariDataSource dataSource = new HikariDataSource();
+  private EventStore<OrderEvent> store;
 
-  private void command(String id, Function<Order, List<OrderEvent>> command) {
-    test.transaction(connection -> orders.update(connection, id, command));
-  }
-
-  @Test
-  void whatDidThisOrderLookLikeOnTuesday() throws SQLException {
-    DataSource dataSource = test.database();
-    Connection connection = test.own(dataSource.getConnection());
-    Instant tuesday = Instant.parse("2026-03-03T23:59:59Z");
-    command("order-17", order -> order.add("book", 1_200));
-
-    // snippet: event store
-    EventStore<OrderEvent> store =
+  @BeforeEach
+  void createStore() {
+    dataSource.setJdbcUrl(PostgresServer.shared().createDatabase());
+    Schema.install(dataSource);
+    store =
         EventStore.builder(dataSource, "orders", OrderEvent.class)
             .event("ItemAdded", ItemAdded.class)
             .event("Paid", Paid.class)
+            .clock(() -> MONDAY)
             .build();
-    Aggregate<Order, OrderEvent> orders =
-        store.aggregate(new Order(0, false), Order::after).withSnapshots("v1", Order.class, 100);
+  }
 
-    Order today = orders.update(connection, "order-17", order -> order.add("pen", 300)).state();
-    Order onTuesday = orders.loadAt(connection, "order-17", tuesday).state();
-    // end
-
-    assertThat(today).isEqualTo(new Order(1_500, false));
-    assertThat(onTuesday).isEqualTo(new Order(1_200, false));
+  private void command(String id, Function<Order, List<OrderEvent>> command) throws SQLException {
+    try (Connection connection = dataSource.getConnection()) {
+      connection.setAutoCommit(false);
+      store.aggregate(new Order(0, false), Order::after).update(connection, id, command);
+      connection.commit();
+    }
   }
 
   @Test
-  void commandIsCheckedAgainstTheEvents() {
+  void loadsAnOrderAsItWasAtAnEarlierTime() throws SQLException {
+    Instant tuesday = Instant.parse("2026-03-03T23:59:59Z");
+    command("order-17", order -> order.add("book", 1_200));
+
+    try (Connection connection = dataSource.getConnection()) {
+      // snippet: event store
+      EventStore<OrderEvent> store =
+          EventStore.builder(dataSource, "orders", OrderEvent.class)
+              .event("ItemAdded", ItemAdded.class)
+              .event("Paid", Paid.class)
+              .build();
+      Aggregate<Order, OrderEvent> orders =
+          store.aggregate(new Order(0, false), Order::after).withSnapshots("v1", Order.class, 100);
+
+      Order today = orders.update(connection, "order-17", order -> order.add("pen", 300)).state();
+      Order onTuesday = orders.loadAt(connection, "order-17", tuesday).state();
+      // end
+
+      assertThat(today).isEqualTo(new Order(1_500, false));
+      assertThat(onTuesday).isEqualTo(new Order(1_200, false));
+    }
+  }
+
+  @Test
+  void commandIsCheckedAgainstTheEvents() throws SQLException {
     command("order-17", order -> List.of(new ItemAdded("book", 1_200), new Paid()));
 
     assertThatIllegalStateException()
@@ -94,7 +106,7 @@ class OrdersExampleTest {
   }
 
   @Test
-  void twoReadModelsFollowTheSameEvents() {
+  void twoReadModelsFollowTheSameEvents() throws SQLException {
     // snippet: projection
     Projection sales =
         store
@@ -118,41 +130,44 @@ class OrdersExampleTest {
                         ? "DELETE FROM unpaid WHERE id = ?"
                         : "INSERT INTO unpaid VALUES (?) ON CONFLICT DO NOTHING",
                     recorded.stream()));
-    List.of(sales, unpaid).forEach(test::own);
 
-    command("order-17", order -> order.add("book", 1_200));
-    command("order-18", order -> order.add("book", 1_100));
-    command("order-17", order -> List.of(new Paid()));
+    try (sales;
+        unpaid) {
+      command("order-17", order -> order.add("book", 1_200));
+      command("order-18", order -> order.add("book", 1_100));
+      command("order-17", order -> List.of(new Paid()));
 
-    assertThat(
-            sales.awaitCaughtUp(Duration.ofMinutes(2))
-                && unpaid.awaitCaughtUp(Duration.ofMinutes(2)))
-        .isTrue();
-    assertThat(test.number("SELECT sum(cents) FROM sales WHERE item = 'book'")).isEqualTo(2_300);
-    assertThat(test.column("TABLE unpaid")).containsExactly("order-18");
+      assertThat(sales.awaitCaughtUp(Duration.ofMinutes(2))).isTrue();
+      assertThat(unpaid.awaitCaughtUp(Duration.ofMinutes(2))).isTrue();
+      assertThat(select("SELECT cents FROM sales WHERE item = 'book'"))
+          .containsExactlyInAnyOrder(1_200L, 1_100L);
+      assertThat(select("SELECT id FROM unpaid")).containsExactly("order-18");
+    }
   }
 
   @Test
-  void changedReadModelIsRebuiltWhileOrdersArrive() {
-    Projection old = test.own(sales(1, ""));
-    command("bulk", order -> Collections.nCopies(1_200, new ItemAdded("nail", 1)));
-    assertThat(old.awaitCaughtUp(Duration.ofMinutes(2))).isTrue();
+  void changedReadModelIsRebuiltWhileOrdersArrive() throws SQLException {
+    try (Projection old = sales(1, "")) {
+      command("bulk", order -> Collections.nCopies(1_200, new ItemAdded("nail", 1)));
+      assertThat(old.awaitCaughtUp(Duration.ofMinutes(2))).isTrue();
 
-    Projection changed = test.own(sales(2, ", 'EUR'"));
-    List<Long> seen = new ArrayList<>();
-    eventually(() -> {
-      command("order-" + seen.size(), order -> order.add("book", 1));
-      seen.add(test.number("SELECT count(*) FROM sales"));
-      assertThat(old.status().state()).isEqualTo(ProjectionStatus.State.SUPERSEDED);
-    });
+      try (Projection changed = sales(2, ", 'EUR'")) {
+        List<Integer> seen = new ArrayList<>();
+        eventually(() -> {
+          command("order-" + seen.size(), order -> order.add("book", 1));
+          seen.add(select("SELECT cents FROM sales").size());
+          assertThat(old.status().state()).isEqualTo(ProjectionStatus.State.SUPERSEDED);
+        });
 
-    assertThat(changed.awaitCaughtUp(Duration.ofMinutes(2))).isTrue();
-    assertThat(seen)
-        .as("readers never see the model go back")
-        .isSorted()
-        .allMatch(count -> count >= 1_200);
-    assertThat(test.number("SELECT count(*) FROM sales WHERE currency = 'EUR'"))
-        .isEqualTo(1_200 + seen.size());
+        assertThat(changed.awaitCaughtUp(Duration.ofMinutes(2))).isTrue();
+        assertThat(seen)
+            .as("readers never see the model go back")
+            .isSorted()
+            .allMatch(count -> count >= 1_200);
+        assertThat(select("SELECT cents FROM sales WHERE currency = 'EUR'"))
+            .hasSize(1_200 + seen.size());
+      }
+    }
   }
 
   private Projection sales(int version, String currency) {
@@ -170,6 +185,24 @@ class OrdersExampleTest {
 
   private static void update(Connection connection, String sql, Object... values)
       throws SQLException {
-    Sql.update(connection, sql, values);
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < values.length; i++) {
+        statement.setObject(i + 1, values[i]);
+      }
+      statement.execute();
+    }
+  }
+
+  /** Returns the first column of a query's result. */
+  private List<Object> select(String query) throws SQLException {
+    List<Object> values = new ArrayList<>();
+    try (Connection connection = dataSource.getConnection();
+        PreparedStatement statement = connection.prepareStatement(query);
+        ResultSet rows = statement.executeQuery()) {
+      while (rows.next()) {
+        values.add(rows.getObject(1));
+      }
+    }
+    return values;
   }
 }

@@ -1,11 +1,10 @@
 package io.ashlar.network.peer;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Tls;
@@ -17,13 +16,10 @@ import org.junit.jupiter.api.Test;
 
 /** The example of the guide, and the mistakes that a first user makes. */
 class PeersExampleTest {
-  private static int freePort() {
-    return FreePorts.next();
-  }
 
   @Test
   void twoNodesExchangeMessages() throws Exception {
-    String members = "ada=localhost:" + freePort() + ",bob=localhost:" + freePort();
+    String members = "ada=localhost:" + FreePorts.next() + ",bob=localhost:" + FreePorts.next();
     CompletableFuture<String> received = new CompletableFuture<>();
     // snippet: peers
     try (Peers ada = Peers.open(Cluster.of("ada", members));
@@ -33,7 +29,7 @@ class PeersExampleTest {
           Audience.MEMBERS,
           (peer, message) -> received.complete(peer.name() + ": " + UTF_8.decode(message)));
       Channel chat = ada.register("chat", Audience.MEMBERS, (peer, message) -> {});
-      await().until(() -> ada.status(chat).get(0).connected());
+      eventually(() -> assertThat(ada.status(chat).get(0).connected()).isTrue());
 
       ada.executor()
           .execute(() -> {
@@ -47,14 +43,8 @@ class PeersExampleTest {
   }
 
   @Test
-  void readmeShowsCodeThatRuns() {
-    MarkdownSnippets.assertTested("README.md", "src/test/java");
-    MarkdownSnippets.assertTested("docs/guide.md", "src/test/java");
-  }
-
-  @Test
-  void mistakesAreNamed() throws IOException {
-    Cluster cluster = Cluster.of("ada", "ada=localhost:" + freePort());
+  void errorMessagesExplainCommonMistakes() throws IOException {
+    Cluster cluster = Cluster.of("ada", "ada=localhost:" + FreePorts.next());
     Peers ada = Peers.open(cluster);
     Channel chat = ada.register("chat", Audience.MEMBERS, (peer, message) -> {});
 

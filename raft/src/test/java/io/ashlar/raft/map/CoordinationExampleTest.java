@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.Cluster;
-import io.ashlar.raft.LocalMembers;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.testkit.process.FreePorts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +22,7 @@ class CoordinationExampleTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static final byte[] ONE = {1};
 
-  private final String[] members = LocalMembers.members("alone");
+  private final String members = "alone=localhost:" + FreePorts.next();
   private RaftNode node;
   private ReplicatedMap map;
 
@@ -121,7 +121,7 @@ class CoordinationExampleTest {
   }
 
   @Test
-  void watcherThatFallsBehindIsToldAndListsAgain() {
+  void laggingWatchFailsAndTheClientListsAgain() {
     Watch slow = map.watch("key", 0);
     for (int i = 0; i < 50; i++) {
       map.put("key" + i % 5, new byte[500_000]);

@@ -40,7 +40,7 @@ class RaftSimulationExampleTest {
   /** The hash code of an array differs from that of an equal one. */
   // snippet: broken
   @Test
-  void stateMachineThatDependsOnMoreThanItsCommandsIsFound() {
+  void detectsANondeterministicStateMachine() {
     StateMachine broken = (index, command) -> Integer.toString(command.hashCode()).getBytes(UTF_8);
 
     SimulationFailedError failure =

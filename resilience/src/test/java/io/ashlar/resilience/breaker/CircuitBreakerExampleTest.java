@@ -4,20 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.Outcome;
-import io.ashlar.resilience.VirtualTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a circuit breaker is for, one example a promise. Begin reading here. */
+/** The most common uses of a circuit breaker. Begin reading here. */
 @Tag("jdk")
 class CircuitBreakerExampleTest {
-  private final VirtualTime clock = new VirtualTime();
+  /** The time in these tests, which passes only when a test advances it. */
+  private final AtomicLong nanos = new AtomicLong();
 
   private static int fail() {
     throw new UncheckedIOException(new IOException("down"));
@@ -31,7 +32,12 @@ class CircuitBreakerExampleTest {
   @Test
   void opensWhenTooManyCallsFailAndRejectsImmediately() {
     CircuitBreaker breaker =
-        CircuitBreaker.builder().name("stock").countWindow(4).waitJitter(0).ticker(clock).build();
+        CircuitBreaker.builder()
+            .name("stock")
+            .countWindow(4)
+            .waitJitter(0)
+            .ticker(nanos::get)
+            .build();
 
     breaker.call(() -> 1);
     breaker.call(() -> 2);
@@ -62,16 +68,16 @@ class CircuitBreakerExampleTest {
             .openWait(Duration.ofSeconds(5), 2, Duration.ofMinutes(1))
             .waitJitter(0)
             .onTransition(t -> log.add(t.from() + " -> " + t.to()))
-            .ticker(clock)
+            .ticker(nanos::get)
             .build();
     failQuietly(breaker);
     failQuietly(breaker);
 
-    clock.advance(Duration.ofSeconds(5));
+    nanos.addAndGet(Duration.ofSeconds(5).toNanos());
     failQuietly(breaker); // one of two failed: that is half of them
-    clock.advance(Duration.ofSeconds(9));
+    nanos.addAndGet(Duration.ofSeconds(9).toNanos());
     assertThatThrownBy(() -> breaker.call(() -> 1)).isInstanceOf(CircuitOpenException.class);
-    clock.advance(Duration.ofSeconds(1));
+    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
     breaker.call(() -> 1);
     breaker.call(() -> 2);
 
@@ -85,7 +91,7 @@ class CircuitBreakerExampleTest {
   }
 
   @Test
-  void isUsedInThreeLines() {
+  void guardsACallWithTheDefaultSettings() {
     // snippet: first breaker
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
 
@@ -96,7 +102,7 @@ class CircuitBreakerExampleTest {
   }
 
   @Test
-  void isUsedWithoutALambdaByItsPermits() {
+  void permitsGuardACallWithoutALambda() {
     // snippet: breaker
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
     long permit = breaker.tryAcquire(); // 0: do not call
@@ -118,13 +124,13 @@ class CircuitBreakerExampleTest {
             .timeWindow(Duration.ofSeconds(10), 10)
             .minimumCalls(5)
             .slowCallRate(0.6, Duration.ofMillis(200))
-            .ticker(clock)
+            .ticker(nanos::get)
             .build();
 
     for (int i = 0; i < 5; i++) {
       long millis = i < 2 ? 10 : 250;
       breaker.call(() -> {
-        clock.advance(Duration.ofMillis(millis));
+        nanos.addAndGet(Duration.ofMillis(millis).toNanos());
         return millis;
       });
     }
@@ -133,7 +139,7 @@ class CircuitBreakerExampleTest {
   }
 
   @Test
-  void countsWhatItIsToldToCount() throws Exception {
+  void predicatesDecideWhichOutcomesAreFailures() throws Exception {
     CircuitBreaker breaker =
         CircuitBreaker.builder()
             .countWindow(10)

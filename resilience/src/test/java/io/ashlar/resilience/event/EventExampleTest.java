@@ -1,22 +1,21 @@
 package io.ashlar.resilience.event;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.registry.Registry;
-import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Begin here: a registry, its events, and a change of options while calls go on. */
+/** Looks up a circuit breaker in a registry, reconfigures it, and subscribes to its events. */
 @Tag("jdk")
 class EventExampleTest {
   @Test
-  void tellsNamesReconfiguresAndDraws() {
+  void reconfiguredBreakerPublishesItsTransitions() {
     Queue<String> log = new ConcurrentLinkedQueue<>();
     // snippet: events
     EventStream events = EventStream.ofDefaults();
@@ -30,6 +29,6 @@ class EventExampleTest {
     breakers.get("stock").transitionTo(CircuitState.FORCED_OPEN);
 
     assertThat(text).startsWith("circuit breaker stock");
-    Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> log.contains("stock"));
+    eventually(() -> assertThat(log).contains("stock"));
   }
 }

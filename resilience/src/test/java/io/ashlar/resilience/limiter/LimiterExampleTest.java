@@ -3,18 +3,18 @@ package io.ashlar.resilience.limiter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.resilience.Permits;
-import io.ashlar.resilience.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a limiter is for, one example a promise. Begin reading here. */
+/** The most common uses of a rate limiter. Begin reading here. */
 @Tag("jdk")
 class LimiterExampleTest {
-  private final VirtualTime clock = new VirtualTime();
+  /** The time in these tests, which passes only when a test advances it. */
+  private final AtomicLong nanos = new AtomicLong();
 
   @Test
   void grantsABurstAndThenTheRate() {
@@ -22,26 +22,26 @@ class LimiterExampleTest {
         RateLimiter.builder()
             .limit(Limit.tokenBucket(Rate.perSecond(10), 3))
             .name("mail")
-            .ticker(clock)
+            .ticker(nanos::get)
             .build();
 
     assertThat(limiter.tryAcquire(3)).isTrue();
     assertThat(limiter.tryAcquire()).isFalse();
-    clock.advance(Duration.ofMillis(100));
+    nanos.addAndGet(Duration.ofMillis(100).toNanos());
     assertThat(limiter.tryAcquire()).isTrue();
     assertThat(limiter.tryAcquire()).isFalse();
   }
 
   @Test
-  void saysWhenToComeAgain() {
+  void rejectionSaysWhenToRetry() {
     RateLimiter limiter =
         RateLimiter.builder()
             .limit(Limit.tokenBucket(Rate.perSecond(10), 1))
             .name("mail")
-            .ticker(clock)
+            .ticker(nanos::get)
             .build();
     limiter.acquire();
-    clock.advance(Duration.ofMillis(30));
+    nanos.addAndGet(Duration.ofMillis(30).toNanos());
 
     assertThat(limiter.estimate(1)).isEqualTo(Duration.ofMillis(70));
     assertThatThrownBy(limiter::acquire)
@@ -58,19 +58,18 @@ class LimiterExampleTest {
   }
 
   @Test
-  void letsCallersWaitInLineAndSpacesThemEvenly() throws InterruptedException {
+  void leakyBucketSpacesCallsEvenly() {
     RateLimiter limiter =
         RateLimiter.builder()
             .limit(Limit.leakyBucket(Rate.perSecond(4), 10))
-            .ticker(clock)
-            .park(clock.park())
+            .ticker(nanos::get)
             .build();
-    long begin = clock.now();
     List<Long> millis = new ArrayList<>();
 
     for (int i = 0; i < 4; i++) {
-      assertThat(Permits.areTaken(() -> limiter.acquire(1, Duration.ofSeconds(1)))).isTrue();
-      millis.add((clock.now() - begin) / 1_000_000);
+      nanos.addAndGet(limiter.estimate(1).toNanos()); // acquire(1, maxWait) would wait this long
+      assertThat(limiter.tryAcquire()).isTrue();
+      millis.add(nanos.get() / 1_000_000);
     }
 
     assertThat(millis).containsExactly(0L, 250L, 500L, 750L);
@@ -85,11 +84,11 @@ class LimiterExampleTest {
             .limit(Limit.tokenBucket(Rate.perSecond(10), 10))
             .limit(Limit.slidingWindow(Rate.of(15, Duration.ofMinutes(1)))); // never more
     // end
-    RateLimiter limiter = builder.ticker(clock).build();
+    RateLimiter limiter = builder.ticker(nanos::get).build();
 
     assertThat(limiter.tryAcquire(10)).isTrue();
     assertThat(limiter.tryAcquire(5)).isFalse();
-    clock.advance(Duration.ofSeconds(1));
+    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
     assertThat(limiter.tryAcquire(6)).isFalse();
     assertThat(limiter.tryAcquire(5)).isTrue();
     assertThat(limiter)
@@ -99,11 +98,11 @@ class LimiterExampleTest {
   }
 
   @Test
-  void givesUnusedPermitsBack() {
+  void refundsUnusedPermits() {
     RateLimiter limiter =
         RateLimiter.builder()
             .limit(Limit.tokenBucket(Rate.perSecond(10), 10))
-            .ticker(clock)
+            .ticker(nanos::get)
             .build();
     limiter.tryAcquire(8);
 

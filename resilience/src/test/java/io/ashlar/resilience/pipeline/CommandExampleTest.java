@@ -71,7 +71,7 @@ class CommandExampleTest {
     }
   }
 
-  /** Red with a pool whose queue has no limit: the third call waits behind the hanging ones. */
+  /** With an unbounded queue, the third call would wait behind the hanging ones. */
   @Test
   void rejectsCallsWhileItsThreadsHang() {
     CompletableFuture<String> never = new CompletableFuture<>();

@@ -3,9 +3,7 @@ package io.ashlar.resilience.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.resilience.Background;
 import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.VirtualTime;
 import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
@@ -25,11 +23,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** All parts at once, and those that hold permits or make retries one by one. */
+/** Combines several guards into one pipeline. */
 @Tag("jdk")
 class PipelineExampleTest {
   private static final Duration HOUR = Duration.ofHours(1);
@@ -43,7 +42,7 @@ class PipelineExampleTest {
   }
 
   @Test
-  void retriesACallAndSparesAFailingService() {
+  void combinesARetryWithACircuitBreaker() {
     // snippet: first example
     Retry retry = Retry.ofDefaults("stock");
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
@@ -56,7 +55,7 @@ class PipelineExampleTest {
   }
 
   @Test
-  void putsEverythingAroundOneCall() {
+  void combinesManyGuardsAroundOneCall() {
     // snippet: full pipeline
     Pipeline pipeline =
         Pipeline.builder()
@@ -76,9 +75,8 @@ class PipelineExampleTest {
     assertThat(pipeline.callAsync(() -> CompletableFuture.completedFuture(7)).join()).isEqualTo(7);
   }
 
-  /** Red when {@code Hedging.run} makes the call in the caller's thread. */
   @Test
-  void beginsABlockingCallAgainAndInterruptsTheLoser() throws Exception {
+  void hedgesABlockingCallAndInterruptsTheSlowerAttempt() throws Exception {
     CountDownLatch interrupted = new CountDownLatch(1);
     Hedge hedge = Hedge.builder(scheduler).after(Duration.ZERO).maxExtra(1, 1).build();
     Pipeline pipeline = Pipeline.builder().deadline(HOUR).hedge(hedge).build();
@@ -102,13 +100,12 @@ class PipelineExampleTest {
     assertThat(hedge.extraAttempts()).isEqualTo(1);
   }
 
-  /** Red when the patience is not cut to what the deadline leaves. */
   @Test
   void waitsForAPermitNoLongerThanItsDeadline() throws Exception {
-    VirtualTime clock = new VirtualTime();
-    LoadShedder shedder = LoadShedder.builder(1).queue(1).maxWait(HOUR).ticker(clock).build();
+    AtomicLong nanos = new AtomicLong();
+    LoadShedder shedder = LoadShedder.builder(1).queue(1).maxWait(HOUR).ticker(nanos::get).build();
     Pipeline pipeline =
-        Pipeline.builder().shedder(shedder, Criticality.CRITICAL).ticker(clock).build();
+        Pipeline.builder().shedder(shedder, Criticality.CRITICAL).ticker(nanos::get).build();
     shedder.tryAcquire();
     CompletableFuture<Integer> patient =
         pipeline.callAsync(() -> CompletableFuture.completedFuture(calls.incrementAndGet()));
@@ -119,16 +116,16 @@ class PipelineExampleTest {
     assertThat(patient.get()).isEqualTo(1);
     assertThat(shedder.inFlight()).isZero();
     shedder.tryAcquire();
-    Deadline over = Deadline.after(HOUR, clock);
-    clock.advance(HOUR);
+    Deadline over = Deadline.after(HOUR, nanos::get);
+    nanos.addAndGet(HOUR.toNanos());
     assertThatThrownBy(() -> over.call(() -> pipeline.call(calls::incrementAndGet)))
         .isInstanceOf(LoadShedException.class);
     shedder.release();
-    assertThat(Background.run(() -> pipeline.call(calls::incrementAndGet)).result()).isEqualTo(2);
+    assertThat(pipeline.call(calls::incrementAndGet)).isEqualTo(2);
   }
 
   @Test
-  void holdsAPermitOfAnAdaptiveLimitUntilTheStageHasEnded() {
+  void holdsABulkheadPermitUntilTheFutureCompletes() {
     AdaptiveBulkhead bulkhead = AdaptiveBulkhead.ofDefaults("stock");
     Pipeline pipeline = Pipeline.builder().bulkhead(bulkhead).build();
     CompletableFuture<Integer> users = new CompletableFuture<>();

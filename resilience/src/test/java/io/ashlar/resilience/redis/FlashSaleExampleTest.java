@@ -1,40 +1,61 @@
 package io.ashlar.resilience.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.keyed.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
+import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.resilience.shedding.Criticality;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.RedisClient;
-import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.api.sync.RedisCommands;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A flash sale: who clicks too often, who comes in the peak, and who gets a piece. */
+/**
+ * A flash sale. A rate limiter rejects buyers who click too often, a load shedder queues the peak,
+ * and a script in Redis sells each item only once.
+ */
 class FlashSaleExampleTest {
+  /** Redis runs a script atomically, so no other buyer comes between the check and the sale. */
+  private static final String BUY =
+      """
+      local buyers, buyer, stock = KEYS[1], ARGV[1], tonumber(ARGV[2])
+      if redis.call('SISMEMBER', buyers, buyer) == 1 then return 'already bought' end
+      if redis.call('SCARD', buyers) >= stock then return 'sold out' end
+      redis.call('SADD', buyers, buyer)
+      return 'sold'
+      """;
+
+  private static final int STOCK = 2;
+
+  private final KeyedLimiter clicks =
+      KeyedLimiter.builder(Limit.tokenBucket(Rate.of(1, Duration.ofHours(1)), 2)).build();
+  private final LoadShedder shedder = LoadShedder.builder(50).queue(2_000).build();
+
+  private String buy(RedisCommands<String, String> redis, String buyer) {
+    clicks.acquire(buyer);
+    String[] keys = {"phone:buyers"};
+    return shedder
+        .forCriticality(Criticality.NORMAL)
+        .call(() -> redis.eval(BUY, ScriptOutputType.VALUE, keys, buyer, Integer.toString(STOCK)));
+  }
+
   @Test
-  void sellsAPhone() throws Exception {
+  void sellsOnePhoneToEachBuyerUntilTheStockIsGone() {
     try (RedisServer server = RedisServer.startOrSkip();
         RedisClient client = RedisClient.create(server.uri())) {
-      StatefulRedisConnection<String, String> redis = client.connect();
-      String buyer = "ann";
+      RedisCommands<String, String> redis = client.connect().sync();
 
-      // snippet: flash sale
-      KeyedLimiter clicks =
-          KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(2), 2)).build(); // of each buyer
-      LoadShedder door = LoadShedder.builder(50).queue(2_000).build(); // where the peak waits
-      FlashSale sale = FlashSale.of(redis.async(), "phone", Duration.ofSeconds(1));
-      sale.open(100, Duration.ofHours(1)); // each process may say so; the first one does it
-
-      clicks.acquire(buyer);
-      Purchase result = door.forCriticality(Criticality.NORMAL).call(() -> sale.buy(buyer));
-      // end
-
-      assertThat(result).isEqualTo(Purchase.SOLD);
-      assertThat(sale.left()).isEqualTo(99);
+      assertThat(buy(redis, "ann")).isEqualTo("sold");
+      assertThat(buy(redis, "ann")).isEqualTo("already bought");
+      assertThatThrownBy(() -> buy(redis, "ann")).isInstanceOf(RateLimitedException.class);
+      assertThat(buy(redis, "bob")).isEqualTo("sold");
+      assertThat(buy(redis, "cem")).isEqualTo("sold out");
     }
   }
 }

@@ -1,41 +1,54 @@
 package io.ashlar.sharding.transaction;
 
-import static io.ashlar.sharding.transaction.Bank.add;
 import static java.lang.Integer.parseInt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.ashlar.sharding.Databases;
-import io.ashlar.sharding.Outage;
-import io.ashlar.testkit.Tier;
+import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.testkit.postgres.PostgresServer;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.Map;
-import java.util.TreeMap;
+import java.sql.Statement;
+import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** One transfer between two databases in three ways, and a death at each step of each. */
+/**
+ * Transfers money between two databases with a saga, with try-confirm-cancel (TCC), and with
+ * two-phase commit. Each database has one account, which holds at most 500 cents.
+ */
 @Timeout(300)
 class TransferExampleTest {
-  private static final Bank BANK = new Bank();
+  @AutoClose private static PostgresServer server;
+  private static HikariDataSource east;
+  private static HikariDataSource west;
+
+  @BeforeAll
+  static void openBanks() throws SQLException {
+    server = PostgresServer.start("max_prepared_transactions=10"); // for two-phase commit
+    east = openBank();
+    west = openBank();
+  }
 
   @BeforeEach
-  void reset() throws SQLException {
-    BANK.reset(100, 100);
+  void resetBalances() throws SQLException {
+    setBalances(100, 100);
   }
 
   @AfterAll
-  static void stop() {
-    BANK.close();
+  static void closeBanks() {
+    east.close();
+    west.close();
   }
 
-  private static SagaBuilder saga(DataSource log, DataSource east, DataSource west) {
+  static SagaBuilder saga(DataSource log, DataSource east, DataSource west) {
     // snippet: saga
     SagaBuilder transfer =
         Saga.builder(log, "transfer")
@@ -54,7 +67,7 @@ class TransferExampleTest {
   }
 
   /** The money is held on both sides before either account can spend it. */
-  private static SagaBuilder tcc(DataSource log, DataSource east, DataSource west) {
+  static SagaBuilder tcc(DataSource log, DataSource east, DataSource west) {
     return Saga.builder(log, "reserved transfer")
         .reservation(
             "debit",
@@ -76,11 +89,11 @@ class TransferExampleTest {
             (connection, call) -> add(connection, 0, -parseInt(call.payload())));
   }
 
-  private static TwoPhaseCommitBuilder twoPhases(DataSource log, DataSource east, DataSource west) {
+  static TwoPhaseCommitBuilder twoPhases(DataSource log, DataSource east, DataSource west) {
     return TwoPhaseCommit.builder(log).participant("east", east).participant("west", west);
   }
 
-  private static void transfer(TwoPhaseCommit coordinator) throws SQLException {
+  static void transfer(TwoPhaseCommit coordinator) throws SQLException {
     // snippet: two-phase
     coordinator.run(branches -> {
       add(branches.connection("east"), -30, 0);
@@ -91,88 +104,82 @@ class TransferExampleTest {
 
   @Test
   void sagaCompensatesTheDebitIfTheCreditFails() throws SQLException {
-    try (Saga transfer = saga(BANK.east, BANK.east, BANK.west).build()) {
+    try (Saga transfer = saga(east, east, west).build()) {
       assertThat(transfer.start("first", "30").state()).isEqualTo(SagaState.COMPLETED);
       assertThat(transfer.start("first", "30").state()).isEqualTo(SagaState.COMPLETED);
-      assertThat(BANK.balances()).isEqualTo("70 130");
+      assertThat(balances()).containsExactly(70, 130);
 
-      BANK.reset(100, 490);
+      setBalances(100, 490);
       assertThat(transfer.start("second", "30").failure()).contains("credit", "check constraint");
-      assertThat(BANK.balances()).isEqualTo("100 490");
+      assertThat(balances()).containsExactly(100, 490);
+    }
+  }
+
+  @Test
+  void tccReleasesTheReservedMoneyIfTheCreditFails() throws SQLException {
+    try (Saga transfer = tcc(east, east, west).build()) {
+      assertThat(transfer.start("first", "30").state()).isEqualTo(SagaState.COMPLETED);
+      assertThat(balances()).containsExactly(70, 130);
+
+      setBalances(100, 490);
+      assertThat(transfer.start("second", "30").failure()).contains("credit", "check constraint");
+      assertThat(balances()).containsExactly(100, 490);
     }
   }
 
   @Test
   void twoPhaseCommitChangesBothOrNone() throws SQLException {
-    try (TwoPhaseCommit coordinator = twoPhases(BANK.east, BANK.east, BANK.west).build()) {
+    try (TwoPhaseCommit coordinator = twoPhases(east, east, west).build()) {
       transfer(coordinator);
-      assertThat(BANK.balances()).isEqualTo("70 130");
+      assertThat(balances()).containsExactly(70, 130);
 
-      BANK.reset(100, 490);
+      setBalances(100, 490);
       assertThatThrownBy(() -> transfer(coordinator)).hasMessageContaining("check constraint");
-      assertThat(BANK.balances()).isEqualTo("100 490");
+      assertThat(balances()).containsExactly(100, 490);
     }
   }
 
-  /** The coordinator dies before and after each round trip, and a second one recovers. */
-  @ParameterizedTest
-  @CsvSource({"saga, 100", "saga, 490", "tcc, 100", "tcc, 490", "2pc, 100", "2pc, 490"})
-  void deathAtEachStepNeitherLosesNorCreatesMoney(String protocol, int westCents) throws Exception {
-    Outage outage = new Outage();
-    DataSource east = outage.wrap(BANK.east);
-    DataSource west = outage.wrap(BANK.west);
-    String unchanged = "100 " + westCents;
-    Map<String, Integer> outcomes = new TreeMap<>();
-    int stride = Tier.select(5, 1, 1);
-    try (Saga dying =
-            (protocol.equals("tcc") ? tcc(east, east, west) : saga(east, east, west))
-                .withoutRecovery()
-                .build();
-        Saga successor =
-            (protocol.equals("tcc")
-                    ? tcc(BANK.east, BANK.east, BANK.west)
-                    : saga(BANK.east, BANK.east, BANK.west))
-                .withoutRecovery()
-                .build();
-        TwoPhaseCommit dyingCoordinator = twoPhases(east, east, west).withoutRecovery().build();
-        TwoPhaseCommit nextCoordinator =
-            twoPhases(BANK.east, BANK.east, BANK.west).withoutRecovery().build()) {
-      boolean died = true;
-      for (int step = 0; died; step += stride) {
-        BANK.reset(100, westCents);
-        String id = westCents + "-" + step;
-        outage.atStep(step);
-        Throwable failure =
-            catchThrowable(
-                protocol.equals("2pc")
-                    ? () -> transfer(dyingCoordinator)
-                    : () -> dying.start(id, "30"));
-        died = outage.hasHappened();
-        outage.end();
+  private static HikariDataSource openBank() throws SQLException {
+    HikariDataSource bank = new HikariDataSource();
+    bank.setJdbcUrl(server.createDatabase());
+    execute(bank, "CREATE TABLE account (cents int CHECK (cents BETWEEN 0 AND 500), held int)");
+    execute(bank, "INSERT INTO account VALUES (0, 0)");
+    Barrier.install(bank);
+    return bank;
+  }
 
-        Databases.update(
-            BANK.east,
-            "update ashlar_sharding.saga set due = now(); update ashlar_sharding.decision set expires = '-infinity'");
-        successor.recover();
-        nextCoordinator.recover();
-
-        boolean started =
-            protocol.equals("2pc") ? failure == null : successor.status(id).isPresent();
-        boolean uncertain = failure instanceof SQLException e && e.getSQLState().equals("08007");
-        String expected = started && westCents == 100 ? "70 130" : unchanged;
-        assertThat(BANK.balances())
-            .as("step %s", step)
-            .isIn(expected, uncertain ? "70 130" : expected);
-        assertThat(successor.listUnfinished(1)).isEmpty();
-        assertThat(
-                Databases.value(
-                    BANK.east,
-                    "select (select count(*) from pg_prepared_xacts) + count(*) from ashlar_sharding.decision"))
-            .isEqualTo("0");
-        outcomes.merge(BANK.balances(), died ? 1 : 0, Integer::sum);
-      }
+  /** Changes the money that the account can spend, and the money that is held for transfers. */
+  private static void add(Connection connection, int cents, int held) throws SQLException {
+    try (PreparedStatement update =
+        connection.prepareStatement("UPDATE account SET cents = cents + ?, held = held + ?")) {
+      update.setInt(1, cents);
+      update.setInt(2, held);
+      update.executeUpdate();
     }
-    System.out.println(protocol + ", deaths by final balances: " + outcomes);
-    assertThat(outcomes).hasSize(westCents == 100 ? 2 : 1);
+  }
+
+  private static void setBalances(int eastCents, int westCents) throws SQLException {
+    execute(east, "UPDATE account SET cents = " + eastCents);
+    execute(west, "UPDATE account SET cents = " + westCents);
+  }
+
+  private static List<Integer> balances() throws SQLException {
+    return List.of(balance(east), balance(west));
+  }
+
+  private static int balance(DataSource bank) throws SQLException {
+    try (Connection connection = bank.getConnection();
+        Statement sql = connection.createStatement();
+        ResultSet rows = sql.executeQuery("SELECT cents FROM account")) {
+      rows.next();
+      return rows.getInt(1);
+    }
+  }
+
+  private static void execute(DataSource bank, String statement) throws SQLException {
+    try (Connection connection = bank.getConnection();
+        Statement sql = connection.createStatement()) {
+      sql.execute(statement);
+    }
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.observability;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.conventions.MarkdownLinks;
 import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.conventions.ModuleArchitecture;
@@ -14,5 +16,8 @@ class ArchitectureTest extends ModuleArchitecture {
   void readmeIsTested() {
     MarkdownSnippets.assertTested("README.md", "src/test/java");
     MarkdownLinks.assertValid("README.md");
+    assertThat(MarkdownSnippets.moduleDirectory().resolve("README.md"))
+        .content()
+        .contains(LoggingExampleTest.CONFIGURATION);
   }
 }

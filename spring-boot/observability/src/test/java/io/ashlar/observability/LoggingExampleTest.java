@@ -1,22 +1,25 @@
 package io.ashlar.observability;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.status.Status;
-import java.io.IOException;
+import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
-import tools.jackson.databind.JsonNode;
 
 /** The configuration of the README. */
 class LoggingExampleTest {
-  private static final String CONFIGURATION =
+  static final String CONFIGURATION =
       """
       <configuration>
         <include resource="io/ashlar/observability/json-file.xml"/>
@@ -28,17 +31,23 @@ class LoggingExampleTest {
 
   @TempDir Path folder;
 
-  private LoggerContext start() throws JoranException {
-    LoggerContext context = Logs.context();
+  private LoggerContext start(String configuration) throws JoranException {
+    // An application puts the configuration into logback.xml, and Logback does the following.
+    LoggerContext context = new LoggerContext();
+    context.setMDCAdapter(new LogbackMDCAdapter());
+    context.start();
     context.putProperty("SERVICE", "orders");
     context.putProperty("LOG_FILE", folder.resolve("orders.json").toString());
     context.putProperty("LOG_MAX_FILE_SIZE", "10KB");
-    return Logs.configure(context, CONFIGURATION);
+    JoranConfigurator configurator = new JoranConfigurator();
+    configurator.setContext(context);
+    configurator.doConfigure(new ByteArrayInputStream(configuration.getBytes(UTF_8)));
+    return context;
   }
 
   @Test
-  void lineHasTheTraceAndThePairsButNoSecret() throws Exception {
-    LoggerContext context = start();
+  void logsTheTraceIdAndKeyValuePairsButMasksSecrets() throws Exception {
+    LoggerContext context = start(CONFIGURATION);
     Logger log = context.getLogger("shop.Orders");
     context.getMDCAdapter().put("traceId", "4bf92f3577b34da6a3ce929d0e0e4736");
 
@@ -47,17 +56,18 @@ class LoggingExampleTest {
     // end
     context.stop();
 
-    JsonNode line = Logs.read(folder.resolve("orders.json")).get(0);
-    assertThat(line.get("service.name").asString()).isEqualTo("orders");
-    assertThat(line.get("message").asString()).isEqualTo("Order placed");
-    assertThat(line.get("trace.id").asString()).isEqualTo("4bf92f3577b34da6a3ce929d0e0e4736");
-    assertThat(line.get("cents").intValue()).isEqualTo(1_900);
-    assertThat(line.get("cardToken").asString()).isEqualTo("***");
+    assertThat(Files.readString(folder.resolve("orders.json")))
+        .hasLineCount(1)
+        .contains("\"service.name\":\"orders\"")
+        .contains("\"message\":\"Order placed\"")
+        .contains("\"trace.id\":\"4bf92f3577b34da6a3ce929d0e0e4736\"")
+        .contains("\"cents\":1900")
+        .contains("\"cardToken\":\"***\"");
   }
 
   @Test
   void rotationLosesNoLine() throws Exception {
-    LoggerContext context = start();
+    LoggerContext context = start(CONFIGURATION);
 
     for (int i = 0; i < 300; i++) {
       context.getLogger("shop.Orders").info("line {}", i);
@@ -67,7 +77,9 @@ class LoggingExampleTest {
     int lines = 0;
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.toList()) {
-        lines += Logs.read(file).size();
+        List<String> inFile = Files.readAllLines(file);
+        assertThat(inFile).allMatch(line -> line.startsWith("{") && line.endsWith("}"));
+        lines += inFile.size();
       }
     }
     assertThat(lines).isEqualTo(300);
@@ -75,14 +87,12 @@ class LoggingExampleTest {
   }
 
   @Test
-  void consoleConfigurationStartsWithoutWarnings() throws JoranException, IOException {
-    LoggerContext context =
-        Logs.configure(Logs.context(), CONFIGURATION.replace("json-file", "json-console"));
+  void consoleConfigurationStartsWithoutWarnings() throws JoranException {
+    LoggerContext context = start(CONFIGURATION.replace("json-file", "json-console"));
 
     assertThat(context.getLogger("ROOT").getAppender("JSON").isStarted()).isTrue();
     assertThat(context.getStatusManager().getCopyOfStatusList())
         .allMatch(status -> status.getLevel() == Status.INFO);
-    assertThat(Files.readString(Path.of("README.md"))).contains(CONFIGURATION);
     context.stop();
   }
 }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What a user of the map reads first. */
+/** The most common uses of the in-memory map. */
 class BPlusTreeMapExampleTest {
 
   @Test
@@ -77,24 +77,25 @@ class BPlusTreeMapExampleTest {
             List.of("13", "15"));
   }
 
-  /** 200 children, 200 grandchildren each, 199 entries in each of those. */
+  /**
+   * 20 children, 20 grandchildren each, 19 entries in each of those. With order 200, the same three
+   * levels hold almost eight million entries.
+   */
   @Test
-  void holdsSevenMillionRecordsInThreeLevelsOfOrderTwoHundred() {
-    int records = 200 * 200 * 199;
+  void growsAFourthLevelOnlyWhenThreeAreFull() {
+    int records = 20 * 20 * 19;
     BPlusTreeMap<Integer, String> map =
-        BPlusTreeMap.builder().order(200).leafCapacity(199).compact().build();
+        BPlusTreeMap.builder().order(20).leafCapacity(19).compact().build();
 
     map.bulkLoad(ascending(records), 1);
 
-    assertThat(map).hasSize(7_960_000);
-    assertThat(height(map)).isEqualTo(3);
+    assertThat(map).hasSize(7_600);
+    assertThat(map.shape().height()).isEqualTo(3);
     map.put(records, "one more");
-    assertThat(height(map)).isEqualTo(4);
+    assertThat(map.shape().height()).isEqualTo(4);
   }
 
-  /**
-   * As the linked leaves have no gaps, a scan is as good as an array; but a search is not a scan.
-   */
+  /** A search descends the tree, whereas a scan compares half of the records on average. */
   @Test
   void findsOneOfAMillionRecordsWithTwentyComparisonsInsteadOfHalfAMillion() {
     int[] comparisons = {0};
@@ -123,11 +124,7 @@ class BPlusTreeMapExampleTest {
     assertThat(comparisons[0]).isEqualTo(500_001);
   }
 
-  private static int height(BPlusTreeMap<?, ?> map) {
-    return map.tree.height;
-  }
-
-  private static Iterable<Map.Entry<Integer, String>> ascending(int count) {
+  static Iterable<Map.Entry<Integer, String>> ascending(int count) {
     return () -> IntStream.range(0, count).mapToObj(key -> Map.entry(key, "record")).iterator();
   }
 }

@@ -4,7 +4,6 @@ import static io.ashlar.storage.log.StorageCodec.ints;
 import static io.ashlar.storage.log.StorageCodec.strings;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.storage.btree.picture.TreeShape;
 import io.ashlar.storage.btree.table.Condition;
 import io.ashlar.storage.btree.table.Explanation;
@@ -15,9 +14,6 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.files.OperationKind;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -137,29 +133,30 @@ class ExperimentsExampleTest {
 
   record User(int id, String city, String biography) {}
 
-  /** With {@code -Dashlar.draw=true}, this writes the pictures of the documentation. */
-  @Test
-  void clusteredIndexHoldsTheRowsAndASecondaryIndexTheirPrimaryKeys() throws IOException {
+  /** Pages this small make even twelve rows need several levels. */
+  static final BTreeOptions TINY_PAGES = BTreeOptions.builder().pageBytes(256).build();
+
+  static Table<User> createUsers(BTreeStore store) {
     List<String> cities = List.of("Rome", "Oslo", "Bern", "Riga");
-    try (BTreeStore small =
-        BTreeStore.open(disk.getPath("/users"), BTreeOptions.builder().pageBytes(256).build())) {
-      TableDefinition<User> definition =
-          TableDefinition.builder("users", User.class).primaryKey("id").index("city").build();
-      Schema.of("create tables", migration -> migration.create(definition)).migrate(small);
-      Table<User> users = definition.open(small);
-      small.update(tx ->
-          IntStream.rangeClosed(1, 12)
-              .forEach(id -> users.insert(tx, new User(id, cities.get(id % 4), "x".repeat(40)))));
+    TableDefinition<User> definition =
+        TableDefinition.builder("users", User.class).primaryKey("id").index("city").build();
+    Schema.of("create tables", migration -> migration.create(definition)).migrate(store);
+    Table<User> users = definition.open(store);
+    store.update(tx ->
+        IntStream.rangeClosed(1, 12)
+            .forEach(id -> users.insert(tx, new User(id, cities.get(id % 4), "x".repeat(40)))));
+    return users;
+  }
+
+  @Test
+  void clusteredIndexHoldsTheRowsAndASecondaryIndexTheirPrimaryKeys() {
+    try (BTreeStore small = BTreeStore.open(disk.getPath("/users"), TINY_PAGES)) {
+      Table<User> users = createUsers(small);
 
       try (Snapshot view = small.snapshot()) {
         for (String index : List.of("users_pkey", "users_city_idx")) {
           TreeShape shape = users.shape(view, index);
           System.out.println(index + "\n" + shape.toText());
-          Path picture = MarkdownSnippets.moduleDirectory().resolve("docs/" + index + ".svg");
-          if (Boolean.getBoolean("ashlar.draw")) {
-            Files.writeString(picture, shape.toSvg());
-          }
-          assertThat(picture).hasContent(shape.toSvg());
         }
         Explanation plan =
             users

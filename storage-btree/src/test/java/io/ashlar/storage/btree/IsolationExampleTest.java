@@ -3,15 +3,14 @@ package io.ashlar.storage.btree;
 import static io.ashlar.storage.log.StorageCodec.ints;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.postgres.PostgresServer;
-import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +63,7 @@ class IsolationExampleTest {
   private static final List<String> LEVELS =
       List.of("READ_COMMITTED", "REPEATABLE_READ", "SERIALIZABLE");
 
-  private static final String TABLE =
+  static final String TABLE =
       """
       | anomaly | READ_COMMITTED | REPEATABLE_READ | SERIALIZABLE |
       |---|---|---|---|
@@ -86,16 +85,14 @@ class IsolationExampleTest {
   }
 
   @Test
-  void storeHasTheDocumentedTable() throws Exception {
+  void storePreventsTheDocumentedAnomalies() throws Exception {
     assertThat(table("BTreeStore", LEVELS.subList(1, 3), IsolationExampleTest::onStore))
         .isEqualTo(withoutSecondColumn(TABLE));
-    assertThat(Files.readString(MarkdownSnippets.moduleDirectory().resolve("docs/guide.md")))
-        .contains(TABLE);
   }
 
   @Test
   @Tag("ci")
-  void postgresqlHasTheSameTable() throws Exception {
+  void postgresqlPreventsTheSameAnomalies() throws Exception {
     Assumptions.assumeTrue(
         PostgresServer.missing().isEmpty(), () -> PostgresServer.missing().orElseThrow());
     String url = PostgresServer.shared().createDatabase();
@@ -153,12 +150,13 @@ class IsolationExampleTest {
         return rows.get(step.charAt(2) - '0') + " ";
       }
       case 's' -> {
-        return Stores.toMap(rows).values().stream()
-                .filter(value -> value % 3 == 0)
-                .map(String::valueOf)
-                .findFirst()
-                .orElse("none")
-            + " ";
+        List<Integer> values = new ArrayList<>();
+        rows.entries(null, null).forEach(row -> values.add(row.getValue()));
+        return values.stream()
+            .filter(value -> value % 3 == 0)
+            .map(value -> value + " ")
+            .findFirst()
+            .orElse("none ");
       }
       case 'w' -> rows.put(step.charAt(2) - '0', Integer.valueOf(step.substring(4)));
       case 'a' -> tx.close();

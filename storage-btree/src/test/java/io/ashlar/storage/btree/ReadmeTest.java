@@ -1,6 +1,15 @@
 package io.ashlar.storage.btree;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.storage.btree.picture.TreeShape;
+import io.ashlar.storage.btree.table.Table;
+import io.ashlar.testkit.files.CrashFileSystem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReadmeTest {
@@ -8,5 +17,46 @@ class ReadmeTest {
   void showsOnlyJavaThatIsCompiledAndRun() {
     MarkdownSnippets.assertTested("README.md", "src/test/java");
     MarkdownSnippets.assertTested("docs/guide.md", "src/test/java");
+  }
+
+  @Test
+  void guideShowsTheMeasuredIsolationTable() {
+    assertThat(MarkdownSnippets.moduleDirectory().resolve("docs/guide.md"))
+        .content()
+        .contains(IsolationExampleTest.TABLE);
+  }
+
+  @Test
+  void pictureOfTheMapIsUpToDate() throws IOException {
+    BPlusTreeMap<Integer, String> map =
+        BPlusTreeMap.builder().order(3).leafCapacity(2).splitInTheMiddle().build();
+    for (int key = 1; key <= 15; key += 2) {
+      map.put(key, "");
+    }
+
+    assertPicture("order-3", map.shape());
+  }
+
+  @Test
+  void picturesOfTheIndexesAreUpToDate() throws IOException {
+    try (BTreeStore store =
+        BTreeStore.open(
+            CrashFileSystem.create().getPath("/users"), ExperimentsExampleTest.TINY_PAGES)) {
+      Table<?> users = ExperimentsExampleTest.createUsers(store);
+      try (Snapshot view = store.snapshot()) {
+        for (String index : List.of("users_pkey", "users_city_idx")) {
+          assertPicture(index, users.shape(view, index));
+        }
+      }
+    }
+  }
+
+  /** With {@code -Dashlar.draw=true}, this redraws the picture first. */
+  private static void assertPicture(String name, TreeShape shape) throws IOException {
+    Path picture = MarkdownSnippets.moduleDirectory().resolve("docs/" + name + ".svg");
+    if (Boolean.getBoolean("ashlar.draw")) {
+      Files.writeString(picture, shape.toSvg());
+    }
+    assertThat(picture).hasContent(shape.toSvg());
   }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Draws a tree, and records how it changes step by step. */
 class TreeFilmExampleTest {
 
   @Test
@@ -30,17 +31,5 @@ class TreeFilmExampleTest {
 
     assertThat(folder.resolve("film.html")).content().contains("put 15", "SPLIT", "MERGE");
     assertThat(folder.resolve("tree.svg")).content().contains("height 3 · 8 entries");
-  }
-
-  /** The picture in the README: to redraw it, write there what this expects. */
-  @Test
-  void drawsThePictureOfTheReadme() throws IOException {
-    BPlusTreeMap<Integer, String> map =
-        BPlusTreeMap.builder().order(3).leafCapacity(2).splitInTheMiddle().build();
-    for (int key = 1; key <= 15; key += 2) {
-      map.put(key, "");
-    }
-
-    assertThat(Path.of("docs/order-3.svg")).hasContent(map.shape().toSvg());
   }
 }

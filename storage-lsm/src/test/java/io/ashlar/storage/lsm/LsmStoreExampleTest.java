@@ -12,18 +12,17 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the README promises, one example a promise. Begin reading here. */
+/** The most common uses of this library. Begin reading here. */
 @Tag("jdk")
 class LsmStoreExampleTest {
   @TempDir Path directory;
 
   @Test
-  void keepsWhatWasPut() {
+  void storesAndReadsValues() {
     List<String> birds = new ArrayList<>();
     try (LsmStore store = LsmStore.open(directory)) {
       store.put(bytes("bird:owl"), bytes("night"));
@@ -47,7 +46,7 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void makesAllChangesOfABatchOrNone() {
+  void appliesABatchAtomically() {
     try (LsmStore store = LsmStore.open(directory)) {
       store.put(bytes("ann"), bytes("70"));
       // snippet: batch
@@ -63,7 +62,7 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void showsASnapshotAsItWas() {
+  void snapshotIgnoresLaterWrites() {
     try (LsmStore store = LsmStore.open(directory)) {
       store.put(bytes("k"), bytes("old"));
       // snippet: snapshot
@@ -99,7 +98,7 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void countsWithoutReading() {
+  void mergeIncrementsACounterWithoutReadingIt() {
     // snippet: merge
     MergeOperator sum =
         new MergeOperator() {
@@ -109,7 +108,7 @@ class LsmStoreExampleTest {
           }
 
           @Override
-          public byte[] merge(byte[] key, byte @Nullable [] older, byte[] newer) {
+          public byte[] merge(byte[] key, byte[] older, byte[] newer) {
             return older == null ? newer : number(number(older) + number(newer));
           }
         };
@@ -148,7 +147,7 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void endsValuesInTime() {
+  void valuesExpireAfterTheirTimeToLive() {
     Instant[] now = {Instant.EPOCH};
     InstantSource clock = () -> now[0];
     LsmOptions options = LsmOptions.builder().clock(clock).build();
@@ -175,7 +174,7 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void copiesItselfInMoments(@TempDir Path other) {
+  void checkpointCreatesACopyOfTheStore(@TempDir Path other) {
     Path copy = other.resolve("copy");
     try (LsmStore store = LsmStore.open(directory)) {
       store.put(bytes("k"), bytes("then"));
@@ -189,7 +188,7 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void rejectsToBeOpenedTwice() {
+  void cannotBeOpenedTwice() {
     try (LsmStore store = LsmStore.open(directory)) {
       assertThatThrownBy(() -> LsmStore.open(directory)).hasMessageContaining(directory.toString());
       store.put(bytes("still"), bytes("works"));
@@ -210,7 +209,7 @@ class LsmStoreExampleTest {
     return text.getBytes(UTF_8);
   }
 
-  private static String text(byte @Nullable [] bytes) {
+  private static String text(byte[] bytes) {
     return bytes == null ? "nothing" : new String(bytes, UTF_8);
   }
 
@@ -218,7 +217,7 @@ class LsmStoreExampleTest {
     return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
   }
 
-  private static long number(byte @Nullable [] bytes) {
+  private static long number(byte[] bytes) {
     return bytes == null ? 0 : ByteBuffer.wrap(bytes).getLong();
   }
 }

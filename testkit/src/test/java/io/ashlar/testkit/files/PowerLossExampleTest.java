@@ -19,13 +19,13 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How to use the file system; the worked examples of the guide. */
+/** Simulates power losses and disk errors with {@link CrashFileSystem}. */
 @Tag("jdk")
 class PowerLossExampleTest {
   private final Random random = new Random(42);
 
   @Test
-  void whatWasNotForcedIsLost() throws IOException {
+  void unsyncedDataIsLost() throws IOException {
     // snippet: unforced-is-lost
     CrashFileSystem disk = CrashFileSystem.create();
     Path file = disk.getPath("/greeting");
@@ -39,7 +39,7 @@ class PowerLossExampleTest {
   }
 
   @Test
-  void whatWasForcedIsKept() throws IOException {
+  void syncedDataSurvives() throws IOException {
     CrashFileSystem disk = CrashFileSystem.create();
     try (FileChannel file = FileChannel.open(disk.getPath("/greeting"), CREATE, WRITE)) {
       file.write(UTF_8.encode("hello"));
@@ -53,7 +53,7 @@ class PowerLossExampleTest {
   }
 
   @Test
-  void aRenameWithoutForcingItsDirectoryMayLoseTheName() throws IOException {
+  void renameMayBeLostUnlessItsDirectoryIsSynced() throws IOException {
     CrashFileSystem disk = CrashFileSystem.create();
     Files.writeString(disk.getPath("/current"), "old");
     Files.writeString(disk.getPath("/next"), "new");
@@ -68,7 +68,7 @@ class PowerLossExampleTest {
     assertThat(Files.readString(after.getPath("/current"))).isEqualTo("new");
   }
 
-  /** The loop this package exists for: one run of a workload, a crash at every operation of it. */
+  /** Runs a workload once, and checks the recovery from a crash at each of its operations. */
   @Test
   void aCounterSurvivesACrashAtEveryOperation() throws IOException {
     record Crash(int acknowledged, CrashFileSystem image) {}
@@ -149,7 +149,7 @@ class PowerLossExampleTest {
 
   /** "fsyncgate": to retry a failed fsync is to lose data. */
   @Test
-  void aFailedForceLosesTheBytesThoughTheNextOneSucceeds() throws IOException {
+  void failedFsyncLosesDataEvenIfTheNextOneSucceeds() throws IOException {
     CrashFileSystem disk = CrashFileSystem.create();
     Path log = disk.getPath("/log");
     Files.createFile(log);

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Begin here: what the guide shows. */
+/** Records histories and checks them for linearizability. */
 @Tag("jdk")
 class LinearizabilityExampleTest {
   @TempDir private Path reports;
 
   @Test
-  void recordsWhatThreadsDidAndAssertsThatOneOrderExplainsIt() throws InterruptedException {
+  void concurrentMapHasALinearizableHistory() throws InterruptedException {
     // snippet: record-and-check
     var store = new ConcurrentHashMap<String, String>();
     var recorder = new HistoryRecorder<KeyValueModel.Input, Reply<String>>();
@@ -56,7 +56,7 @@ class LinearizabilityExampleTest {
   }
 
   @Test
-  void tellsAStaleReadWithThePlaceWhereExplanationEnds() {
+  void detectsAndLocatesAStaleRead() {
     // snippet: stale-read
     var recorder = new HistoryRecorder<RegisterModel.Input<Integer>, Reply<Integer>>();
 
@@ -74,7 +74,7 @@ class LinearizabilityExampleTest {
   }
 
   @Test
-  void doesNotGuessWhatCameOfACallThatTimedOut() {
+  void timedOutCallMayTakeEffectLater() {
     // snippet: unknown-outcome
     var recorder = new HistoryRecorder<RegisterModel.Input<Integer>, Reply<Integer>>();
 
@@ -116,7 +116,7 @@ class LinearizabilityExampleTest {
   // end
 
   @Test
-  void checksAnyObjectWhoseSequentialBehaviourOneCanWriteDown() {
+  void checksAHistoryAgainstACustomModel() {
     var recorder = new HistoryRecorder<Optional<Integer>, String>();
     var first = recorder.invoke(0, Optional.of(1));
     var second = recorder.invoke(1, Optional.of(2));

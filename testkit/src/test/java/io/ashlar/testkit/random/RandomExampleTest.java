@@ -37,7 +37,7 @@ class RandomExampleTest {
   // end
 
   @Test
-  void aFailingSequenceIsReducedToWhatMatters() {
+  void failingSequenceIsShrunk() {
     FailingOperationsError error =
         catchThrowableOfType(
             FailingOperationsError.class,

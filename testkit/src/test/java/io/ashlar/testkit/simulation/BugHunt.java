@@ -30,7 +30,7 @@ public final class BugHunt {
   }
 
   private static void hunt(Bug bug) {
-    SimulationCheck check = ReplicatedRegisterExampleTest.check(bug, TIME);
+    SimulationCheck check = ReplicatedRegisterTest.check(bug, TIME);
     long start = cpuNanos();
     List<SimulationResult> failing = new ArrayList<>();
     for (long seed = 1; seed <= SEEDS; seed++) {

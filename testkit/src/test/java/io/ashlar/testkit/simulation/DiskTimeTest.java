@@ -345,7 +345,7 @@ class DiskTimeTest {
   void theTraceOfASeedWithDisksIsTheSameOnEveryJdk() {
     SimulationCheck check =
         SimulationCheck.of(world ->
-                ReplicatedRegisterExampleTest.staysLinearizable(
+                ReplicatedRegisterTest.staysLinearizable(
                     world, ReplicatedRegister.Bug.NONE, Duration.ofSeconds(20)))
             .withOptions(options -> options.disk(node -> CrashFileSystem.create()));
     long hash = 17;

@@ -86,7 +86,7 @@ class SimulationExampleTest {
   }
 
   @Test
-  void timePassesImmediatelyAndOnlyHere() {
+  void virtualTimePassesWithoutWaiting() {
     Simulation simulation = Simulation.of(42);
     List<Duration> rang = new ArrayList<>();
     simulation.executor().schedule(() -> rang.add(simulation.elapsed()), 1, TimeUnit.HOURS);

@@ -26,7 +26,7 @@ import javax.cache.spi.CachingProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the README promises of JSR-107, and what the standard leaves open. */
+/** Uses the cache through the JSR-107 API, including behavior that the standard leaves open. */
 class JCacheExampleTest {
 
   @AfterEach
@@ -39,7 +39,7 @@ class JCacheExampleTest {
   }
 
   @Test
-  void isFoundByTheStandard() {
+  void standardLookupFindsTheProvider() {
     CacheManager manager = Caching.getCachingProvider().getCacheManager();
     Cache<String, Integer> ages =
         manager.createCache(
@@ -54,7 +54,7 @@ class JCacheExampleTest {
   }
 
   @Test
-  void hasABoundIfTheManagerHas() {
+  void cacheUsesTheSizeLimitOfItsManager() {
     Properties properties = new Properties();
     properties.setProperty("ashlar.maximumSize", "2");
     CacheManager manager = provider().getCacheManager(URI.create("ashlar:small"), null, properties);
@@ -69,7 +69,7 @@ class JCacheExampleTest {
   }
 
   @Test
-  void rejectsWhatCannotBeCopied() {
+  void rejectsAValueThatCannotBeCopied() {
     Cache<Integer, Object> cache =
         provider().getCacheManager().createCache("copies", new MutableConfiguration<>());
 
@@ -79,7 +79,7 @@ class JCacheExampleTest {
   }
 
   @Test
-  void saysWhichProcessorFailed() {
+  void reportsWhichEntryProcessorFailed() {
     Cache<Integer, Integer> cache =
         provider().getCacheManager().createCache("processed", new MutableConfiguration<>());
 
@@ -93,9 +93,7 @@ class JCacheExampleTest {
         .hasMessageContaining("key=1");
   }
 
-  /**
-   * Red when only exceptions are told: a caller that waits for the load would wait indefinitely.
-   */
+  /** If only exceptions were propagated, a caller would wait for this load indefinitely. */
   @Test
   void propagatesALoadErrorToWaiters() {
     CacheLoader<Integer, Integer> loader =
@@ -123,12 +121,9 @@ class JCacheExampleTest {
     assertThatThrownBy(loaded::get).hasRootCauseMessage("broken");
   }
 
-  /**
-   * What a load has read is older than what was put meanwhile, or removed. Red when it is kept
-   * whatever has happened since.
-   */
+  /** The loaded value is older than a concurrent put or removal, so the cache must discard it. */
   @Test
-  void prefersAChangeDuringALoadToTheLoadsResult() throws Exception {
+  void changeDuringALoadOverridesTheLoadedValue() throws Exception {
     Map<String, Consumer<Cache<String, Integer>>> changes =
         Map.of(
             "put",

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class GrpcExampleTest {
-  // snippet: service
   record Item(String name, int left) {}
 
   @RpcName("shop.Stock")
@@ -18,18 +17,14 @@ class GrpcExampleTest {
     Item take(String name, int count);
   }
 
-  // end
-
   @Test
   void servesAnInterfaceAndExportsItsSchema(@TempDir Path directory) throws IOException {
     Stock stock = (name, count) -> new Item(name, 9 - count);
     int port = 0;
 
-    // snippet: server
     RpcServer server = RpcServer.builder().service(Stock.class, stock).build();
     GrpcServer grpc = GrpcServer.builder(server).port(port).build();
     grpc.writeProtoFiles(directory); // only for code generators
-    // end
     server.close();
 
     assertThat(directory.resolve("shop/services.proto"))

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The examples of {@code docs/design.md}. */
-class PaxosExampleTest {
+class PaxosTest {
   private static final int COMMANDS = 1_000;
 
   private final Simulation simulation = Simulation.of(1);

@@ -2,6 +2,7 @@ package example;
 
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.ashlar.conventions.MarkdownSnippets;
 import org.junit.jupiter.api.Test;
 
 /** Runs the complete program of the README. */
@@ -9,5 +10,10 @@ class ParcelsTest {
   @Test
   void runs() {
     assertThatNoException().isThrownBy(() -> Parcels.main(new String[0]));
+  }
+
+  @Test
+  void readmeShowsThisProgram() {
+    MarkdownSnippets.assertTested("README.md", "src/test/java");
   }
 }
