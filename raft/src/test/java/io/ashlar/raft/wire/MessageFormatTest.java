@@ -149,7 +149,7 @@ class MessageFormatTest {
         .hasMessage("version 5 of the raft protocol was offered, 4 is supported");
   }
 
-  private static byte[] encode(MessageWriter writer, Message message) {
+  static byte[] encode(MessageWriter writer, Message message) {
     return bytes(writer.message(message));
   }
 
@@ -161,7 +161,7 @@ class MessageFormatTest {
     return bytes.toByteArray();
   }
 
-  private static List<Message> decode(byte[] bytes) {
+  static List<Message> decode(byte[] bytes) {
     ByteBuffer message = ByteBuffer.wrap(bytes);
     return List.of(MessageFormat.decode(message.get(), message, 2, 1));
   }

@@ -1,0 +1,55 @@
+package io.ashlar.storage.btree;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.conventions.FormatSample;
+import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
+import java.nio.file.Path;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reads data that an earlier build has written; see {@code docs/compatibility.md}. */
+@Tag("soak")
+class FormatSamplesTest {
+  @TempDir Path directory;
+
+  @Test
+  void readsThePagesAndReplaysTheLog() throws Exception {
+    FormatSample.extract("store-0.1.zip", directory, this::record);
+
+    try (BTreeStore store = BTreeStore.open(directory);
+        Snapshot snapshot = store.snapshot()) {
+      TreeReader<Integer, String> texts =
+          snapshot.tree("texts", StorageCodec.ints(), StorageCodec.strings());
+      for (int i = 0; i < 1_000; i++) {
+        assertThat(texts.get(i)).isEqualTo("text " + i);
+      }
+      assertThat(texts.get(-1)).isEqualTo("overflow".repeat(10_000));
+      assertThat(texts.get(-2)).isEqualTo("only in the log");
+      assertThat(store.stats().recoveredCommits()).isOne();
+    }
+  }
+
+  private void record() throws Exception {
+    CrashFileSystem disk = CrashFileSystem.create();
+    try (BTreeStore store = BTreeStore.open(disk.getPath("/store"))) {
+      store.update(tx -> IntStream.range(0, 1_000).forEach(i -> texts(tx).put(i, "text " + i)));
+      store.update(tx -> texts(tx).put(-1, "overflow".repeat(10_000)));
+      store.checkpoint();
+      store.update(tx -> texts(tx).put(-2, "only in the log"));
+
+      // Closing the store would empty its log, so the sample is taken after a power loss.
+      Path image = disk.crash(CrashPolicy.LOSE_UNSYNCED, new SplittableRandom(1)).getPath("/store");
+      FormatSample.copy(image, directory);
+    }
+  }
+
+  private static Tree<Integer, String> texts(Transaction tx) {
+    return tx.tree("texts", StorageCodec.ints(), StorageCodec.strings());
+  }
+}
