@@ -1,0 +1,107 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.kv.Bucket;
+import io.ashlar.kv.KvNode;
+import io.ashlar.network.Cluster;
+import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.rpc.RpcClient;
+import io.ashlar.rpc.RpcServer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Scanner;
+
+/**
+ * One process of the rolling upgrade. It receives orders through rpc, and stores them in both a
+ * Raft group and a key-value store. It responds to each command with "ok", and ends at the first
+ * failure.
+ */
+public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv) {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  public record Order(int number, String item) {
+    static Order of(int number) {
+      return new Order(number, "item " + number);
+    }
+  }
+
+  public interface Orders {
+    Order place(Order order);
+  }
+
+  /** The arguments are the node's name, all members, a directory and the port for rpc. */
+  public static void main(String[] arguments) throws InterruptedException {
+    Cluster cluster = Cluster.of(arguments[0], arguments[1]).withDirectory(Path.of(arguments[2]));
+    MapStateMachine state = new MapStateMachine();
+    try (Peers peers = Peers.open(cluster);
+        RaftNode raft = RaftNode.builder(peers).stateMachine(state).timeout(TIMEOUT).build();
+        ReplicatedMap map = ReplicatedMap.of(raft, state);
+        KvNode kv = KvNode.builder(peers).timeout(TIMEOUT).build()) {
+      new UpgradeNode(raft, map, kv).serve(Integer.parseInt(arguments[3]));
+    }
+  }
+
+  private void serve(int port) throws InterruptedException {
+    try (RpcServer server =
+            RpcServer.builder().port(port).service(Orders.class, this::store).build();
+        Scanner commands = new Scanner(System.in)) {
+      while (commands.hasNext()) {
+        switch (commands.next()) {
+          case "await" -> awaitReadable();
+          case "write" -> place(Order.of(commands.nextInt()), commands.nextInt());
+          case "verify" -> verify(commands.nextInt());
+          default -> throw new IllegalArgumentException("Expected await, write or verify");
+        }
+        System.out.println("ok");
+      }
+    }
+  }
+
+  private void awaitReadable() throws InterruptedException {
+    raft.awaitLeader();
+    Instant deadline = Instant.now().plus(TIMEOUT);
+    while (!kv.isReadable()) {
+      check(Instant.now().isBefore(deadline), "The node does not become readable");
+      Thread.sleep(20);
+    }
+  }
+
+  private void place(Order order, int port) {
+    try (RpcClient client =
+        RpcClient.builder().address("localhost", port).timeout(TIMEOUT).build()) {
+      check(order.equals(client.service(Orders.class).place(order)), "rpc has changed " + order);
+    }
+  }
+
+  private Order store(Order order) {
+    map.put("order-" + order.number(), order.item().getBytes(UTF_8));
+    orders().put(order.number(), order);
+    return order;
+  }
+
+  private void verify(int count) {
+    for (int number = 1; number <= count; number++) {
+      Order order = Order.of(number);
+      check(
+          Arrays.equals(map.get("order-" + number), order.item().getBytes(UTF_8)),
+          "raft has lost " + order);
+      check(order.equals(orders().get(number)), "kv has lost " + order);
+    }
+    // The next snapshot transfer or restart then reads a snapshot that this build has written.
+    raft.snapshot().join();
+  }
+
+  private Bucket<Integer, Order> orders() {
+    return kv.bucket("orders", Integer.class, Order.class);
+  }
+
+  private void check(boolean condition, String problem) {
+    if (!condition) {
+      throw new IllegalStateException(problem + "\n" + raft.describe() + "\n" + kv.describe());
+    }
+  }
+}
