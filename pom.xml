@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.ashlar</groupId>
@@ -19,6 +20,7 @@
       <distribution>repo</distribution>
     </license>
   </licenses>
+  <!-- The release adds the project's URL, its repository and its developer here; see RELEASING.md. -->
 
   <modules>
     <module>bom</module>
@@ -70,6 +72,8 @@
     <!-- One fixed instant in every archive entry: two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- The latest release, with which stable APIs are compared. There is none yet. -->
+    <ashlar.previous.version>none</ashlar.previous.version>
 
     <!-- JaCoCo writes its agent here; empty so that surefire also runs when JaCoCo is skipped. -->
     <argLine/>
@@ -458,6 +462,32 @@
   </dependencies>
 
   <build>
+    <!-- Every jar contains the license, including the simulation jars, which are made of test classes. -->
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+    </resources>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </testResource>
+    </testResources>
+
     <pluginManagement>
       <plugins>
         <plugin>
@@ -504,7 +534,8 @@
                 <goal>shade</goal>
               </goals>
               <configuration>
-                <outputFile>${project.build.directory}/${project.artifactId}-${project.version}-app.jar</outputFile>
+                <shadedArtifactAttached>true</shadedArtifactAttached>
+                <shadedClassifierName>app</shadedClassifierName>
                 <createDependencyReducedPom>false</createDependencyReducedPom>
                 <transformers>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
@@ -512,6 +543,23 @@
                     <manifestEntries>
                       <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     </manifestEntries>
+                  </transformer>
+                  <!-- Several libraries use the same names for their licenses and notices. Keep all of them. -->
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/LICENSE</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/LICENSE.txt</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/NOTICE</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/NOTICE.txt</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                    <resource>META-INF/THIRD-PARTY.txt</resource>
+                    <file>${maven.multiModuleProjectDirectory}/.ci/release/THIRD-PARTY.txt</file>
                   </transformer>
                 </transformers>
                 <filters>
@@ -521,10 +569,6 @@
                       <exclude>module-info.class</exclude>
                       <exclude>META-INF/versions/*/module-info.class</exclude>
                       <exclude>META-INF/MANIFEST.MF</exclude>
-                      <exclude>COPYRIGHT.txt</exclude>
-                      <exclude>LICENSE.txt</exclude>
-                      <exclude>META-INF/LICENSE*</exclude>
-                      <exclude>META-INF/NOTICE*</exclude>
                       <exclude>META-INF/maven/**</exclude>
                       <exclude>META-INF/io.netty.versions.properties</exclude>
                     </excludes>
@@ -1138,10 +1182,93 @@
     </profile>
 
     <profile>
+      <!-- Fails on an incompatible change to the packages that a library declares stable; see docs/compatibility.md. -->
+      <id>stable-api</id>
+      <activation>
+        <file>
+          <exists>${basedir}/stable-api.properties</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>1.2.1</version>
+            <executions>
+              <execution>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>read-project-properties</goal>
+                </goals>
+                <configuration>
+                  <files>${project.basedir}/stable-api.properties</files>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>0.23.1</version>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <dependency>
+                      <groupId>${project.groupId}</groupId>
+                      <artifactId>${project.artifactId}</artifactId>
+                      <version>${ashlar.previous.version}</version>
+                    </dependency>
+                  </oldVersion>
+                  <parameter>
+                    <includes>${ashlar.stable.packages}</includes>
+                    <!-- A subpackage is stable only if it is listed, too. -->
+                    <includeExclusively>true</includeExclusively>
+                    <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+                    <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                    <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                  </parameter>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
       <!-- What a release publishes beside the jars. -->
       <id>release</id>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc-license</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/reports/apidocs</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${project.build.outputDirectory}</directory>
+                      <includes>
+                        <include>META-INF/LICENSE</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
             <executions>
@@ -1167,14 +1294,17 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <inherited>false</inherited>
             <executions>
               <execution>
                 <id>bill-of-materials</id>
                 <phase>package</phase>
                 <goals>
-                  <goal>makeAggregateBom</goal>
+                  <goal>makeBom</goal>
                 </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -19,6 +19,7 @@
       <distribution>repo</distribution>
     </license>
   </licenses>
+  <!-- The release adds the project's URL, its repository and its developer here; see RELEASING.md. -->
 
   <dependencyManagement>
     <dependencies>

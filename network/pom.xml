@@ -83,6 +83,7 @@
               <classifier>simulation</classifier>
               <includes>
                 <include>io/ashlar/network/simulation/*</include>
+                <include>META-INF/LICENSE</include>
               </includes>
               <excludes>
                 <exclude>**/*Test*.class</exclude>

@@ -80,6 +80,7 @@
               <classifier>simulation</classifier>
               <includes>
                 <include>io/ashlar/raft/simulation/*</include>
+                <include>META-INF/LICENSE</include>
               </includes>
               <excludes>
                 <exclude>**/*Test*.class</exclude>

@@ -71,6 +71,7 @@ nav:
       - docs/metrics.md
       - docs/failures.md
       - docs/security.md
+      - docs/compatibility.md
   - Benchmarks:
       - benchmarks/
       - Results: docs/benchmarks/
@@ -80,6 +81,7 @@ nav:
       - docs/testing.md
       - Formats: docs/formats/
       - Decisions: docs/adr/
+      - RELEASING.md
       - SECURITY.md
       - CHANGELOG.md
   - Javadoc: javadoc/index.html

@@ -1,0 +1,45 @@
+name: Soak
+
+on:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  modules:
+    runs-on: ubuntu-24.04
+    outputs:
+      list: ${{ steps.find.outputs.list }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: find
+        name: Find the modules that have tests
+        run: echo "list=$(git ls-files '*/src/test/java/*Test.java' | jq -Rnc '[inputs | split("/src/")[0]] | unique')" >> "$GITHUB_OUTPUT"
+
+  # Each module has its own job, because a job may run for at most six hours.
+  soak:
+    needs: modules
+    runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        module: ${{ fromJSON(needs.modules.outputs.list) }}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus
+      - run: CI=false ./test-module "$MODULE" -B -Psoak
+        env:
+          MODULE: ${{ matrix.module }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: reports-${{ strategy.job-index }}
+          path: ${{ matrix.module }}/target/surefire-reports

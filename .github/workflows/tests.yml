@@ -1,0 +1,71 @@
+name: Tests
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: tests-${{ github.ref }}
+  cancel-in-progress: true
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  ci-tier:
+    name: Longer tests, linters and coverage
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus
+      - run: .ci/run
+
+  platforms:
+    name: ${{ matrix.os }}, JDK ${{ matrix.java }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15]
+        java: [17, 21, 25]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: sudo apt-get update && sudo apt-get install --yes redis-server
+        if: runner.os == 'Linux'
+      - run: brew install valkey
+        if: runner.os == 'macOS'
+      # GitHub sets CI=true, which would select the longer tier.
+      - run: CI=false ./mvnw -B verify
+
+  windows:
+    name: The libraries on Windows
+    runs-on: windows-2025
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - name: Test the modules that the BOM lists
+        run: |
+          libraries=$(sed -n 's|^        <artifactId>\(.*\)</artifactId>|:\1|p' bom/pom.xml | paste -sd, -)
+          CI=false ./mvnw -B --fail-at-end verify -pl "$libraries" -am
