@@ -3,11 +3,12 @@ package io.ashlar.sharding;
 import java.util.List;
 
 /**
- * Where a statement would run.
+ * Describes how a statement would be executed, as returned by {@link ShardedDataSource#explain}.
  *
- * @param shards the shards that get it
- * @param statement what each of them runs
- * @param merge what the first of them then runs on the partial rows of all; empty if nothing
+ * @param shards the names of the shards that would receive the statement
+ * @param statement the SQL that each of these shards would run
+ * @param merge the query with which the first shard would merge the partial results, or an empty
+ *     string if no merge is needed
  */
 public record Explanation(List<String> shards, String statement, String merge) {
   /** {@return one line for each step} */

@@ -5,10 +5,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The result of a call of a {@link Rebalancer}.
+ * Summarizes the work of one {@link Rebalancer} call.
  *
- * @param buckets the number of buckets
- * @param rows their rows, when the checksums were compared
+ * @param buckets the number of buckets that were moved
+ * @param rows the number of rows in those buckets when their checksums were compared
  * @param longestPause the longest time for which writes to a bucket were blocked
  */
 public record MoveReport(int buckets, long rows, Duration longestPause) {

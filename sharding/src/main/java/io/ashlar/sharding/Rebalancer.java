@@ -35,10 +35,11 @@ import org.slf4j.LoggerFactory;
  * Moves buckets between shards while the application reads and writes. Thread-safe; an advisory
  * lock on the home shard admits one call in the whole cluster at a time.
  *
- * <p>A group of buckets is announced in the map, copied and followed by logical replication with a
- * row filter, and compared by checksums. Then its writes pause until the target has caught up, and
- * one transaction on the source switches the owner. A move that is interrupted before this commit
- * is undone, and after it is completed, by the next call of any method.
+ * <p>Buckets move in groups. The rebalancer announces each group in the shard map, copies its rows
+ * by logical replication, and compares checksums. It then pauses the group's writes until the
+ * target has caught up, and switches the owner with one transaction on the source. If a move is
+ * interrupted, the next call of any method cleans up: it undoes the move if the switch had not
+ * committed, and completes it otherwise.
  *
  * <p>It needs PostgreSQL 15 or newer, {@code wal_level = logical}, the privileges that {@code
  * docs/operations.md} lists, and three connections from each pool. Every instance of the
@@ -58,9 +59,9 @@ public final class Rebalancer {
   /**
    * {@return a builder}
    *
-   * @param dataSource knows all shards, including new ones
-   * @param connectionInfo returns for the name of a shard how the other servers reach it, such as
-   *     {@code host=db1 dbname=shop user=postgres}
+   * @param dataSource a data source that is configured with all shards, including new ones
+   * @param connectionInfo maps a shard's name to the connection string with which the other servers
+   *     reach it, such as {@code host=db1 dbname=shop user=postgres}
    */
   public static RebalancerBuilder builder(
       ShardedDataSource dataSource, UnaryOperator<String> connectionInfo) {
@@ -71,7 +72,7 @@ public final class Rebalancer {
    * Gives each shard of the data source the same number of buckets, and moves as few as possible. A
    * new shard needs the schema of the others, and gets the rows of the reference tables.
    *
-   * @return what has moved
+   * @return a summary of the moves
    * @throws SQLException if a group fails; that group is undone, and earlier ones stay
    */
   public MoveReport rebalance() throws SQLException {
@@ -83,7 +84,7 @@ public final class Rebalancer {
    * outbox and remove it from the builder of each instance.
    *
    * @param shard any shard but the home shard
-   * @return what was moved
+   * @return a summary of the moves
    * @throws SQLException if a group fails; that group is undone, and earlier ones stay
    */
   public MoveReport remove(String shard) throws SQLException {
@@ -135,7 +136,7 @@ public final class Rebalancer {
    *
    * @param buckets numbers from 0 to 1,023
    * @param target the shard that gets them
-   * @return what has moved
+   * @return a summary of the moves
    * @throws SQLException if a group fails; that group is undone, and earlier ones stay
    */
   public MoveReport move(Set<Integer> buckets, String target) throws SQLException {

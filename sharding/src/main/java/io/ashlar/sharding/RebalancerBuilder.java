@@ -52,7 +52,7 @@ public final class RebalancerBuilder {
   }
 
   /**
-   * Limits the time for one group. After that its move is undone.
+   * Sets the time limit for moving one group of buckets. A move that takes longer is undone.
    *
    * @param time by default 30 minutes
    * @return this builder
@@ -79,7 +79,7 @@ public final class RebalancerBuilder {
 
   /**
    * Sets a hook that runs before each switch, while the moving buckets are paused. Use it to drain
-   * the source's outbox, so that a key's later messages cannot overtake.
+   * the source's outbox, so that a key's later messages cannot overtake its earlier ones.
    *
    * @param hook receives the name of the source shard, in another thread. Unless it returns true
    *     within {@link #maxPause}, it is interrupted, the writes resume, and the switch is tried

@@ -37,15 +37,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A connection without a key offers reads across shards, and statements that provably stay on
  * one shard. A statement has the result that one unsharded database would give, or it is rejected
- * with an {@link SQLFeatureNotSupportedException} that names a way out.
+ * with an {@link SQLFeatureNotSupportedException} that suggests an alternative.
  *
  * <p>A row of a sharded table belongs to one of 1,024 buckets by its key, and each bucket to one
- * shard. Reference tables are on every shard. All other tables are on the first, the home shard.
+ * shard. Reference tables are on every shard. All other tables are on the first shard, which is
+ * called the home shard.
  *
  * <p>A statement whose sharded tables are all fixed to one shard passes through unchanged. Other
  * queries run on all shards in parallel, and one shard merges the partial rows with SQL, so that
- * collations, numbers and nulls are PostgreSQL's own. Each shard takes its own snapshot: a query
- * across shards can see a later commit on one shard and miss an earlier commit on another.
+ * collations, numbers and nulls behave exactly as in PostgreSQL. Each shard takes its own snapshot:
+ * a query across shards can see a later commit on one shard and miss an earlier commit on another.
  *
  * <p>An unbound connection borrows from a shard's pool when it first needs that shard, and returns
  * everything when it is closed. Queries obey the current {@link io.ashlar.resilience.Deadline},
@@ -157,7 +158,7 @@ public final class ShardedDataSource implements PlainDataSource, AutoCloseable {
    * Completes or rolls back a write to all shards whose process has died. By default, a background
    * thread calls this and logs its failures.
    *
-   * @return the number of shards that needed it
+   * @return the number of shards that were repaired
    * @throws SQLException if a shard is unreachable or cannot apply the write
    */
   public int recover() throws SQLException {
@@ -241,7 +242,7 @@ public final class ShardedDataSource implements PlainDataSource, AutoCloseable {
     return cluster.name;
   }
 
-  /** {@return the counts so far} */
+  /** {@return a snapshot of the statement counters and the shard map version} */
   public ShardingStats stats() {
     return new ShardingStats(
         cluster.routed.sum(),
@@ -272,7 +273,7 @@ public final class ShardedDataSource implements PlainDataSource, AutoCloseable {
   }
 
   /**
-   * Runs an action when this data source is closed, or now if it is.
+   * Runs an action when this data source is closed, or immediately if it is already closed.
    *
    * @param action for example, the removal of meters
    */

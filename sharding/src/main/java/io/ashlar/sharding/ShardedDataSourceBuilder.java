@@ -23,7 +23,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shards and tables of a {@link ShardedDataSource}. Not thread-safe.
+ * Builds a {@link ShardedDataSource} from its shards and table rules. Not thread-safe.
  *
  * <p>Names of tables, columns and functions are written as in SQL, without a schema: they are
  * folded to lower case unless they are in double quotes. Tables need not exist yet. Their rules are
@@ -55,8 +55,9 @@ public final class ShardedDataSourceBuilder {
   }
 
   /**
-   * Adds a shard. The first build deals the buckets to all shards, and makes the first one the home
-   * shard. A shard that is added later stays unused until a {@link Rebalancer} fills it.
+   * Adds a shard. The first build distributes the buckets evenly over all shards, and makes the
+   * first one the home shard. A shard that is added later stays unused until a {@link Rebalancer}
+   * fills it.
    *
    * @param shard a name that never changes
    * @param pool its connection pool, which is never closed by Ashlar
@@ -139,9 +140,9 @@ public final class ShardedDataSourceBuilder {
   }
 
   /**
-   * Limits the partial rows that a query sorts or groups across shards. Each value counts with its
-   * text and 32 bytes. A query above the limit is rejected, after each shard has sent at most this
-   * much.
+   * Limits the total size of the partial results that a query sorts or groups across shards. Each
+   * value counts as the length of its text plus 32 bytes. A query above the limit is rejected,
+   * after each shard has sent at most this much.
    *
    * @param bytes positive; by default 16 MiB
    * @return this builder
@@ -155,7 +156,7 @@ public final class ShardedDataSourceBuilder {
   }
 
   /**
-   * Sets the time source by which the shard map and the schema are checked again.
+   * Sets the time source that determines when the cached shard map and schema are revalidated.
    *
    * @param ticker monotonic nanoseconds; by default {@link System#nanoTime}
    * @return this builder
@@ -178,7 +179,8 @@ public final class ShardedDataSourceBuilder {
   }
 
   /**
-   * Starts no thread that calls {@link ShardedDataSource#recover} every five seconds.
+   * Disables the background thread that calls {@link ShardedDataSource#recover} every five seconds.
+   * The application must then call that method itself.
    *
    * @return this builder
    */

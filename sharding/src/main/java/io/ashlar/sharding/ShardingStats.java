@@ -1,9 +1,9 @@
 package io.ashlar.sharding;
 
 /**
- * The counts of a {@link ShardedDataSource} since it was built.
+ * The statistics of a {@link ShardedDataSource} since it was built.
  *
- * @param routed statements outside of batches that ran without a merge or a stream
+ * @param routed the number of statements that were passed on unchanged, which may exclude batches
  * @param scattered queries that ran across shards
  * @param rejected statements that were rejected
  * @param mapVersion the version of the shard map that this instance uses

@@ -300,10 +300,12 @@ class AllShardsTest {
                     db.forKey(1),
                     c -> Jdbc.update(c, "set local work_mem = '8MB'") + Jdbc.string(c, lookup))))
         .isEqualTo(4);
-    assertThat(
-            roundTrips(
-                () -> update(db, "insert into country values (?)", UUID.randomUUID().toString())))
-        .isEqualTo(13);
+    Callable<?> referenceWrite =
+        () ->
+            update(db, "insert into country values (?) -- a comment", UUID.randomUUID().toString());
+    assertThat(roundTrips(referenceWrite)).isEqualTo(canPrepare ? 13 : 10);
+    update(db, "alter table account add country text references country on delete cascade");
+    assertThat(roundTrips(referenceWrite)).as("with a cascading foreign key").isEqualTo(13);
     try (ReplicatedDataSource replicated =
         ReplicatedDataSource.builder().node("only", pools.get(1)).build()) {
       assertThat(roundTrips(() -> value(replicated, lookup))).isEqualTo(2);
@@ -360,5 +362,23 @@ class AllShardsTest {
       }
     }
     assertThat(value(db, "select count(*) from account")).isEqualTo("0");
+  }
+
+  @Test
+  void singleStatementIsCheckedOnEveryShardBeforeItCommits() throws SQLException {
+    start(false);
+    update(
+        db,
+        "alter table account add country text references country deferrable initially deferred");
+    update(db, "insert into country values ('de')");
+    update(db, "update account set country = 'de' where id = 3");
+    update(pools.get(2), "set local ashlar.maintenance = on; insert into country values ('fr')");
+
+    assertThatThrownBy(() -> update(db, "delete from country where code = 'de'"))
+        .hasFieldOrPropertyWithValue("SQLState", "23503");
+    assertThatThrownBy(() -> update(db, "update country set flag = 'x'"))
+        .hasMessageContaining("copies would differ");
+
+    assertThat(value(db, "select count(*) from country where flag is null")).isEqualTo("1");
   }
 }

@@ -26,7 +26,7 @@ class BoundConnectionTest extends AccountsFixture {
   }
 
   @Test
-  void everythingOfPostgresqlWorksForTheRowsOfTheKey() throws SQLException {
+  void supportsViewsMergeLocksAndSerializableTransactions() throws SQLException {
     try (Connection connection = account(1).getConnection()) {
       connection.setAutoCommit(false);
       Jdbc.update(connection, "set transaction isolation level serializable;");
@@ -122,7 +122,7 @@ class BoundConnectionTest extends AccountsFixture {
   }
 
   @Test
-  void sequenceStaysExhaustedAwayFromHome() throws SQLException {
+  void sequenceIssuesNumbersOnlyOnTheHomeShard() throws SQLException {
     update(
         db,
         "create sequence tickets as int; create table ticket(n int default nextval('tickets'))");
@@ -152,7 +152,7 @@ class BoundConnectionTest extends AccountsFixture {
   }
 
   @Test
-  void driversOwnWritesNeedATransaction() throws SQLException {
+  void unwrappingAndUpdatableResultSetsNeedATransaction() throws SQLException {
     try (Connection connection = account(1).getConnection();
         Statement updatable =
             connection.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE)) {
@@ -205,5 +205,27 @@ class BoundConnectionTest extends AccountsFixture {
       assertThatThrownBy(() -> Jdbc.execute(kept, "insert into country values ('de')"))
           .hasMessageContaining("must change on all shards");
     }
+  }
+
+  @Test
+  void functionThatContainsDdlIsRejectedAtAnyDepth() throws SQLException {
+    update(
+        db,
+        """
+        create procedure widen() language plpgsql as $$
+          begin execute format('ALTER TABLE %I ADD n int', 'account'); end $$;
+        create function upgrade() returns int language plpgsql as $$ begin call widen(); return 1; end $$;
+        create view upgraded as select upgrade();
+        create function scratch() returns int language plpgsql as $$
+          begin create temp table t(); drop table pg_temp.t; return 1; end $$
+        """);
+
+    for (String sql : List.of("call widen()", "select public.UPGRADE ()", "table upgraded")) {
+      assertRejected(() -> update(account(1), sql), "contains DDL");
+    }
+    try (ShardedDataSource trusting = builder(shards).trustedFunction("upgrade").build()) {
+      assertRejected(() -> update(trusting, "select upgrade()"), "contains DDL");
+    }
+    assertThat(value(account(1), "select scratch()")).isEqualTo("1");
   }
 }

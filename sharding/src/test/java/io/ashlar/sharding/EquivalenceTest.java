@@ -205,7 +205,7 @@ class EquivalenceTest {
         "select 1 as t_order;",
         "SELECT \"id\" AS \"Id\" FROM T_ORDER WHERE ID IN (1, 2, 3, 4) ORDER BY \"Id\""
       })
-  void isAnswered(String sql) {
+  void supportedQueryEqualsOneDatabase(String sql) {
     assertEqual(sql);
   }
 
@@ -264,7 +264,7 @@ class EquivalenceTest {
           explain select * from t_order | EXPLAIN
           do $$ begin end $$ | DO
           """)
-  void isRejectedWithTheClause(String sql, String clause) {
+  void rejectionNamesTheUnsupportedClause(String sql, String clause) {
     Twins.Comparison result = twins.compare(sql);
 
     assertThat(result.verdict()).as("%s", result).isEqualTo(REJECTED);
@@ -283,7 +283,7 @@ class EquivalenceTest {
         "select 1 / (id - 7) from t_order",
         "select id from t_order limit -1 offset 5"
       })
-  void errorOfOneDatabaseIsAnErrorToo(String sql) {
+  void queryThatFailsOnOneDatabaseAlsoFailsOnShards(String sql) {
     assertThat(twins.compare(sql).verdict()).isEqualTo(Twins.Verdict.BOTH_FAIL);
   }
 

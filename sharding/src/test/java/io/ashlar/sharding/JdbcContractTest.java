@@ -127,7 +127,7 @@ class JdbcContractTest extends AccountsFixture {
   }
 
   @Test
-  void eachParameterSetter() {
+  void parameterSettersBehaveAsInTheDriver() {
     // The driver lacks most overloads for readers, which we support.
     methods(
             PreparedStatement.class,
@@ -146,7 +146,7 @@ class JdbcContractTest extends AccountsFixture {
   }
 
   @Test
-  void eachStatementMethodBeforeAndAfterAnExecution() {
+  void statementMethodsBehaveAsInTheDriver() {
     for (String sql : List.of("select 1", "delete from plain")) {
       for (boolean hasRun : new boolean[] {false, true}) {
         methods(
@@ -173,7 +173,7 @@ class JdbcContractTest extends AccountsFixture {
   }
 
   @Test
-  void eachConnectionMethod() {
+  void connectionMethodsBehaveAsInTheDriver() {
     methods(
             Connection.class,
             "Savepoint\\)|abort|ShardingKey|ClientInfo\\(java.util|NetworkTimeout\\(java|Isolation\\(int|Holdability\\(int")
@@ -224,7 +224,7 @@ class JdbcContractTest extends AccountsFixture {
   }
 
   @Test
-  void outputParameterOfACall() throws SQLException {
+  void callableStatementReturnsItsOutputParameter() throws SQLException {
     for (DataSource source : List.of(db.forKey("account", 0), replicated)) {
       try (Connection connection = source.getConnection();
           CallableStatement call = connection.prepareCall("{? = call upper(?)}")) {

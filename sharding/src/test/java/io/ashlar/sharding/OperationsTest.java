@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class OperationsTest extends AccountsFixture {
 
   @Test
-  void operatorsGetReasons() throws SQLException {
+  void operationalErrorsNameTheirCause() throws SQLException {
     assertThat(db.describe()).contains("other: HASH id (does not exist)");
     assertThatThrownBy(() -> db.shardOf("missing", 1)).hasMessageContaining("not a key");
     assertThatThrownBy(() -> builder(shards).tableByModulo("a", "id", 1_025))
@@ -127,7 +127,7 @@ class OperationsTest extends AccountsFixture {
   }
 
   @Test
-  void commitAnsweredByALostConnectionHasAnUnknownOutcome() throws SQLException {
+  void connectionLossDuringACommitReportsAnUnknownOutcome() throws SQLException {
     Outage outage = new Outage();
     try (ShardedDataSource lossy =
         builder(List.of(shards.get(0), shards.get(1), outage.wrap(shards.get(2)))).build()) {

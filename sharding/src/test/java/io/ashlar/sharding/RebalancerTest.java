@@ -99,7 +99,7 @@ class RebalancerTest {
   }
 
   @Test
-  void furtherShardJoinsUnderLoadWithoutAFailedRequest() throws Exception {
+  void newShardJoinsUnderLoadWithoutAFailedRequest() throws Exception {
     int shards = Tier.select(1, 4, 4);
     start(shards);
     AtomicBoolean moving = new AtomicBoolean(true);
@@ -322,7 +322,7 @@ class RebalancerTest {
 
   @Tag("ci")
   @Test
-  void newShardGetsTheGrantsOnAshlarsTablesButNoOlderSession() throws SQLException {
+  void newShardInheritsGrantsAndRejectsConnectionsWithOlderSessionState() throws SQLException {
     start(1);
     update(pools.get(0), "grant update on ashlar_sharding.change to pg_monitor");
 

@@ -225,7 +225,7 @@ class WritesTest extends AccountsFixture {
           create table other(id int); create table x(n int); create schema s; create table s.other(id int) | two schemas
           create function f() returns trigger language plpgsql as 'begin end'; create trigger t before insert on account execute function f() | trigger
           """)
-  void isRejectedAndChangesNothing(String sql, String reason) throws SQLException {
+  void unsafeStatementIsRejectedAndChangesNothing(String sql, String reason) throws SQLException {
     assertRejected(() -> update(db, sql), reason);
 
     assertThat(value(db, "select sum(cents) from account")).isEqualTo("40");

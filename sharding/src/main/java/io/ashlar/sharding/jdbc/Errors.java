@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * frameworks translate them. Their cause tells a retry or a circuit breaker what they mean.
  */
 public final class Errors {
-  /** The way out of most rejections. */
+  /** The remedy that most rejections suggest. */
   public static final String BIND =
       "Bind the connection to a shard key with dataSource.forKey(key).getConnection()";
 

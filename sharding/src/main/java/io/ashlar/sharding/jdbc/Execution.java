@@ -51,16 +51,23 @@ public final class Execution {
     return Result.of(statement);
   }
 
-  /** Runs other SQL and then a command in one round trip, and ignores their results. */
-  public void runAfter(String prefix, Connection connection, Command command) throws SQLException {
-    String sql = prefix + ";" + command.sql();
-    if (isPrepared()) {
-      PreparedStatement statement = prepare(connection, sql, List.of(), command.parameters());
-      statement.setPoolable(false);
-      command.parameters().bindAll(statement).execute();
-    } else {
-      create(connection).execute(sql);
+  /**
+   * Runs a command between two other pieces of SQL in one round trip, and returns the last row that
+   * any of them produces.
+   */
+  public List<String> runBetween(
+      String prefix, Command command, String suffix, Connection connection) throws SQLException {
+    // The line break ends a comment at the end of the command.
+    String sql = prefix + ";" + command.sql() + "\n;" + suffix;
+    if (!isPrepared()) {
+      Statement statement = create(connection);
+      statement.execute(sql);
+      return Jdbc.lastRow(statement);
     }
+    PreparedStatement statement = prepare(connection, sql, List.of(), command.parameters());
+    statement.setPoolable(false);
+    command.parameters().bindAll(statement).execute();
+    return Jdbc.lastRow(statement);
   }
 
   /** Runs commands unchanged as one batch. The result has their generated keys. */

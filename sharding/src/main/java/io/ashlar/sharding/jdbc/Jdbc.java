@@ -10,7 +10,7 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** The module's own small statements and transactions. */
+/** Runs this module's internal statements and transactions. */
 public final class Jdbc {
   /** The key of the advisory lock under which tables are created. */
   public static final long INSTALL_LOCK = 0x6173686c61720001L;
@@ -187,6 +187,17 @@ public final class Jdbc {
       execute(connection, finish);
     } catch (SQLException e) {
       if (Errors.state(e).equals("42501")) { // Only the role that prepared it may finish it.
+        List<String> owner =
+            strings(
+                connection,
+                "SELECT owner FROM pg_prepared_xacts WHERE gid = ? AND NOT pg_has_role(session_user, owner, 'MEMBER')",
+                branch);
+        if (!owner.isEmpty()) {
+          throw Errors.invalid(
+              "Cannot finish the prepared transaction %s. Call recover() as its owner %s, as a member of that role, or as a superuser."
+                  .formatted(branch, owner.get(0)),
+              "42501");
+        }
         String role = string(connection, "SHOW role");
         update(
             connection,
@@ -217,18 +228,21 @@ public final class Jdbc {
   public static List<String> lastRow(Connection connection, String sql, @Nullable Object... values)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      List<String> last = new ArrayList<>();
-      for (boolean hasRows = bind(statement, values).execute();
-          hasRows || statement.getUpdateCount() >= 0;
-          hasRows = statement.getMoreResults()) {
-        for (ResultSet rows = statement.getResultSet(); hasRows && rows.next(); ) {
-          last.clear();
-          for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
-            last.add(rows.getString(i));
-          }
+      bind(statement, values).execute();
+      return lastRow(statement);
+    }
+  }
+
+  static List<String> lastRow(Statement executed) throws SQLException {
+    List<String> last = new ArrayList<>();
+    do {
+      for (ResultSet rows = executed.getResultSet(); rows != null && rows.next(); ) {
+        last.clear();
+        for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+          last.add(rows.getString(i));
         }
       }
-      return last;
-    }
+    } while (executed.getMoreResults() || executed.getUpdateCount() >= 0);
+    return last;
   }
 }

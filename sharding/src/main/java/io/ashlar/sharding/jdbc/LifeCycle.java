@@ -2,7 +2,9 @@ package io.ashlar.sharding.jdbc;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Whether something is closed, and what runs when it is. Thread-safe. */
+/**
+ * Tracks whether its owner is closed, and runs the registered actions when it closes. Thread-safe.
+ */
 public final class LifeCycle {
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A thread that finishes what dead coordinators have left. */
+/** Runs a background thread that finishes the transactions of crashed coordinators. */
 public final class RecoveryLoop {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryLoop.class);
 
@@ -20,7 +20,7 @@ public final class RecoveryLoop {
     int run() throws SQLException;
   }
 
-  /** Runs passes until the close, which waits a few seconds for the last. Null runs none. */
+  /** Repeats a pass until the owner closes. A null interval disables the thread. */
   public void start(String name, @Nullable Duration interval, Pass pass) {
     if (interval == null) {
       return;

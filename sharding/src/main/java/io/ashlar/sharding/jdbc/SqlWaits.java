@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Waiting that reports an interrupt as JDBC does, and the checks of options about time. */
+/** Provides waits that report an interrupt as an {@link SQLException}, and validates durations. */
 public final class SqlWaits {
   private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The meters of a data source or a saga, each with the tag {@code name}. {@code docs/metrics.md}
- * lists them. Closing the measured object removes them.
+ * Publishes the statistics of a data source or a saga to Micrometer. Each meter has the tag {@code
+ * name}. {@code docs/metrics.md} lists them. Closing the measured object removes them.
  */
 public final class ShardingMetrics implements MeterBinder {
   private static final String PREFIX = "ashlar.sharding.";
@@ -87,12 +87,12 @@ public final class ShardingMetrics implements MeterBinder {
   }
 
   /**
-   * {@return the same meters with further tags}
+   * {@return the same meters with additional tags}
    *
-   * @param further the tags
+   * @param extraTags the tags
    */
-  public ShardingMetrics withTags(Iterable<Tag> further) {
-    return new ShardingMetrics(tags.and(further), onClose, counters, gauges);
+  public ShardingMetrics withTags(Iterable<Tag> extraTags) {
+    return new ShardingMetrics(tags.and(extraTags), onClose, counters, gauges);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.sql.Sql;
+import io.ashlar.sharding.sql.StoredCode;
 import io.ashlar.sharding.sql.Token;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param rules of all instances, as stored in the shard
  * @param opaque views, foreign tables and partitions, which may hide a sharded table
  * @param problems by table, why it would not behave as in one database
+ * @param callsDdl tests whether a statement uses a function that changes the schema
  */
 public record Catalog(
     String fingerprint,
@@ -31,7 +35,8 @@ public record Catalog(
     Map<String, Table> tables,
     Set<String> opaque,
     Map<String, Routine> routines,
-    Map<String, String> problems) {
+    Map<String, String> problems,
+    Predicate<String> callsDdl) {
 
   /** The properties of all functions with one name. */
   public record Routine(
@@ -40,6 +45,13 @@ public record Catalog(
       boolean isVolatile,
       boolean returnsSet,
       boolean isBuiltIn) {}
+
+  /** Finds DDL in a function's source, unless it concerns a temporary object. */
+  private static final Pattern DDL =
+      Pattern.compile(
+          "(?i)\\b((create|alter|drop)\\s+((or|replace|unique|unlogged|materialized|foreign|constraint)\\s+)*"
+              + "(table|index|view|sequence|function|procedure|trigger|type|domain|schema|policy|rule|extension)"
+              + "|(grant|revoke)\\s[^;]*\\son\\s[^;]*\\s(to|from))\\s(?![^;]*pg_temp\\.)");
 
   private static final String FINGERPRINT =
       """
@@ -109,7 +121,8 @@ public record Catalog(
             new TreeMap<>(),
             new HashSet<>(),
             new HashMap<>(),
-            new TreeMap<>());
+            new TreeMap<>(),
+            StoredCode.usersOf(DDL, connection));
     Jdbc.list(connection, RELATIONS, catalog::addRelation);
     Jdbc.list(connection, ROUTINES, catalog::addRoutine, functions);
     new SchemaCheck(catalog, functions).run(connection);

@@ -30,7 +30,7 @@ public record Plan(
 
   /** The kinds of routes. */
   public enum Kind {
-    /** Uses no sharded table, and writes no copied one. */
+    /** Uses no sharded table, and writes no reference table. */
     HOME,
     /** Runs on every shard without a transaction: {@code SET}, {@code VACUUM}. */
     SESSION,

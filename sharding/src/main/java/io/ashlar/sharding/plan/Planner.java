@@ -100,6 +100,11 @@ public final class Planner {
     }
     requireTransparent(flat);
     new Calls(catalog, sql).requireKnown();
+    if (catalog.callsDdl().test(sql.toString())) {
+      throw Errors.rejected(
+          "The statement uses a function that contains DDL, which would not reach every shard",
+          "Execute the DDL itself");
+    }
     if (distributed) {
       return planDistributed(sql, flat);
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** One server, and what is known of it. Its monitor thread writes the fields. */
+/** The last known state of one server. Its monitor thread writes the fields. */
 final class Node {
   final String name;
   final DataSource pool;

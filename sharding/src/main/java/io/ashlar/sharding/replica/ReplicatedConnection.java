@@ -29,9 +29,8 @@ final class ReplicatedConnection extends LogicalConnection {
   private static final String NODE = "node";
   private static final Pattern QUERY = Pattern.compile("(?i)\\s*select\\b");
   private static final Pattern USES_CURSOR = Pattern.compile("(?i)\\s*(fetch|move|close)\\b[^;]*");
-  private static final Pattern ADVISORY_LOCK = Pattern.compile("(?i)pg_(try_)?advisory_");
 
-  /** Spares most statements the lexer. */
+  /** A quick filter, so that most statements do not have to be lexed. */
   private static final Pattern MAY_COMMIT = Pattern.compile("(?im)(^|[;/])\\s*(commit|end)\\b");
 
   private final Router router;
@@ -80,7 +79,7 @@ final class ReplicatedConnection extends LogicalConnection {
             .anyMatch(each -> each.at(0).is("commit") || each.at(0).is("end"))) {
       throw Errors.rejected("Later reads could miss a commit that is made in SQL", "Call commit()");
     }
-    if (isReadOnly() && ADVISORY_LOCK.matcher(sql).find()) {
+    if (isReadOnly() && router.topology.usesAdvisoryLock(sql)) {
       if (isOnReplica()) {
         throw Errors.rejected(
             "An advisory lock on a replica does not exclude the primary's sessions",

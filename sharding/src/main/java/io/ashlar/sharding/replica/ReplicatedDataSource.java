@@ -15,16 +15,18 @@ import org.jspecify.annotations.Nullable;
  * connections are not.
  *
  * <p>A {@linkplain Connection#setReadOnly read-only} transaction goes to the least busy healthy
- * replica that has replayed the caller's last commit, and otherwise to the primary. The caller is a
- * {@link Session}. Without one, reads see every commit that was made through this data source.
+ * replica that has replayed the caller's last commit, and otherwise to the primary. A {@link
+ * Session} tracks the commits of one caller. Without a session, reads see every commit that was
+ * made through this data source.
  *
- * <p>It follows a failover, but promotes and fences nothing. It never writes to a timeline older
- * than one that it has seen, and drops the connections to a former primary. If a failover has lost
- * the caller's last commit, its next transaction fails with SQLSTATE 08007: always in that session,
- * and otherwise once in the thread that has committed.
+ * <p>The data source follows a failover, but it does not promote or fence servers itself. It never
+ * writes to a timeline older than one that it has seen, and drops the connections to a former
+ * primary. If a failover has lost the caller's last commit, its next transaction fails with
+ * SQLSTATE 08007. In a session, every later transaction fails too. Without a session, the thread
+ * that made the commit gets the error once.
  *
- * <p>A transaction that may write costs two further round trips: one checks the borrowed
- * connection, and one reads the position of the commit. A read-only connection usually costs none.
+ * <p>A transaction that may write costs two extra round trips: one checks the borrowed connection,
+ * and one reads the position of the commit. A read-only connection usually costs none.
  */
 public final class ReplicatedDataSource implements PlainDataSource, AutoCloseable {
   private final String name;
@@ -62,7 +64,8 @@ public final class ReplicatedDataSource implements PlainDataSource, AutoCloseabl
   /**
    * Begins a session in this thread.
    *
-   * @param after what its reads must see: an earlier {@link #position}, or {@link WalPosition#NONE}
+   * @param after the last commit that the session's reads must see: an earlier {@link #position},
+   *     or {@link WalPosition#NONE}
    * @return the session, to be closed in this thread
    * @throws IllegalArgumentException if the position belongs to another PostgreSQL cluster
    */
@@ -92,7 +95,7 @@ public final class ReplicatedDataSource implements PlainDataSource, AutoCloseabl
    * for a primary on a new timeline. Writes of other processes are not paused.
    *
    * @param action promotes a replica, for example through Patroni
-   * @param <X> what the action throws
+   * @param <X> the type of the action's checked exception
    * @throws SQLException if one of the waits exceeds {@code maxWait}; writes then continue
    * @throws X if the action throws it; writes then continue
    */
@@ -106,7 +109,7 @@ public final class ReplicatedDataSource implements PlainDataSource, AutoCloseabl
     return name;
   }
 
-  /** {@return the counts so far} */
+  /** {@return a snapshot of the read and failover statistics} */
   public ReplicationStats stats() {
     Topology topology = router.topology;
     return new ReplicationStats(
@@ -129,7 +132,7 @@ public final class ReplicatedDataSource implements PlainDataSource, AutoCloseabl
   }
 
   /**
-   * Runs an action when this data source is closed, or now if it is.
+   * Runs an action when this data source is closed, or immediately if it is already closed.
    *
    * @param action for example, the removal of meters
    */

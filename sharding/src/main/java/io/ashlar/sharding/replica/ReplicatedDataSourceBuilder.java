@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 
-/** The nodes and options of a {@link ReplicatedDataSource}. Not thread-safe. */
+/** Builds a {@link ReplicatedDataSource}. Not thread-safe. */
 public final class ReplicatedDataSourceBuilder {
   final Map<String, DataSource> pools = new LinkedHashMap<>();
   String name = "replicated";
@@ -34,7 +34,8 @@ public final class ReplicatedDataSourceBuilder {
   }
 
   /**
-   * Adds a server, whose role is found out. The health check keeps one connection of its pool.
+   * Adds a server. A health check detects whether it is the primary or a replica, and permanently
+   * holds one connection of its pool.
    *
    * @param node a name for logs
    * @param pool its connection pool, which is never closed by Ashlar
@@ -59,8 +60,8 @@ public final class ReplicatedDataSourceBuilder {
   }
 
   /**
-   * Sets how far a replica may fall behind before it gets no reads. This bounds the age of what a
-   * caller sees of other callers' commits.
+   * Sets how far a replica may fall behind before it gets no reads. This limits how long a commit
+   * can stay invisible to other callers.
    *
    * @param lag by default 5 seconds; should be several check intervals
    * @return this builder

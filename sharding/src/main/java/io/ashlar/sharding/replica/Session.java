@@ -5,8 +5,9 @@ import static java.util.Objects.requireNonNull;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * One caller's view: its reads see its own commits, and those that the session began with. It
- * applies to the connections that its thread gets until it is closed, in that thread.
+ * Provides read-your-writes consistency for one caller. Its reads see the session's own commits,
+ * and all commits up to the position with which it was opened. A session applies to the connections
+ * that the opening thread obtains, and that thread must also close it.
  */
 public final class Session implements AutoCloseable {
   private final AtomicReference<WalPosition> position;

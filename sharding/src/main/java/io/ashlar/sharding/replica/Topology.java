@@ -4,6 +4,7 @@ import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.jdbc.SqlWaits;
+import io.ashlar.sharding.sql.StoredCode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,13 +30,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the primary by asking all nodes, each from a thread of its own. Thread-safe.
  *
- * <p>A promotion begins a new timeline, so of two nodes that claim to be primary, the one on the
- * higher timeline is. The highest timeline seen never decreases. Two primaries on the same timeline
- * cannot be told apart, and get no writes.
+ * <p>A promotion begins a new timeline, so if two nodes claim to be the primary, the one on the
+ * higher timeline wins. The highest timeline seen never decreases. Two primaries on the same
+ * timeline cannot be told apart, and get no writes.
  */
 final class Topology {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedDataSource.class);
   private static final int CHECK_TIMEOUT_MILLIS = 3_000;
+  private static final Pattern ADVISORY_LOCK = Pattern.compile("(?i)pg_(try_)?advisory_");
 
   /**
    * The newest primary.
@@ -56,6 +59,8 @@ final class Topology {
   private final CountDownLatch checked;
   private volatile @Nullable Sample latest;
   private volatile boolean closed;
+  private volatile String codeFingerprint = "";
+  private volatile Predicate<String> locksIndirectly = sql -> false;
 
   final LongAdder failovers = new LongAdder();
 
@@ -144,6 +149,9 @@ final class Topology {
           new Primary(
               node, status.server(), status.timeline(), forks(connection, status.timeline())));
     }
+    if (status.primary() && status.timeline() == timeline()) {
+      findLockingFunctions(connection);
+    }
     node.timeline = status.timeline() == 0 ? node.timeline : status.timeline();
     node.status = status;
     if (status.primary()) {
@@ -166,6 +174,19 @@ final class Topology {
       }
     }
     return goal != null && goal.timeline() == timeline() ? goal : newest;
+  }
+
+  private void findLockingFunctions(Connection connection) throws SQLException {
+    String fingerprint = StoredCode.fingerprint(connection);
+    if (!fingerprint.equals(codeFingerprint)) {
+      locksIndirectly = StoredCode.usersOf(ADVISORY_LOCK, connection);
+      codeFingerprint = fingerprint;
+    }
+  }
+
+  /** Returns whether a statement uses an advisory lock, itself or through a function or a view. */
+  boolean usesAdvisoryLock(String sql) {
+    return ADVISORY_LOCK.matcher(sql).find() || locksIndirectly.test(sql);
   }
 
   /** Returns nothing if the history cannot be read; older positions then count as lost. */

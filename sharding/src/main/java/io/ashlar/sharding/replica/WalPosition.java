@@ -23,7 +23,7 @@ public record WalPosition(long system, int timeline, long lsn) implements Compar
    *
    * @param token the string
    * @return the position
-   * @throws IllegalArgumentException if the string is no position
+   * @throws IllegalArgumentException if the string is not a valid position
    */
   public static WalPosition parse(String token) {
     Matcher parts = FORMAT.matcher(token);

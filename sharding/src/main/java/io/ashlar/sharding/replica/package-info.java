@@ -1,4 +1,4 @@
-/** Read-write splitting that reads its own writes and follows a failover. */
+/** Read-write splitting with read-your-writes consistency and failover detection. */
 @NullMarked
 package io.ashlar.sharding.replica;
 

@@ -33,7 +33,7 @@ public final class BoundConnection extends GuardedConnection {
   private boolean isReserved;
 
   private BoundConnection(Cluster cluster, ShardMap map, int bucket, Connection physical) {
-    super(physical);
+    super(physical, cluster);
     this.cluster = cluster;
     this.map = map;
     this.bucket = bucket;
@@ -108,11 +108,6 @@ public final class BoundConnection extends GuardedConnection {
     isReserved = false;
     commitOrRollback.applyTo(physical);
     physical.setAutoCommit(autoCommit);
-  }
-
-  @Override
-  protected boolean rejectsDdl() {
-    return true;
   }
 
   @Override

@@ -67,6 +67,10 @@ final class GlobalTransaction {
         WHERE strategy = 'REFERENCE' AND tgname !~ '^ashlar_fence' AND tgfoid::regproc::text !~ 'RI_FKey_(check|noaction|restrict)')::text
       """;
 
+  /** Prepares a shard without two-phase commit for the decision, and returns its digest. */
+  private static final String FINISH =
+      "SET CONSTRAINTS ALL IMMEDIATE;" + Fence.DELAY_WRITERS + "; SELECT ashlar_sharding.digest()";
+
   private final Cluster cluster;
   private final ShardSession session;
   private final String id = UUID.randomUUID().toString();
@@ -82,6 +86,10 @@ final class GlobalTransaction {
   /** The second connections that mark this change as pending, by shard. */
   private final Map<String, Connection> markers = new HashMap<>();
 
+  /** The digests that shards have returned along with the only statement, by shard. */
+  private final Map<String, String> finalDigests = new HashMap<>();
+
+  private final boolean isSingleStatement;
   private final boolean cascades;
   private final List<Entry> executed = new ArrayList<>();
 
@@ -98,7 +106,9 @@ final class GlobalTransaction {
 
   private record Entry(Write write, long count) {}
 
-  GlobalTransaction(Cluster cluster, ShardSession session) throws SQLException {
+  GlobalTransaction(Cluster cluster, ShardSession session, boolean isSingleStatement)
+      throws SQLException {
+    this.isSingleStatement = isSingleStatement;
     this.cluster = cluster;
     this.session = session;
     Connection home = session.on(cluster.map().home());
@@ -256,7 +266,17 @@ final class GlobalTransaction {
     if (write.kind() == Plan.Kind.REFERENCE) {
       Result result = execution.run(session.on(map.home()), write.command());
       for (String shard : others) {
-        execution.runAfter(joined.add(shard) ? join() : "", session.on(shard), write.command());
+        // In auto-commit mode, no statement follows, so the final check can share this round trip.
+        boolean finishes = isSingleStatement && withoutPrepare.contains(shard);
+        List<String> lastRow =
+            execution.runBetween(
+                joined.add(shard) ? join() : "",
+                write.command(),
+                finishes ? FINISH : "",
+                session.on(shard));
+        if (finishes) {
+          finalDigests.put(shard, lastRow.get(0));
+        }
       }
       return result;
     }
@@ -345,6 +365,9 @@ final class GlobalTransaction {
     String check = "SELECT ashlar_sharding.require_digest(" + Jdbc.literal(digest) + ")";
     try {
       for (String shard : others) {
+        if (digest.equals(finalDigests.get(shard))) {
+          continue;
+        }
         String prepare = "PREPARE TRANSACTION " + Jdbc.literal(ChangeRecovery.branch(id, shard));
         Jdbc.execute(
             session.on(shard),

@@ -1,5 +1,6 @@
 package io.ashlar.sharding.routing;
 
+import io.ashlar.sharding.cluster.Cluster;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Facade;
 import io.ashlar.sharding.jdbc.ForwardingConnection;
@@ -35,8 +36,12 @@ public abstract class GuardedConnection extends ForwardingConnection {
 
   protected final Connection physical;
 
-  protected GuardedConnection(Connection physical) {
+  /** The cluster whose schema this connection must not change, or null if DDL is allowed. */
+  private final @Nullable Cluster protectedCluster;
+
+  protected GuardedConnection(Connection physical, @Nullable Cluster protectedCluster) {
     this.physical = physical;
+    this.protectedCluster = protectedCluster;
   }
 
   /** A call of one of the driver's execute methods. */
@@ -60,8 +65,6 @@ public abstract class GuardedConnection extends ForwardingConnection {
   /** Returns the shard of this connection, or throws if it has none. */
   public abstract String shard() throws SQLException;
 
-  protected abstract boolean rejectsDdl();
-
   /** Rejects a statement by its first words. */
   private void check(Sql statement) throws SQLException {
     Token verb = statement.at(0);
@@ -71,7 +74,7 @@ public abstract class GuardedConnection extends ForwardingConnection {
       throw Errors.invalid(
           "SQL must not begin or end this connection's transaction: " + statement, "2D000");
     }
-    if (rejectsDdl()) {
+    if (protectedCluster != null) {
       rejectDdl(statement);
     }
   }
@@ -89,6 +92,11 @@ public abstract class GuardedConnection extends ForwardingConnection {
 
   /** Checks each statement of a string, and returns their verbs. */
   private Set<Verb> checkAll(String sql) throws SQLException {
+    if (protectedCluster != null && protectedCluster.planner().catalog().callsDdl().test(sql)) {
+      throw Errors.rejected(
+          "The statement uses a function that contains DDL, which would reach only one shard",
+          "Run the DDL itself through dataSource.forMigrations(), or qualify a temporary table with pg_temp");
+    }
     if (sql.indexOf(';') < 0 && PLAIN.matcher(sql).lookingAt()) {
       return Set.of(Verb.OTHER);
     }

@@ -329,8 +329,10 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
 
   private Result runGlobally(Execution execution, Command command, Plan plan) throws SQLException {
     cluster.routed.increment();
+    boolean isSingleStatement = isAutoCommit();
     setAutoCommit(false);
-    GlobalTransaction transaction = global != null ? global : new GlobalTransaction(cluster, this);
+    GlobalTransaction transaction =
+        global != null ? global : new GlobalTransaction(cluster, this, isSingleStatement);
     global = transaction;
     if (written != null && !transaction.isAtomicOn(written)) {
       throw secondShard(cluster.map().shards());

@@ -12,10 +12,10 @@ import javax.sql.DataSource;
  * Makes the calls of try-confirm-cancel (TCC) harmless when they are repeated, lost or reordered.
  * Thread-safe.
  *
- * <p>A participant asks first, and does its work in the same transaction only if the answer is
- * true. One row for each branch records how far it has come, so the row and the work commit
- * together. Concurrent calls for a branch wait for each other on that row. For the step of a saga,
- * the action is the try and the compensation is the cancel.
+ * <p>A participant first calls the matching method of this class, and does its work in the same
+ * transaction only if that method returns true. One row for each branch records the branch's state,
+ * so the row and the work commit together. Concurrent calls for a branch wait for each other on
+ * that row. For the step of a saga, the action is the try and the compensation is the cancel.
  *
  * <p>A {@link Saga} does this for its local steps. A remote service calls these methods itself. If
  * its database is sharded, it must use a bound connection, so that the row moves with the key.
@@ -39,7 +39,7 @@ public final class Barrier {
   /**
    * Begins a try.
    *
-   * @param connection in the transaction of the work
+   * @param connection the connection on which the work runs, with auto-commit off
    * @param branch identifies the participant's part in one global transaction
    * @return whether to reserve; false if the try is repeated
    * @throws SQLException with SQLSTATE 55000 if the branch was cancelled
@@ -58,8 +58,8 @@ public final class Barrier {
   /**
    * Begins a confirm.
    *
-   * @param connection in the transaction of the work
-   * @param branch as in the try
+   * @param connection the connection on which the work runs, with auto-commit off
+   * @param branch the branch id that was passed to {@link #shouldTry}
    * @return whether to use the reservation; false if the confirm is repeated
    * @throws SQLException with SQLSTATE 55000 if the branch was never tried, or cancelled
    */
@@ -69,10 +69,11 @@ public final class Barrier {
   }
 
   /**
-   * Begins a cancel. Without an earlier try, it only prevents a late one.
+   * Begins a cancel. If the try has not arrived yet, this call ensures that it is rejected when it
+   * does.
    *
-   * @param connection in the transaction of the work
-   * @param branch as in the try
+   * @param connection the connection on which the work runs, with auto-commit off
+   * @param branch the branch id that was passed to {@link #shouldTry}
    * @return whether to release the reservation; false if there is none
    * @throws SQLException with SQLSTATE 55000 if the branch was confirmed
    */
@@ -86,7 +87,8 @@ public final class Barrier {
    * Deletes old rows. A {@link Saga} deletes those of its local steps itself.
    *
    * @param connection to the participant's database
-   * @param age longer than any transaction stays unfinished, including one that is stuck
+   * @param age the minimum age of the deleted rows, which must be longer than any transaction stays
+   *     unfinished, including one that is stuck
    * @return the number of rows
    * @throws SQLException if the database fails
    */

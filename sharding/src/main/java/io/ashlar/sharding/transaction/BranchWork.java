@@ -5,7 +5,7 @@ import java.sql.SQLException;
 /**
  * The statements of a {@link TwoPhaseCommit}.
  *
- * @param <X> a further exception that it throws
+ * @param <X> the type of an additional checked exception that the work may throw
  */
 @FunctionalInterface
 public interface BranchWork<X extends Exception> {

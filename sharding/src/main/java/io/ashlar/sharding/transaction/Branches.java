@@ -3,11 +3,14 @@ package io.ashlar.sharding.transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** The parts of one {@link TwoPhaseCommit}. Confined to the thread that runs the transaction. */
+/**
+ * Provides a connection for each participant of one {@link TwoPhaseCommit} transaction. Confined to
+ * the thread that runs the transaction.
+ */
 public interface Branches {
   /**
-   * {@return the connection to a participant, and begins its transaction at the first call} Closing
-   * it has no effect, and it cannot commit.
+   * {@return the connection to a participant} The first call begins the participant's transaction.
+   * Closing the connection has no effect, and it cannot commit.
    *
    * @param participant a name given to the builder
    * @throws SQLException if the participant is unknown or unreachable

@@ -1,6 +1,7 @@
 package io.ashlar.sharding.transaction;
 
 import io.ashlar.resilience.Deadline;
+import io.ashlar.sharding.cluster.Cluster;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.jdbc.SqlWaits;
@@ -21,13 +22,14 @@ final class LentConnection extends GuardedConnection {
   /** Set if the connection comes straight from a shard's pool. */
   private final @Nullable String shard;
 
-  private LentConnection(Connection physical, @Nullable String shard) {
-    super(physical);
+  private LentConnection(Connection physical, @Nullable Cluster cluster, @Nullable String shard) {
+    super(physical, shard == null ? null : cluster);
     this.shard = shard;
   }
 
   /** Lends a transaction, and sets the server's timeouts to the time until a deadline. */
-  static LentConnection lend(Connection connection, @Nullable String shard, Deadline deadline)
+  static LentConnection lend(
+      Connection connection, @Nullable Cluster cluster, @Nullable String shard, Deadline deadline)
       throws SQLException {
     String sql =
         """
@@ -40,7 +42,7 @@ final class LentConnection extends GuardedConnection {
         sql,
         Long.toString(SqlWaits.millisLeft(deadline)),
         List.of("statement_timeout", "idle_in_transaction_session_timeout"));
-    return new LentConnection(connection, shard);
+    return new LentConnection(connection, cluster, shard);
   }
 
   /**
@@ -54,11 +56,6 @@ final class LentConnection extends GuardedConnection {
   @Override
   public String shard() throws SQLException {
     return shard != null ? shard : physical.unwrap(GuardedConnection.class).shard();
-  }
-
-  @Override
-  protected boolean rejectsDdl() {
-    return shard != null;
   }
 
   void release() {

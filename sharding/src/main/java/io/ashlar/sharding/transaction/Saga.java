@@ -96,7 +96,7 @@ public final class Saga implements AutoCloseable {
   /**
    * {@return a builder}
    *
-   * @param log the database for the state, the same in all instances
+   * @param log the database that stores the sagas' progress, which all instances must share
    * @param name the kind of saga. An instance continues only sagas with this name and its own list
    *     of steps, so keep the old definition running until its sagas have ended
    */
@@ -118,7 +118,7 @@ public final class Saga implements AutoCloseable {
    *
    * @param id unique among the sagas of this name
    * @param payload the arguments for the steps, such as JSON
-   * @return where it stands; the recovery continues it if it has not ended
+   * @return the saga's status; the recovery continues it if it has not ended
    * @throws SQLException if the log fails, in which case a stored saga still continues; or if the
    *     id exists with another payload
    */
@@ -158,8 +158,8 @@ public final class Saga implements AutoCloseable {
    * Runs an {@linkplain #enlist enlisted} saga in this thread, until it ends or has to wait. If it
    * has already begun, this only returns its status.
    *
-   * @param id the id
-   * @return where it stands
+   * @param id the id with which the saga was started
+   * @return the saga's status
    * @throws SQLException if the log fails, or the saga's transaction was rolled back
    */
   public SagaStatus run(String id) throws SQLException {
@@ -174,7 +174,7 @@ public final class Saga implements AutoCloseable {
    * running at the same time.
    *
    * @param connection the caller's transaction, in the database of the log
-   * @param id the id
+   * @param id the id with which the saga was started
    * @return false unless the saga is {@link SagaState#RUNNING}
    * @throws SQLException if the log fails
    */
@@ -183,9 +183,9 @@ public final class Saga implements AutoCloseable {
   }
 
   /**
-   * Returns where a saga stands.
+   * Returns the status of a saga.
    *
-   * @param id the id
+   * @param id the id with which the saga was started
    * @return its status, or empty if it is unknown or older than the retention
    * @throws SQLException if the log fails
    */
@@ -207,8 +207,8 @@ public final class Saga implements AutoCloseable {
   /**
    * Continues a stuck saga in this thread, after its cause was fixed.
    *
-   * @param id the id
-   * @return where it stands now
+   * @param id the id with which the saga was started
+   * @return the saga's status now
    * @throws SQLException if the log fails, or the saga is unknown or not stuck
    */
   public SagaStatus resume(String id) throws SQLException {
@@ -392,13 +392,13 @@ public final class Saga implements AutoCloseable {
     return name;
   }
 
-  /** {@return the counts of this instance} */
+  /** {@return a snapshot of this instance's statistics} */
   public SagaStats stats() {
     return new SagaStats(completed.sum(), compensated.sum(), stuck.sum(), overdue.get());
   }
 
   /**
-   * Runs an action when this is closed, or now if it is.
+   * Runs an action when this is closed, or immediately if it is already closed.
    *
    * @param action for example, the removal of meters
    */

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** The steps and options of a {@link Saga}. Not thread-safe. */
+/** Builds a {@link Saga}. The steps run in the order in which they are added. Not thread-safe. */
 public final class SagaBuilder {
   /** Lost connections, deadlocks, exhausted resources, lock timeouts, shutdowns, moved buckets. */
   private static final Pattern TRANSIENT_STATE =
@@ -76,8 +76,8 @@ public final class SagaBuilder {
    * moves with the key.
    *
    * @param step a name that is unique in this saga
-   * @param key such as {@code call -> shards.forKey(payerOf(call))}; must choose the same key for
-   *     each call of one saga
+   * @param key returns the bound data source, such as {@code call -> shards.forKey(payerOf(call))};
+   *     must choose the same key for each call of one saga
    * @param action the work
    * @param compensation undoes the work
    * @return this builder
@@ -161,8 +161,8 @@ public final class SagaBuilder {
    * and the step's bookkeeping moves with the key.
    *
    * @param step a name that is unique in this saga
-   * @param key such as {@code call -> shards.forKey(payerOf(call))}; must choose the same key for
-   *     each call of one saga
+   * @param key returns the bound data source, such as {@code call -> shards.forKey(payerOf(call))};
+   *     must choose the same key for each call of one saga
    * @param reserve sets the resource aside
    * @param confirm uses the reservation
    * @param cancel releases the reservation
@@ -199,8 +199,9 @@ public final class SagaBuilder {
   }
 
   /**
-   * Sets how often a step is attempted. After that an action is compensated, and a compensation or
-   * a confirm is stuck.
+   * Sets how often a step is attempted. When an action has used up its attempts, the saga is
+   * compensated. When a compensation or a confirm has used them up, the saga is {@linkplain
+   * SagaState#STUCK stuck}.
    *
    * @param attempts positive; by default 10
    * @return this builder
@@ -270,7 +271,8 @@ public final class SagaBuilder {
   }
 
   /**
-   * Starts no thread that calls {@link Saga#recover} every second.
+   * Disables the background threads that call {@link Saga#recover} every second. The application
+   * must then call that method itself, or failed steps are never retried.
    *
    * @return this builder
    */
@@ -292,9 +294,9 @@ public final class SagaBuilder {
   }
 
   /**
-   * Sets the age at which an unfinished saga is logged and counted in {@link SagaStats#overdue}. So
-   * is a saga with the steps of another release, once no instance has continued it for a {@link
-   * #lease}.
+   * Sets the age at which an unfinished saga is logged and counted in {@link SagaStats#overdue}. A
+   * saga whose steps belong to another release of the application also counts as overdue once no
+   * instance has continued it for a {@link #lease}.
    *
    * @param time one hour by default
    * @return this builder

@@ -4,8 +4,8 @@ package io.ashlar.sharding.transaction;
  * The arguments of a step.
  *
  * @param id the saga's id
- * @param payload what the saga was started with
- * @param branch equal for the action and the compensation of one step of one saga, and for nothing
- *     else: an idempotency key, or the branch for a remote {@link Barrier}
+ * @param payload the payload with which the saga was started
+ * @param branch a unique id of this step in this saga, which the action and its compensation share.
+ *     Use it as an idempotency key, or as the branch for a remote {@link Barrier}
  */
 public record SagaCall(String id, String payload, String branch) {}

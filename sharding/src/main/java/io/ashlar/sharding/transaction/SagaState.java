@@ -1,6 +1,6 @@
 package io.ashlar.sharding.transaction;
 
-/** Where a saga stands. */
+/** The states of a saga. */
 public enum SagaState {
   /** Its actions or confirms are running, or wait for a retry or an event. */
   RUNNING,

@@ -1,11 +1,11 @@
 package io.ashlar.sharding.transaction;
 
 /**
- * One saga, as it is stored.
+ * A snapshot of one saga's progress.
  *
  * @param id the id
- * @param payload what it was started with
- * @param state where it stands
+ * @param payload the payload with which the saga was started
+ * @param state the current state
  * @param step the step that runs next; empty once it has ended
  * @param failure the last exception and its step; empty if there was none
  */

@@ -33,7 +33,7 @@ record Step(
     };
   }
 
-  /** One of the questions to a {@link Barrier}. */
+  /** One of the checks of a {@link Barrier}, such as {@link Barrier#shouldTry}. */
   interface Question {
     boolean ask(Connection connection, String branch) throws SQLException;
   }
@@ -48,7 +48,7 @@ record Step(
             connection -> {
               if (question.ask(connection, call.branch())) {
                 LentConnection lent =
-                    LentConnection.lend(connection, null, requireNonNull(Deadline.current()));
+                    LentConnection.lend(connection, null, null, requireNonNull(Deadline.current()));
                 work.run(lent, call);
                 lent.reclaim();
               }

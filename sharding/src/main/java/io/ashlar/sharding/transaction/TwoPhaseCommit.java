@@ -106,7 +106,7 @@ public final class TwoPhaseCommit implements AutoCloseable {
    * unreachable gets its commit only from the recovery.
    *
    * @param work the statements
-   * @param <X> what the work throws
+   * @param <X> the type of the work's checked exception
    * @throws SQLException with SQLSTATE 08007 if the outcome is unknown, in which case the recovery
    *     commits all branches or none; with any other state, nothing is committed
    * @throws X if the work throws it; nothing is committed
@@ -193,6 +193,7 @@ public final class TwoPhaseCommit implements AutoCloseable {
           branch =
               LentConnection.lend(
                   connection,
+                  cluster,
                   unsharded.contains(participant) ? null : participant,
                   Waits.after(timeout));
         } catch (SQLException e) {
@@ -262,7 +263,7 @@ public final class TwoPhaseCommit implements AutoCloseable {
    * Finishes the transactions of dead coordinators. A background thread calls this by default.
    *
    * @return how many transactions were committed and branches rolled back
-   * @throws SQLException if a database fails, after the others were served
+   * @throws SQLException if a database fails; the other participants are still recovered
    */
   public int recover() throws SQLException {
     onLog("DELETE FROM ashlar_sharding.decision WHERE committed IS NULL AND expires < now()");

@@ -11,7 +11,7 @@ import java.util.Map;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** The participants and options of a {@link TwoPhaseCommit}. Not thread-safe. */
+/** Builds a {@link TwoPhaseCommit}. Not thread-safe. */
 public final class TwoPhaseCommitBuilder {
   final DataSource log;
   final Map<String, DataSource> participants = new HashMap<>();
@@ -51,7 +51,8 @@ public final class TwoPhaseCommitBuilder {
 
   /**
    * Sets the time after which an undecided transaction may be rolled back by any instance. It also
-   * limits each statement and each pause, which ends deadlocks across databases.
+   * limits each statement and the idle time between statements, which ends deadlocks across
+   * databases.
    *
    * @param time by default 10 seconds
    * @return this builder
@@ -62,7 +63,8 @@ public final class TwoPhaseCommitBuilder {
   }
 
   /**
-   * Starts no thread that calls {@link TwoPhaseCommit#recover} every second.
+   * Disables the background thread that calls {@link TwoPhaseCommit#recover} every second. The
+   * application must then call that method itself.
    *
    * @return this builder
    */

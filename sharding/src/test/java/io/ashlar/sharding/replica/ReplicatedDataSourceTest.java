@@ -103,6 +103,10 @@ class ReplicatedDataSourceTest {
   @Test
   void replicaThatStoppedReplayingServesNoStaleRead() throws Exception {
     start(1, "fsync=off", "synchronous_commit=off");
+    update(
+        db,
+        "create function take_lock() returns boolean return pg_try_advisory_xact_lock(2);"
+            + " create view locked as select take_lock()");
     for (int id = 0; id < 50; id++) {
       update(db, "insert into note values (?)", id);
       assertThat(read("select count(*) from note"))
@@ -159,6 +163,7 @@ class ReplicatedDataSourceTest {
       assertThat(Jdbc.string(serializable, "select pg_is_in_recovery()")).isEqualTo("f");
       assertThat(read("select pg_is_in_recovery(), pg_advisory_xact_lock(1)")).isEqualTo("f");
 
+      eventually(() -> assertThat(read("select pg_is_in_recovery() from locked")).isEqualTo("f"));
       onReplica.setReadOnly(true);
       onReplica.setAutoCommit(false);
       onReplica.rollback(onReplica.setSavepoint());
@@ -168,6 +173,8 @@ class ReplicatedDataSourceTest {
               Jdbc.string(onReplica, "select current_setting('app.tenant') || pg_is_in_recovery()"))
           .isEqualTo("kepttrue");
       assertThatThrownBy(() -> Jdbc.string(onReplica, "select pg_advisory_xact_lock(1)"))
+          .hasMessageContaining("advisory lock on a replica");
+      assertThatThrownBy(() -> Jdbc.string(onReplica, "select take_lock()"))
           .hasMessageContaining("advisory lock on a replica");
       onReplica.commit();
       onReplica.setReadOnly(false);
