@@ -1,8 +1,8 @@
 /**
  * A service registry, configuration, locks and ids.
  *
- * <p>Begin with {@link io.ashlar.coordination.Coordinator}. The client of each back end is
- * optional, and so is Micrometer. Curator and ZooKeeper stay on the class path.
+ * <p>Begin with {@link io.ashlar.coordination.Coordinator}. The client of each backend is optional,
+ * and so is Micrometer. Curator and ZooKeeper stay on the class path.
  */
 module io.ashlar.coordination {
   requires transitive io.ashlar.loadbalancer;

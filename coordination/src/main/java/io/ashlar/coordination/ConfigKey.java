@@ -59,7 +59,7 @@ public final class ConfigKey<T> {
    *
    * @param name the name
    * @param defaultValue the value while the key is absent
-   * @param parser throws if the string is invalid; is called at each read
+   * @param parser converts the stored string at each read, and throws if it is invalid
    * @param formatter the inverse of the parser
    * @param <T> the type of the value
    */
@@ -154,10 +154,11 @@ public final class ConfigKey<T> {
   }
 
   /**
-   * {@return a copy with a further constraint}
+   * {@return a copy with an additional constraint}
    *
    * @param constraint accepts valid values, including the default
-   * @param requirement for messages, such as {@code "must be positive"}
+   * @param requirement describes the constraint in error messages, such as {@code "must be
+   *     positive"}
    */
   public ConfigKey<T> validIf(Predicate<? super T> constraint, String requirement) {
     if (!constraint.test(defaultValue)) {

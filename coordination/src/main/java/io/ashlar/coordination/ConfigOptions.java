@@ -36,7 +36,7 @@ public final class ConfigOptions {
   }
 
   /**
-   * {@return a copy with a further check, for constraints between keys}
+   * {@return a copy with an additional check, for constraints between keys}
    *
    * @param check throws if a version is invalid
    */
@@ -46,17 +46,17 @@ public final class ConfigOptions {
 
   /**
    * {@return a copy that saves each valid version in a file} The process starts from that file if
-   * the back end does not respond within two seconds. Default: none.
+   * the backend does not respond within two seconds. Default: none.
    *
-   * @param file is replaced atomically; missing directories are created. Opening fails if the file
-   *     has other content
+   * @param file the file, which is replaced atomically. Missing directories are created. Opening
+   *     the configuration fails if the file exists but is not a copy of this configuration
    */
   public ConfigOptions withLocalCopy(Path file) {
     return new ConfigOptions(validator, file.toAbsolutePath(), maxHistory);
   }
 
   /**
-   * {@return a copy whose updates retain another number of versions} Default: 20.
+   * {@return a copy that keeps the given number of versions in the history} Default: 20.
    *
    * @param versions from 1 to 100, including the current one
    */
@@ -68,7 +68,7 @@ public final class ConfigOptions {
     return new ConfigOptions(validator, localCopy, versions);
   }
 
-  /** {@return all checks, as one that throws if a version is invalid} */
+  /** {@return a validator that runs all checks and throws if a version is invalid} */
   public Consumer<ConfigSnapshot> validator() {
     return validator;
   }

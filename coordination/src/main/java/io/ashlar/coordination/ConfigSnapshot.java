@@ -8,16 +8,16 @@ import java.util.TreeMap;
 /**
  * One version of a configuration. Immutable.
  *
- * @param version the back end's revision; it increases with gaps, unless the back end loses data. 0
- *     before the first change
- * @param values the strings by the names of their keys; copied and sorted
+ * @param version the backend's revision, or 0 before the first change. Versions are not
+ *     consecutive, but increase unless the backend loses data
+ * @param values the unparsed values by key name; the snapshot keeps a sorted copy
  */
 public record ConfigSnapshot(long version, Map<String, String> values) {
   /**
    * Checks the components.
    *
-   * @param version see the record
-   * @param values see the record
+   * @param version the backend's revision
+   * @param values the unparsed values by key name
    * @throws IllegalArgumentException if the name of a key is invalid
    */
   public ConfigSnapshot {
@@ -30,8 +30,8 @@ public record ConfigSnapshot(long version, Map<String, String> values) {
    *
    * @param key the key
    * @param <T> the type of its value
-   * @throws InvalidConfigException if the value is invalid; not for a key of the {@link
-   *     ConfigOptions} in the current version
+   * @throws InvalidConfigException if the value is invalid. This cannot happen in the current
+   *     version for a key that the {@link ConfigOptions} validate
    */
   public <T> T get(ConfigKey<T> key) {
     return key.read(values.get(key.name()));

@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>Each change creates a new version of the whole set, so readers never see a part of a change. A
  * version that fails validation is not applied: the previous one stays, and the rejection is
- * reported. The last valid version also stays while the back end is unreachable or has lost its
+ * reported. The last valid version also stays while the backend is unreachable or has lost its
  * data.
  */
 public interface ConfigStore extends AutoCloseable {
@@ -29,26 +29,26 @@ public interface ConfigStore extends AutoCloseable {
   /**
    * Changes any number of keys atomically. Afterwards, {@link #current} includes the change.
    *
-   * @param change gets the stored version; is called again after a concurrent change
+   * @param change computes the new version from the stored one. It is called again after a
+   *     concurrent change, so it must have no side effects
    * @return the new version, or the stored one if nothing has changed
    * @throws InvalidConfigException if the result fails validation or exceeds 100 KiB, or if the
-   *     stored version is no properties file
+   *     stored version is not a valid properties file
    * @throws BackendUnavailableException if nothing was changed
    * @throws UnknownUpdateOutcomeException if the change may have been stored
    */
   ConfigSnapshot update(UnaryOperator<ConfigSnapshot> change);
 
   /**
-   * {@return the versions that {@link #update} has stored or replaced and that are retained, newest
-   * first}
+   * {@return the retained versions, newest first}
    *
-   * @throws BackendUnavailableException if the back end cannot be reached
+   * @throws BackendUnavailableException if the backend cannot be reached
    */
   List<ConfigSnapshot> history();
 
   /**
    * Stores the values of an earlier version as a new version. Fails as {@link #update} does, but
-   * also replaces a version that is no properties file.
+   * also replaces a version that is not a valid properties file.
    *
    * @param version one of the {@link #history}
    * @return the new version
@@ -58,24 +58,24 @@ public interface ConfigStore extends AutoCloseable {
 
   /**
    * Calls a listener with the current version now, and then after changes. It may skip versions,
-   * but always reaches the latest, also after a lost connection.
+   * but always reaches the latest, even after a lost connection.
    *
    * @param listener is never called concurrently. If it blocks, only its own calls are delayed. An
    *     exception from the first call ends the subscription and is thrown; later ones are logged
-   * @return ends the subscription when it is closed
+   * @return the subscription; close it to stop the calls
    */
   Subscription subscribe(Consumer<? super ConfigSnapshot> listener);
 
   /**
-   * Calls a listener when a stored version is not applied, and now if the stored one is such a
-   * version. Rejections are also logged and counted.
+   * Calls a listener whenever a stored version is rejected. If the currently stored version was
+   * rejected, the listener is also called immediately. Rejections are also logged and counted.
    *
    * @param listener as for {@link #subscribe}
-   * @return ends the subscription when it is closed
+   * @return the subscription; close it to stop the calls
    */
   Subscription onRejected(Consumer<? super InvalidConfigException> listener);
 
-  /** Stops following the back end. The last version stays readable. Idempotent. */
+  /** Stops following the backend. The last version stays readable. Idempotent. */
   @Override
   void close();
 

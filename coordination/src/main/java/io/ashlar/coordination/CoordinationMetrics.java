@@ -22,7 +22,7 @@ public final class CoordinationMetrics implements MeterBinder {
   /**
    * Creates a binder.
    *
-   * @param source a {@link Coordinator} or the locks of a back end
+   * @param source a {@link Coordinator} or the locks of a backend
    */
   public CoordinationMetrics(LockProvider source) {
     this.source = Objects.requireNonNull(source, "source");

@@ -5,7 +5,7 @@ import java.time.InstantSource;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 
-/** The options that all back ends share. Immutable. */
+/** The options that all backends share. Immutable. */
 public final class CoordinationOptions {
   private static final CoordinationOptions DEFAULTS =
       new CoordinationOptions(
@@ -56,8 +56,8 @@ public final class CoordinationOptions {
   }
 
   /**
-   * {@return a copy with another prefix of all keys} It separates applications that share a back
-   * end. Default: {@code ashlar}.
+   * {@return a copy with the given key prefix} It separates applications that share a backend.
+   * Default: {@code ashlar}.
    *
    * @param prefix segments of letters, digits and {@code . _ -}, separated by slashes
    */
@@ -69,9 +69,8 @@ public final class CoordinationOptions {
   }
 
   /**
-   * {@return a copy with another duration of leases} Registrations, locks and worker numbers
-   * outlive a dead process by this time. Their leases are renewed in the background. Default: 10
-   * seconds.
+   * {@return a copy with the given lease duration} Registrations, locks and worker numbers outlive
+   * a dead process by this time. Their leases are renewed in the background. Default: 10 seconds.
    *
    * @param timeToLive from 1 second to 1 day. By default, Consul's locks need at least 10 seconds
    */
@@ -86,8 +85,9 @@ public final class CoordinationOptions {
   }
 
   /**
-   * {@return a copy with another limit on waiting for a back end that does not respond} Requests
-   * through a client of raft or Curator have the timeouts of that client. Default: 10 seconds.
+   * {@return a copy with the given timeout} A call fails if the backend does not respond for this
+   * long. On raft, each request has the timeout of the {@code RaftClient} instead. Default: 10
+   * seconds.
    *
    * @param timeout from 1 millisecond to 1 day
    */
@@ -143,12 +143,12 @@ public final class CoordinationOptions {
     return prefix;
   }
 
-  /** {@return the duration of leases} */
+  /** {@return the lease duration} */
   public Duration timeToLive() {
     return timeToLive;
   }
 
-  /** {@return the limit on waiting for the back end} */
+  /** {@return how long a call waits for a backend that does not respond} */
   public Duration timeout() {
     return timeout;
   }

@@ -5,7 +5,7 @@ package io.ashlar.coordination;
  *
  * @param outages the registrations, watches and leases whose last request has failed
  * @param failures failed background requests
- * @param locksHeld open holds
+ * @param locksHeld the number of locks that are currently held
  * @param locksAcquired successful acquisitions
  * @param locksLost holds that ended before their holder closed them
  * @param configsRejected versions of configurations that were not applied

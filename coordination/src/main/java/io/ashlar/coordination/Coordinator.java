@@ -1,6 +1,6 @@
 package io.ashlar.coordination;
 
-/** A back end with all four services: registry, configuration, locks and ids. Thread-safe. */
+/** A backend with all four services: registry, configuration, locks and ids. Thread-safe. */
 public interface Coordinator extends LockProvider {
   /** {@return the service registry} */
   ServiceRegistry registry();
@@ -10,8 +10,8 @@ public interface Coordinator extends LockProvider {
    *
    * @param name letters, digits and {@code . _ -}; all processes with the same name share it
    * @param options the keys to validate, and the local copy
-   * @return the configuration, which follows the back end until it is closed
-   * @throws BackendUnavailableException if neither the back end nor a local copy can be read
+   * @return the configuration, which keeps receiving changes until it is closed
+   * @throws BackendUnavailableException if neither the backend nor a local copy can be read
    * @throws InvalidConfigException if the stored version is invalid, and neither the local copy nor
    *     the history has a valid one
    */
@@ -24,7 +24,7 @@ public interface Coordinator extends LockProvider {
    * @param options the epoch and the range of worker numbers
    * @return a generator, which all threads of a process should share
    * @throws IdUnavailableException if all worker numbers are leased
-   * @throws BackendUnavailableException if the back end cannot be reached
+   * @throws BackendUnavailableException if the backend cannot be reached
    * @throws IllegalArgumentException if this name was used with another epoch
    */
   IdGenerator ids(String name, IdOptions options);

@@ -6,11 +6,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A lock that at most one holder among all processes has, for as long as its lease is renewed.
+ * A mutual exclusion lock across processes. The holder keeps it for as long as its lease is
+ * renewed, which happens in the background.
  *
  * <p>A holder that is suspended beyond its lease loses the lock, and continues without knowing it.
- * No lock can prevent that. If it must not write then, pass the {@linkplain Hold#token fencing
- * token} to the resource, which rejects tokens below the greatest one that it has seen.
+ * No lock can prevent that. To keep such a holder from writing, pass the {@linkplain Hold#token
+ * fencing token} to the resource, which rejects tokens below the greatest one that it has seen.
  *
  * <p>Threads that want the same lock of one provider queue in the process and share their requests.
  * The time in that queue counts toward their wait.
@@ -22,8 +23,8 @@ public interface DistributedLock {
    * Waits for the lock, indefinitely or until the current {@link Deadline}.
    *
    * @return the hold, which must be closed
-   * @throws BackendUnavailableException if the back end is unreachable for the timeout, or for that
-   *     of its own client
+   * @throws BackendUnavailableException if the backend is unreachable for the {@linkplain
+   *     CoordinationOptions#withTimeout timeout}
    * @throws DeadlineExceededException if the deadline passes
    * @throws IllegalStateException if this thread has acquired the lock and it is still held. If
    *     another thread will close that hold, use {@link #tryAcquire(Duration)}
@@ -31,7 +32,7 @@ public interface DistributedLock {
   Hold acquire();
 
   /**
-   * Waits for the lock for a limited time. The back end gets a tenth of the {@linkplain
+   * Waits for the lock for a limited time. The backend gets a tenth of the {@linkplain
    * CoordinationOptions#withTimeout timeout} beyond that to respond, by default one second.
    *
    * @param maxWait zero for a single attempt; a shorter {@link Deadline} ends the wait with a
@@ -51,12 +52,12 @@ public interface DistributedLock {
   /** {@return whether holds have fencing tokens} False on Redis. */
   boolean hasTokens();
 
-  /** The time during which the lock is held. Thread-safe. */
+  /** One acquisition of the lock. Closing it releases the lock. Thread-safe. */
   interface Hold extends AutoCloseable {
     /**
      * {@return the fencing token, greater than those of all earlier holds of this lock}
      *
-     * @throws UnsupportedOperationException if the back end cannot guarantee that
+     * @throws UnsupportedOperationException if the backend cannot guarantee that
      */
     long token();
 
@@ -68,15 +69,15 @@ public interface DistributedLock {
 
     /**
      * Adds a listener for the loss of the lock. The holder notices a lost connection at the end of
-     * its lease, before the back end grants the lock again.
+     * its lease, before the backend grants the lock again.
      *
-     * @param listener is called once in another thread, also if the lock is lost already
+     * @param listener is called once in another thread, even if the lock has already been lost
      * @return this hold
      */
     Hold onLost(Runnable listener);
 
     /**
-     * Releases the lock and waits for the acknowledgement, also in an interrupted thread. If that
+     * Releases the lock and waits for the acknowledgement, even in an interrupted thread. If that
      * fails, it logs a warning and retries in the background. Idempotent.
      */
     @Override

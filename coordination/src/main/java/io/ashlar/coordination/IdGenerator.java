@@ -4,11 +4,11 @@ package io.ashlar.coordination;
  * A source of {@linkplain SnowflakeId Snowflake ids} with a leased worker number. Thread-safe.
  *
  * <p>Ids are positive, unique among all generators of a name, and increase within a generator.
- * Uniqueness does not depend on clocks. It does depend on the back end keeping its data.
+ * Uniqueness does not depend on clocks. It does depend on the backend keeping its data.
  */
 public interface IdGenerator extends AutoCloseable {
   /**
-   * {@return a new id} Contacts the back end only if the lease has run out. Beyond 4,096 ids in a
+   * {@return a new id} Contacts the backend only if the lease has run out. Beyond 4,096 ids in a
    * millisecond, it waits for the next one.
    *
    * @throws IdUnavailableException if the clock is behind by more than {@link IdOptions#maxWait},

@@ -37,8 +37,9 @@ public final class IdOptions {
   }
 
   /**
-   * {@return a copy with another origin of timestamps} Ids last for 69 years from then. It can
-   * never be changed for a name. Default: the beginning of 2025 in UTC.
+   * {@return a copy with the given epoch, from which timestamps count} Ids last for 69 years from
+   * then. All generators with the same name must always use the same epoch. Default: the beginning
+   * of 2025 in UTC.
    *
    * @param epoch in the past; truncated to milliseconds
    */
@@ -48,7 +49,7 @@ public final class IdOptions {
   }
 
   /**
-   * {@return a copy that leases only some worker numbers} Regions with separate back ends need
+   * {@return a copy that leases only some worker numbers} Regions with separate backends need
    * disjoint ranges. Default: all 1,024.
    *
    * @param min the first number, from 0
@@ -68,8 +69,8 @@ public final class IdOptions {
   }
 
   /**
-   * {@return a copy that waits for another time if the clock has stepped back} After a larger step,
-   * calls fail until the clock has caught up. Default: 1 second.
+   * {@return a copy with the given limit on waiting for a clock that has stepped back} After a
+   * larger step, calls fail until the clock has caught up. Default: 1 second.
    *
    * @param maxWait from zero to 1 day
    */

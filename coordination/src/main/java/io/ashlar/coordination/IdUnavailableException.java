@@ -7,7 +7,7 @@ public final class IdUnavailableException extends CoordinationException {
   /**
    * Creates an exception.
    *
-   * @param message the reason and the way out
+   * @param message describes the reason and the remedy
    */
   public IdUnavailableException(String message) {
     super(message, null);

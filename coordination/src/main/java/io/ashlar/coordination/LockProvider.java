@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The locks of one back end. Thread-safe.
+ * Creates distributed locks and reservations on one backend. Thread-safe.
  *
  * <p>Its threads are daemons. It never closes a client that it was given.
  */
@@ -36,7 +36,7 @@ public interface LockProvider extends AutoCloseable {
   /** {@return the statistics of everything that this object has created} */
   CoordinationStats stats();
 
-  /** {@return the back end and the state of everything that is open, for people} */
+  /** {@return a human-readable description of the backend and all open resources} */
   String describe();
 
   /**
@@ -48,7 +48,7 @@ public interface LockProvider extends AutoCloseable {
 
   /**
    * Closes everything that this object has created. Holders are notified that they have lost their
-   * locks, and waiting threads get an {@link IllegalStateException}. Waits for the back end for at
+   * locks, and waiting threads get an {@link IllegalStateException}. Waits for the backend for at
    * most the {@linkplain CoordinationOptions#withTimeout timeout}. Idempotent.
    */
   @Override

@@ -4,18 +4,18 @@ package io.ashlar.coordination;
 public interface Registration extends AutoCloseable {
   /**
    * Reports the health of the instance. Clients do not get unhealthy instances. A report that does
-   * not reach the back end is retried in the background.
+   * not reach the backend is retried in the background.
    *
    * @param isHealthy whether the instance accepts calls
    * @throws IllegalStateException if this registration is closed
    */
   void setHealthy(boolean isHealthy);
 
-  /** {@return whether the back end had this registration at the last heartbeat} */
+  /** {@return whether the backend had this registration at the last heartbeat} */
   boolean isRegistered();
 
   /**
-   * Removes the instance, and waits for the acknowledgement. If the back end is unreachable, the
+   * Removes the instance, and waits for the acknowledgement. If the backend is unreachable, the
    * instance expires with its lease. Idempotent.
    */
   @Override

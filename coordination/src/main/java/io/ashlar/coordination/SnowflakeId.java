@@ -24,7 +24,7 @@ public record SnowflakeId(Instant time, int worker, int sequence) {
    * {@return the parts of an id}
    *
    * @param id not negative
-   * @param epoch that of its generator
+   * @param epoch the epoch of the generator that created the id
    */
   public static SnowflakeId parse(long id, Instant epoch) {
     if (id < 0) {
@@ -37,7 +37,8 @@ public record SnowflakeId(Instant time, int worker, int sequence) {
   }
 
   /**
-   * {@return the id with these parts} With zeros, it is the lower bound of a range query by time.
+   * {@return the id with these parts} With a worker and a sequence of zero, the result is the lower
+   * bound of a range query by time.
    *
    * @param millis since the epoch, from 0 to 2<sup>41</sup> - 1
    * @param worker from 0 to {@value #MAX_WORKER}

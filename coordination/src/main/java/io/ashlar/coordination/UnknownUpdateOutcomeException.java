@@ -9,7 +9,7 @@ public final class UnknownUpdateOutcomeException extends CoordinationException {
   /**
    * Creates an exception.
    *
-   * @param message names the back end and the reason
+   * @param message names the backend and the reason
    * @param cause the exception of its client, or null
    */
   public UnknownUpdateOutcomeException(String message, @Nullable Throwable cause) {

@@ -1,8 +1,8 @@
 /**
- * A service registry, configuration, locks and ids, independent of their back end.
+ * A service registry, configuration, locks and ids, independent of their backend.
  *
  * <p>A {@link io.ashlar.coordination.Coordinator} supplies all four. Each subpackage connects one
- * back end: {@code raft}, {@code consul}, {@code redis} and {@code zookeeper}.
+ * backend: {@code raft}, {@code consul}, {@code redis} and {@code zookeeper}.
  *
  * <p>Calls block, and end at the current {@link io.ashlar.resilience.Deadline}. An interrupt ends
  * them with a {@link io.ashlar.resilience.CallAbandonedException}, and the flag stays set.

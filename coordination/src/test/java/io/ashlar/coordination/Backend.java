@@ -36,7 +36,7 @@ import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.Assumptions;
 
-/** Starts the real server of each back end, and connects to it. */
+/** Starts the real server of each backend, and connects to it. */
 enum Backend {
   RAFT {
     @Override
@@ -176,7 +176,7 @@ enum Backend {
     return port;
   }
 
-  /** Connects, and closes the client of the back end together with the result. */
+  /** Connects, and closes the client of the backend together with the result. */
   LockProvider open(int port, CoordinationOptions options) {
     CoordinationOptions unique = options.withName(options.name());
     LockProvider provider = connect(port, unique);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The promises of a configuration on every back end. */
+/** The promises of a configuration on every backend. */
 @Timeout(180)
 abstract class ConfigStoreContract {
   static final ConfigKey<Integer> MIN =

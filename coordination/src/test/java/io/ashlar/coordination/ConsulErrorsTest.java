@@ -87,7 +87,7 @@ class ConsulErrorsTest {
   }
 
   @Test
-  void notFoundFromAnotherServerIsNoAbsentKey() {
+  void notFoundFromAnotherServerIsNotTakenForAMissingKey() {
     respond(false, 404, "<html>");
 
     assertThatThrownBy(coordinator.lock("report")::tryAcquire)

@@ -44,7 +44,7 @@ class DiscoveryUnderLoadTest {
     String server();
   }
 
-  /** A process with a server. The arguments are its name, the back end and its port. */
+  /** A process with a server. The arguments are its name, the backend and its port. */
   static final class StockServer {
     public static void main(String[] arguments) throws IOException {
       RpcServer server = RpcServer.builder().service(Stock.class, () -> arguments[0]).build();

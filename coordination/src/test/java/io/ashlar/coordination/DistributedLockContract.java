@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The promises of a lock on every back end. */
+/** The promises of a lock on every backend. */
 @Timeout(180)
 abstract class DistributedLockContract {
   @RegisterExtension final Clients clients;
@@ -97,7 +97,7 @@ abstract class DistributedLockContract {
   }
 
   @Test
-  void anyTextIsANameOfItsOwn() {
+  void namesWithSpecialCharactersAreDistinctLocks() {
     LockProvider locks = clients.locks();
 
     for (String name : List.of("a", "a/b", "a%2Fb", "a~2Fb", "..", "a b?c#*", "订单:7", "A")) {
@@ -154,7 +154,7 @@ abstract class DistributedLockContract {
 
   @Test
   @Tag("ci")
-  void limitedWaitDoesNotWaitForTheClientOfABackEndThatIsDown() {
+  void deadlineEndsTheWaitWhileTheBackendIsDown() {
     Cable cable = clients.cable();
     LockProvider slow = clients.locks(cable.port(), clients.options);
     slow.lock("report").acquire().close();
@@ -372,10 +372,7 @@ abstract class DistributedLockContract {
     cable.heal();
   }
 
-  /**
-   * Not part of the contract, because ZooKeeper's client notices silence only when the lease is
-   * over.
-   */
+  /** Each backend calls this with a lease that leaves its client enough time to reconnect. */
   void assertLockSurvivesASilentConnection(Duration timeToLive) {
     Cable cable = clients.cable();
     DistributedLock lock =
@@ -406,7 +403,7 @@ abstract class DistributedLockContract {
   }
 
   @Test
-  void shedLockKeepsBothOfItsTimesAfterTheHolderIsGone() {
+  void shedLockHonorsItsMinimumAndMaximumAfterTheHolderIsGone() {
     Instant start = Instant.now();
     try (LockProvider holder = clients.locks()) {
       ShedLockProvider.of(holder).lock(job("finished", start)).orElseThrow().unlock();

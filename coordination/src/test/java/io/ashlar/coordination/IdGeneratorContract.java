@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The promises of a generator on every back end that can lease worker numbers. */
+/** The promises of a generator on every backend that can lease worker numbers. */
 @Timeout(180)
 abstract class IdGeneratorContract {
   @RegisterExtension final Clients clients;

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 final class LockHolder {
   private LockHolder() {}
 
-  /** The arguments are the back end, its port and the prefix. */
+  /** The arguments are the backend, its port and the prefix. */
   public static void main(String[] arguments) throws IOException {
     CoordinationOptions options =
         CoordinationOptions.ofDefaults()

@@ -78,7 +78,7 @@ class RedisBackendTest extends DistributedLockContract {
   }
 
   @Test
-  void keyWithoutAnExpiryIsNoHolder() {
+  void keyWithoutAnExpiryIsReportedAsAnError() {
     clients
         .closing(RedisClient.create("redis://127.0.0.1:" + Backend.REDIS.port()))
         .connect()

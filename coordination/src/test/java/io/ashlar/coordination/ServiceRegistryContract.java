@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The promises of a registry on every back end. */
+/** The promises of a registry on every backend. */
 @Timeout(180)
 abstract class ServiceRegistryContract {
   static final Endpoint A = Endpoint.of("a", "10.0.0.1", 8080);

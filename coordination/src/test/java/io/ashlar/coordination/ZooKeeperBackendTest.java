@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.coordination.zookeeper.ZooKeeperLocks;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.retry.RetryForever;
 import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.Nested;
@@ -53,7 +55,7 @@ class ZooKeeperBackendTest {
     }
 
     @Test
-    void nodeThatVanishesBeforeItsTokenIsReadIsNoHold() {
+    void acquisitionIsRetriedIfItsNodeVanishesBeforeTheTokenIsRead() {
       CuratorFramework curator = curator();
       curator.start();
       AtomicInteger writes = new AtomicInteger();
@@ -74,6 +76,29 @@ class ZooKeeperBackendTest {
 
       assertThat(hold.token()).isPositive();
       assertThat(writes).hasValueGreaterThan(1);
+    }
+
+    @Test
+    void lockSurvivesASilentConnection() {
+      assertLockSurvivesASilentConnection(Duration.ofSeconds(10));
+    }
+
+    @Test
+    void timeoutAppliesEvenIfCuratorRetriesForever() {
+      Cable cable = clients.cable();
+      cable.cut();
+      CuratorFramework curator =
+          clients.closing(
+              CuratorFrameworkFactory.newClient("127.0.0.1:" + cable.port(), new RetryForever(10)));
+      curator.start();
+      ZooKeeperLocks locks =
+          clients.closing(
+              ZooKeeperLocks.of(curator, clients.options.withTimeout(Duration.ofMillis(100))));
+
+      assertThatThrownBy(locks.lock("report")::acquire)
+          .isInstanceOf(BackendUnavailableException.class);
+      assertThatThrownBy(() -> locks.ids("orders", IdOptions.ofDefaults()))
+          .isInstanceOf(BackendUnavailableException.class);
     }
 
     @Test

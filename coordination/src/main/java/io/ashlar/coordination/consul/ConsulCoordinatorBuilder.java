@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** The options of a coordinator on Consul. All have defaults. Not thread-safe. */
+/** Builds a coordinator on Consul. All options have defaults. Not thread-safe. */
 public final class ConsulCoordinatorBuilder {
   private final URI agent;
   private CoordinationOptions options = CoordinationOptions.ofDefaults();
@@ -30,7 +30,7 @@ public final class ConsulCoordinatorBuilder {
   }
 
   /**
-   * Sets the options that all back ends share.
+   * Sets the options that all backends share.
    *
    * @param options the options
    * @return this builder
@@ -55,7 +55,7 @@ public final class ConsulCoordinatorBuilder {
   /**
    * Sets the HTTP client, for example one with certificates. Default: a client of its own.
    *
-   * @param client stays open
+   * @param client the client, which the coordinator does not close
    * @return this builder
    */
   public ConsulCoordinatorBuilder httpClient(HttpClient client) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The versions of one configuration in a {@link Store}. Thread-safe.
  *
  * <p>The key {@code current} has all values as one document, so a change of several is atomic on
- * any back end. The transaction that writes it also writes a copy below {@code history/}. Both get
+ * any backend. The transaction that writes it also writes a copy below {@code history/}. Both get
  * the same revision, which is the version. A document that was edited by hand has no such copy, so
  * the first process that applies or replaces it saves it under its version.
  */

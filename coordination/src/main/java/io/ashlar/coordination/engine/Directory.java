@@ -3,7 +3,7 @@ package io.ashlar.coordination.engine;
 import io.ashlar.loadbalancer.Endpoint;
 import java.util.List;
 
-/** The back end of a service registry. Thread-safe. */
+/** The backend of a service registry. Thread-safe. */
 public interface Directory {
   /**
    * Returns the instances of a service, without those whose lease has expired. An instance that

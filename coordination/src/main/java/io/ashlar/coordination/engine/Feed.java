@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The successive states of something in the back end. Used by one thread. */
+/** The successive states of something in the backend. Used by one thread. */
 public interface Feed<T> extends AutoCloseable {
-  /** The longest wait for a change. The next request then proves that the back end responds. */
+  /** The longest wait for a change. The next request then proves that the backend responds. */
   Duration MAX_WAIT = Duration.ofSeconds(5);
 
   /**
-   * {@return the present state at the first call; null if the back end has lost its history, so
-   * that a new feed is needed} Later calls first wait for a change, or for {@link #MAX_WAIT}.
+   * {@return the present state at the first call; null if the backend has lost its history, so that
+   * a new feed is needed} Later calls first wait for a change, or for {@link #MAX_WAIT}.
    */
   @Nullable T next();
 

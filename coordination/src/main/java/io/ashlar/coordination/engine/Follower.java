@@ -59,12 +59,12 @@ final class Follower<T> {
 
   /** Waits until the first attempt has succeeded or failed. */
   void awaitAttempt(Duration maxWait) {
-    boolean unused = Waits.await(attempted, maxWait, "read from the back end");
+    boolean unused = Waits.await(attempted, maxWait, "read from the backend");
   }
 
   /** Waits for the first state, and returns whether it has arrived. */
   boolean awaitState(Duration maxWait) {
-    return Waits.await(received, maxWait, "read from the back end");
+    return Waits.await(received, maxWait, "read from the backend");
   }
 
   @Nullable Throwable failure() {

@@ -2,7 +2,7 @@ package io.ashlar.coordination.engine;
 
 import org.jspecify.annotations.Nullable;
 
-/** The back end of locks. Thread-safe. */
+/** The backend of locks. Thread-safe. */
 public interface LockBackend {
   /**
    * Makes one attempt. An attempt that fails leaves nothing behind that outlives a lease.
@@ -15,6 +15,15 @@ public interface LockBackend {
   /** Returns whether grants have fencing tokens. */
   default boolean hasTokens() {
     return true;
+  }
+
+  /**
+   * A backend whose client has its own timeouts and retries, so that {@link #acquire} can outlast
+   * the coordinator's timeout. A waiter tells an outage from a long wait by pinging it.
+   */
+  interface Monitored extends LockBackend {
+    /** Returns when the backend has responded to a request. May block or throw. */
+    void ping();
   }
 
   /** An acquired lock, whose lease is renewed in the background. */

@@ -147,8 +147,8 @@ final class LockQueue {
       try {
         throwIfNew(failures.latest, earlierFailure);
         if (lastAnsweredProbe > earlierProbe) {
-          return null; // That probe has found another holder, or has made its own thread the
-          // holder.
+          // That probe has found another holder, or has made its own thread the holder.
+          return null;
         }
         long number = lastSentProbe.incrementAndGet();
         LockBackend.Grant grant = newRequest().await(0, leftOf(graceNanos));

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Locks on a {@link LockBackend}: their holds, the notice of loss, and closing. */
+/**
+ * Implements locks on a {@link LockBackend}. It tracks the holds, and notifies holders of a loss.
+ */
 public class Locks implements LockProvider {
   private static final Logger LOG = LoggerFactory.getLogger(Locks.class);
   private static final int MAX_NAME_LENGTH = 200;

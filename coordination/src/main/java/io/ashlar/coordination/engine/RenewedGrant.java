@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A grant whose lease this process renews after a third of its time.
  *
  * <p>The lease counts from the moment when the last successful request was <i>sent</i>, and the
- * back end counts from when it arrived. So the holder gives up first, also if a renewal hangs.
+ * backend counts from when it arrived. So the holder gives up first, also if a renewal hangs.
  */
 public final class RenewedGrant implements LockBackend.Grant {
   private static final int CHECKS_PER_LEASE = 20;

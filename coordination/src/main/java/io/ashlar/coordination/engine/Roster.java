@@ -7,9 +7,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Decides which instances a client uses. It trusts what an instance has reported, and distrusts
- * mere absence in two cases: shortly after an outage, and if no instance is left. In both, a
- * registry that has lost its data is more likely than dead instances. Not thread-safe.
+ * Decides which instances a client uses. An instance that reports itself as unhealthy is always
+ * removed. One that is merely missing is kept in two cases: shortly after an outage, and if no
+ * instance would be left. In both cases, a registry that has lost its data is more likely than dead
+ * instances. Not thread-safe.
  */
 final class Roster {
   /** Longer than three heartbeats. */
@@ -18,7 +19,7 @@ final class Roster {
   private List<Endpoint> endpoints = List.of();
   private long gapAt;
 
-  /** Returns the list for a state of the back end, sorted by id. */
+  /** Returns the list for a state of the backend, sorted by id. */
   List<Endpoint> update(List<Directory.Instance> instances, boolean isAfterGap, long nowNanos) {
     gapAt = isAfterGap ? nowNanos : gapAt;
     SortedMap<String, Endpoint> next = new TreeMap<>();

@@ -7,7 +7,7 @@ import io.ashlar.coordination.IdGenerator;
 import io.ashlar.coordination.IdOptions;
 import io.ashlar.coordination.ServiceRegistry;
 
-/** All four services on one back end. */
+/** All four services on one backend. */
 public final class Services extends Locks implements Coordinator {
   private final Store store;
   private final Registry registry;

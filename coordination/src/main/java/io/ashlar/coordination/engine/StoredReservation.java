@@ -41,8 +41,7 @@ final class StoredReservation implements Reservation {
   static Optional<Reservation> tryCreate(
       Scope scope, Registers registers, String name, Instant end) {
     // A call that an election delays must not repeat a job that has run meanwhile, so the stored
-    // end
-    // is compared with the beginning of the call.
+    // end is compared with the beginning of the call.
     Instant begin = scope.options().clock().instant();
     StoredReservation reservation = new StoredReservation(scope, registers, name);
     if (!reservation.claim(begin, end)) {

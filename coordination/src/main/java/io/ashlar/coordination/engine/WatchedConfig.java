@@ -104,7 +104,7 @@ final class WatchedConfig implements ConfigStore {
   private void received(Optional<Versioned> state, boolean isAfterGap) {
     order.lock();
     try {
-      // Either an update has overtaken the watch, or the back end has lost data.
+      // Either an update has overtaken the watch, or the backend has lost data.
       boolean isOlder = state.map(Versioned::revision).orElse(0L) < seenRevision();
       apply(isOlder ? versions.read() : state.orElse(null));
     } finally {

@@ -1,5 +1,5 @@
 /**
- * Everything that back ends share. A back end implements {@code LockBackend}, and perhaps {@code
+ * Everything that backends share. A backend implements {@code LockBackend}, and perhaps {@code
  * Registers}, {@code Store} and {@code Directory}. Not exported.
  */
 @NullMarked

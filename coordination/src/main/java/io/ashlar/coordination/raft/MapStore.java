@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The map as a store. */
+/** Implements {@link Store} on a replicated map. */
 record MapStore(ReplicatedMap map) implements Store {
   /** Makes a call whose outcome does not matter if it fails, and translates raft's exceptions. */
   static <T extends @Nullable Object> T call(Supplier<T> request) {

@@ -10,8 +10,8 @@ import io.ashlar.raft.map.ReplicatedMap;
  * Coordination on a {@link ReplicatedMap}, inside a member of the group or outside. Needs {@code
  * ashlar-raft}.
  *
- * <p>Locks are granted in the order of the requests, and have fencing tokens. Leases stand still
- * while the group has no leader, so an election expires none.
+ * <p>Locks are granted in the order of the requests, and have fencing tokens. Leases are paused
+ * while the group has no leader, so an election never makes one expire.
  */
 public final class RaftCoordinator {
   private RaftCoordinator() {}
@@ -19,7 +19,7 @@ public final class RaftCoordinator {
   /**
    * {@return a coordinator with the default options}
    *
-   * @param map stays open; close it after the coordinator
+   * @param map the replicated map, which the caller closes after the coordinator
    */
   public static Coordinator of(ReplicatedMap map) {
     return of(map, CoordinationOptions.ofDefaults());
@@ -28,7 +28,7 @@ public final class RaftCoordinator {
   /**
    * {@return a coordinator}
    *
-   * @param map stays open; close it after the coordinator
+   * @param map the replicated map, which the caller closes after the coordinator
    * @param options the options
    */
   public static Coordinator of(ReplicatedMap map, CoordinationOptions options) {

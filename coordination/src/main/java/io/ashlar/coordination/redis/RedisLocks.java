@@ -28,7 +28,7 @@ public final class RedisLocks {
   /**
    * {@return locks on one server, with the default options}
    *
-   * @param client was created with the server's URI; stays open
+   * @param client a client that was created with the server's URI; the locks do not close it
    * @throws RedisConnectionException if the server is unreachable
    */
   public static LockProvider of(RedisClient client) {
@@ -38,7 +38,8 @@ public final class RedisLocks {
   /**
    * {@return locks on one server}
    *
-   * @param client was created with the URI of the server or its sentinels; stays open
+   * @param client a client that was created with the URI of the server or its sentinels; the locks
+   *     do not close it
    * @param options the options
    * @throws RedisConnectionException if the server is unreachable
    */
@@ -54,7 +55,7 @@ public final class RedisLocks {
   /**
    * {@return locks on a Redis Cluster}
    *
-   * @param client stays open
+   * @param client the cluster client; the locks do not close it
    * @param options the options
    * @throws RedisConnectionException if the cluster is unreachable
    */

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Curator's queue of ephemeral nodes. The token is the transaction id that created the holder's
  * node. Unlike the node's sequence number, it still increases after the empty parent was deleted.
  */
-record Mutexes(Scope scope, CuratorFramework curator) implements LockBackend {
+record Mutexes(Scope scope, CuratorFramework curator, ConnectionWatchdog watchdog)
+    implements LockBackend.Monitored {
   /** Curator adds the wait to the present time. */
   private static final long MAX_WAIT_NANOS = TimeUnit.DAYS.toNanos(365);
 
@@ -29,7 +30,7 @@ record Mutexes(Scope scope, CuratorFramework curator) implements LockBackend {
         () -> mutex.acquire(Math.min(waitNanos, MAX_WAIT_NANOS), TimeUnit.NANOSECONDS))) {
       return null;
     }
-    Node node = new Node(curator, mutex.path(), scope.options().timeout());
+    Node node = new Node(mutex.path());
     Grant grant = null;
     try {
       long sentAt = scope.nanoTime();
@@ -45,6 +46,12 @@ record Mutexes(Scope scope, CuratorFramework curator) implements LockBackend {
         Object unused = node.delete();
       }
     }
+  }
+
+  @Override
+  public void ping() {
+    boolean unused =
+        Znodes.call(() -> curator.checkExists().forPath("/" + scope.key("locks")) != null);
   }
 
   /** The leader may have heard of the session a third of its timeout before a request. */
@@ -66,8 +73,13 @@ record Mutexes(Scope scope, CuratorFramework curator) implements LockBackend {
     }
   }
 
-  private record Node(CuratorFramework curator, String path, Duration timeout)
-      implements RenewedGrant.Requests {
+  private final class Node implements RenewedGrant.Requests {
+    private final String path;
+
+    Node(String path) {
+      this.path = path;
+    }
+
     /**
      * Returns the token, or 0 if the node is gone or belongs to an expired session. It writes,
      * because a server that is cut off from its leader still answers reads.
@@ -86,12 +98,14 @@ record Mutexes(Scope scope, CuratorFramework curator) implements LockBackend {
 
     @Override
     public boolean renew() {
-      return touch() != 0;
+      return Znodes.call(() -> watchdog.watch(this::touch, lease().dividedBy(5))) != 0;
     }
 
     @Override
     public void release() {
-      Object unused = Znodes.call(() -> delete().get(timeout.toNanos(), TimeUnit.NANOSECONDS));
+      Object unused =
+          Znodes.call(
+              () -> delete().get(scope.options().timeout().toNanos(), TimeUnit.NANOSECONDS));
     }
 
     /** The session may survive an outage, so Curator must retry the deletion until it succeeds. */

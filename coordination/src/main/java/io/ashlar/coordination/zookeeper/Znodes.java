@@ -2,6 +2,7 @@ package io.ashlar.coordination.zookeeper;
 
 import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.coordination.engine.Registers;
+import io.ashlar.coordination.engine.Scope;
 import io.ashlar.coordination.engine.Versioned;
 import io.ashlar.resilience.concurrent.Waits;
 import java.util.Optional;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Persistent nodes as registers. A read may be stale, but then its compare-and-set fails, and the
  * caller relies only on those that succeed.
  */
-record Znodes(CuratorFramework curator) implements Registers {
+record Znodes(Scope scope, CuratorFramework curator) implements Registers {
   /** Makes a request, and translates its exceptions. */
   static <T extends @Nullable Object> T call(Callable<T> request) {
     try {
@@ -34,7 +35,7 @@ record Znodes(CuratorFramework curator) implements Registers {
 
   @Override
   public @Nullable Versioned get(String key) {
-    return call(
+    return callWithTimeout(
             () -> {
               try {
                 Stat stat = new Stat();
@@ -49,7 +50,7 @@ record Znodes(CuratorFramework curator) implements Registers {
 
   @Override
   public boolean compareAndSet(String key, long revision, byte[] value) {
-    return call(() -> {
+    return callWithTimeout(() -> {
       try {
         Object unused =
             revision == 0
@@ -60,5 +61,9 @@ record Znodes(CuratorFramework curator) implements Registers {
         return false;
       }
     });
+  }
+
+  private <T> T callWithTimeout(Callable<T> request) {
+    return scope.callWithTimeout(() -> call(request));
   }
 }

@@ -22,12 +22,15 @@ import org.apache.curator.framework.imps.CuratorFrameworkState;
  * ZooKeeper share packages, so they cannot be modules.
  *
  * <p>A lock is Curator's {@code InterProcessMutex} at {@code /PREFIX/locks/NAME}, granted in the
- * order of the requests. This class adds the fencing token and the notice of loss. The lock of a
- * dead process ends with its <i>session</i>, so set the session timeout in Curator. A holder
- * without contact gives up after two thirds of it, or after the time to live if that is shorter.
+ * order of the requests. This class adds the fencing token and notifies the holder when it loses
+ * the lock. The lock of a dead process ends with its <i>session</i>, so set the session timeout in
+ * Curator. A holder that cannot reach ZooKeeper gives up when its lease ends, which is after two
+ * thirds of the session timeout, or after the time to live if that is shorter.
  *
- * <p>Without a limit on the wait, and for ids, requests have the timeouts and the retry policy of
- * Curator.
+ * <p>If a renewal gets no response within a fifth of that lease, and at least a second, the client
+ * reconnects and keeps its session. Other recipes on the same Curator client then see a brief
+ * {@code SUSPENDED} state. Reconnecting takes up to two seconds, so a lock needs a lease of about
+ * seven seconds to survive a silently dead connection.
  */
 public final class ZooKeeperLocks implements LockProvider {
   static {
@@ -47,22 +50,26 @@ public final class ZooKeeperLocks implements LockProvider {
         new Scope(
             options, "ZooKeeper at " + curator.getZookeeperClient().getCurrentConnectionString());
     this.curator = curator;
-    this.locks = new Locks(scope, new Mutexes(scope, curator), new Znodes(curator));
+    this.locks =
+        new Locks(
+            scope,
+            new Mutexes(scope, curator, new ConnectionWatchdog(curator)),
+            new Znodes(scope, curator));
   }
 
   /**
    * {@return locks with the default options}
    *
-   * @param curator is started; stays open
+   * @param curator a started client, which the caller closes after the locks
    */
   public static ZooKeeperLocks of(CuratorFramework curator) {
     return of(curator, CoordinationOptions.ofDefaults());
   }
 
   /**
-   * {@return locks}
+   * {@return locks with the given options}
    *
-   * @param curator is started; stays open
+   * @param curator a started client, which the caller closes after the locks
    * @param options the options
    */
   public static ZooKeeperLocks of(CuratorFramework curator, CoordinationOptions options) {
@@ -77,7 +84,7 @@ public final class ZooKeeperLocks implements LockProvider {
    * @return a generator
    */
   public IdGenerator ids(String name, IdOptions options) {
-    return LeasedIds.open(scope, new Znodes(curator), name, options);
+    return LeasedIds.open(scope, new Znodes(scope, curator), name, options);
   }
 
   @Override

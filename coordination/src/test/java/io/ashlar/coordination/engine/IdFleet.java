@@ -57,7 +57,7 @@ public final class IdFleet implements LongUnaryOperator {
     faults.merge(fault, 1, Integer::sum);
   }
 
-  /** Compare-and-set as the contracts prove it of each back end, but with lost messages. */
+  /** Compare-and-set as the contracts prove it of each backend, but with lost messages. */
   private final class LossyRegisters implements Registers {
     @Override
     public Versioned get(String key) {

@@ -39,7 +39,7 @@ class RosterTest {
   }
 
   @Test
-  void reportOfAnInstanceCountsEvenAfterAnOutage() {
+  void unhealthyInstanceIsRemovedEvenAfterAnOutage() {
     assertThat(roster.update(List.of(new Directory.Instance(A, false)), true, LATER))
         .containsExactly(B);
   }

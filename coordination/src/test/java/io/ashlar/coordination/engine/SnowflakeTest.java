@@ -46,7 +46,7 @@ class SnowflakeTest {
   @Tag("ci")
   @ParameterizedTest
   @MethodSource("mutants")
-  void fleetFindsClassicMistakes(SourcePatch mutant) throws ReflectiveOperationException {
+  void simulationDetectsBrokenGenerators(SourcePatch mutant) throws ReflectiveOperationException {
     var constructor = mutant.load("engine.IdFleet").getConstructor(int.class);
 
     assertThat(LongStream.range(0, 20))

@@ -22,7 +22,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +40,7 @@ class StoreFailuresTest implements Store {
       new Scope(CoordinationOptions.ofDefaults().withTimeout(Duration.ofMinutes(1)), "test");
   private final NavigableMap<String, Versioned> entries = new ConcurrentSkipListMap<>();
   private volatile Runnable beforeWrite = () -> {};
+  private final Semaphore watchEvents = new Semaphore(0);
   private long lastRevision;
 
   @AfterEach
@@ -152,13 +153,17 @@ class StoreFailuresTest implements Store {
     return lastRevision;
   }
 
-  /** Delivers only the first state, like a watch that lags. */
+  /** Delivers the first state, and then lags until the test releases an event. */
   @Override
   public Feed<Optional<Versioned>> watch(String key) {
     AtomicBoolean hasDelivered = new AtomicBoolean();
     return () -> {
       if (hasDelivered.getAndSet(true)) {
-        Waits.await(new CountDownLatch(1), Duration.ofDays(1), "be closed");
+        try {
+          watchEvents.acquire();
+        } catch (InterruptedException e) {
+          throw Waits.interrupted("watch", e);
+        }
       }
       return Optional.ofNullable(get(key));
     };
@@ -194,5 +199,38 @@ class StoreFailuresTest implements Store {
     assertThatThrownBy(this::open).isInstanceOf(InvalidConfigException.class);
     assertThatThrownBy(() -> running.update(values -> values.with(RATE, 3)))
         .isInstanceOf(InvalidConfigException.class);
+  }
+
+  /** A history that was imported from an older cluster has numbers above all current revisions. */
+  @Test
+  void processThatMissedARepairAdoptsItDespiteAHigherImportedVersion() {
+    put("ashlar/config/shop/history/%019d".formatted(5_000_000), "rate=1".getBytes(UTF_8));
+    edit("rate=oops");
+    ConfigStore lagging = open();
+    assertThat(lagging.get(RATE)).isEqualTo(1);
+
+    open().update(values -> values.with(RATE, 2));
+    edit("rate=oops again");
+    watchEvents.release(10);
+
+    await().forever().until(() -> lagging.get(RATE) == 2);
+  }
+
+  @Test
+  void updateAfterADeletionKeepsAnEditThatCouldNotBeSavedEarlier() {
+    open().update(values -> values.with(RATE, 1));
+    edit("rate=2");
+    Thread updater = Thread.currentThread();
+    beforeWrite =
+        () -> {
+          if (!Thread.currentThread().equals(updater)) {
+            throw new BackendUnavailableException("the watch cannot write", null);
+          }
+        };
+    ConfigStore running = open();
+
+    entries.remove(CURRENT);
+
+    assertThat(running.update(values -> values.with("other", "x")).get(RATE)).isEqualTo(2);
   }
 }

@@ -107,7 +107,7 @@ class MapFailuresTest {
   }
 
   @Test
-  void watchOfAKeySeesItsDeletionAndNoLongerKey() {
+  void keyWatchSeesADeletionAndIgnoresKeysWithTheSamePrefix() {
     real.put("key", new byte[1]);
     try (Feed<Optional<Versioned>> feed = new MapStore(map).watch("key")) {
       assertThat(feed.next()).isPresent();
