@@ -18,8 +18,8 @@ import java.lang.annotation.Target;
  *
  * <p>The method runs in the caller's thread, and the guard is outside of {@code @Transactional}, so
  * each retry has a transaction of its own. If the method returns a {@code CompletionStage}, a
- * {@code Mono} or a {@code Flux}, the guard follows it. As with all of Spring's proxies, a call
- * from within the same object is not guarded.
+ * {@code Mono} or a {@code Flux}, the guard applies until that result completes. As with all of
+ * Spring's proxies, a call from within the same object is not guarded.
  */
 @Documented
 @Inherited
@@ -36,10 +36,17 @@ public @interface Guarded {
   String key() default "";
 
   /**
-   * {@return the name of a method of the same class that supplies the result instead} It has the
-   * same parameters, optionally followed by an exception; the most specific overload is called. It
-   * handles rejections, time-outs and failures, but not the guard's {@code ignore-exceptions} or a
-   * 4xx.
+   * {@return the name of a method of the same class that supplies the result after a failure} It
+   * has the same parameters, optionally followed by an exception; the most specific overload is
+   * called. It handles rejections, timeouts and failures, but not the guard's {@code
+   * ignore-exceptions} or a 4xx.
    */
   String fallback() default "";
+
+  /**
+   * {@return whether repeating this method is harmless, even if its writes have not been rolled
+   * back} By default, a method is not retried inside its caller's writing transaction, after a
+   * commit, or after it has called an {@code @Async} method in an application with transactions.
+   */
+  boolean idempotent() default false;
 }

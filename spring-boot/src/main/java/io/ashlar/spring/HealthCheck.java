@@ -11,8 +11,8 @@ public interface HealthCheck {
   Map<String, ?> healthDetails();
 
   /**
-   * {@return false if this instance cannot do its work} The failure of another service is no
-   * reason: all instances would be taken out of service together.
+   * {@return false if this instance cannot do its work} Do not return false because another service
+   * has failed, or all instances would be taken out of service together.
    */
   default boolean isUp() {
     return true;

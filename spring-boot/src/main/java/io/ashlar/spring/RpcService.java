@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 import org.springframework.stereotype.Component;
 
 /**
- * Marks a component whose interfaces the application's rpc server offers. It can also mark a {@code
- * Bean} method. The server is configured by {@code ashlar.rpc.server}.
+ * Marks a component whose interfaces are served by the application's rpc server. It can also mark a
+ * {@code Bean} method. The server is configured by {@code ashlar.rpc.server}.
  */
 @Component
 @Documented

@@ -194,7 +194,7 @@ class CacheTest {
 
   @Test
   @Tag("ci")
-  void yieldsToTheChoiceOfTheApplication() {
+  void backsOffIfTheApplicationChoosesAnotherCacheManager() {
     runner
         .withBean(CacheManager.class, ConcurrentMapCacheManager::new)
         .run(context -> assertThat(context).doesNotHaveBean(AshlarCacheManager.class));
@@ -314,7 +314,7 @@ class CacheTest {
   }
 
   @Test
-  void differentKeysDoNotShareAText() {
+  void differentKeysHaveDifferentRedisKeys() {
     assertThat(
             Stream.of(
                     new SimpleKey("a,b", "c"),

@@ -198,7 +198,7 @@ class CoordinationTest {
   }
 
   @Test
-  void memberOfAGroupIsItsOwnBackEnd(@TempDir Path folder) {
+  void raftMemberUsesItsOwnGroupAsTheBackend(@TempDir Path folder) {
     var member =
         Applications.runner(Greeter.class)
             .withPropertyValues(
@@ -247,7 +247,7 @@ class CoordinationTest {
 
   @Test
   @Tag("ci")
-  void lbIsLeftToOthersWithoutServicesAndAClosedApplicationWatchesNoFurtherName() {
+  void discoveryIsInactiveWithoutServicesAndAfterClosing() {
     try (ConfigurableApplicationContext app = Applications.builder("{}").run()) {
       RestClient plain = app.getBean(RestClient.Builder.class).build();
       assertThatThrownBy(() -> plain.get().uri("lb://prices").retrieve().toBodilessEntity())
@@ -287,7 +287,7 @@ class CoordinationTest {
       delimiter = '|',
       textBlock =
           """
-          prefix: shop | there is no back end
+          prefix: shop | there is no backend
           consul.url: x | ashlar.coordination.consul.url
           consul.uri: 'localhost:8500' | ashlar.coordination.consul is invalid
           consul.token: x, raft.members: 'a=b:1' | either consul or raft

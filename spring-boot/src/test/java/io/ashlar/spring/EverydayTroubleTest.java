@@ -82,7 +82,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void clientStartsBeforeItsServersHaveAName() {
+  void clientStartsBeforeItsDnsNameResolves() {
     Applications.runner()
         .withPropertyValues(
             "ashlar.http.services.a.dns=[zz::]:80", "ashlar.rpc.clients.a.dns=[zz::]:80")

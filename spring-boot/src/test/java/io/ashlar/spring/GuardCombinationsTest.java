@@ -7,16 +7,22 @@ import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -72,6 +78,23 @@ class GuardCombinationsTest {
     @Guarded("stock")
     public Object call(Callable<?> work) throws Exception {
       return work.call();
+    }
+  }
+
+  static class IdempotentFacade {
+    @Guarded(value = "stock", idempotent = true)
+    public Object call(Callable<?> work) throws Exception {
+      return work.call();
+    }
+  }
+
+  @EnableAsync
+  @EnableTransactionManagement
+  static class Receipts {
+    @Async
+    @Transactional
+    public CompletableFuture<String> store() {
+      return CompletableFuture.completedFuture("stored");
     }
   }
 
@@ -211,5 +234,61 @@ class GuardCombinationsTest {
 
           assertThat(failures).hasNext();
         });
+  }
+
+  @Test
+  void onlyAnIdempotentMethodIsRetriedInItsCallersTransaction() {
+    retrying(Facade.class, IdempotentFacade.class, CountingManager.class)
+        .run(context -> {
+          AtomicInteger attempts = new AtomicInteger();
+          Callable<?> write =
+              () -> {
+                throw new IOException("attempt " + attempts.incrementAndGet());
+              };
+          CountingManager manager = context.getBean(CountingManager.class);
+          TransactionStatus callers = manager.getTransaction(null);
+          try {
+            assertThatThrownBy(() -> context.getBean(Facade.class).call(write))
+                .hasMessage("attempt 1");
+            attempts.set(0);
+            assertThatThrownBy(() -> context.getBean(IdempotentFacade.class).call(write))
+                .hasMessage("attempt 3");
+          } finally {
+            manager.rollback(callers);
+          }
+        });
+  }
+
+  @Test
+  void commitOfAnAsyncMethodIsNotRepeated() {
+    retrying(Facade.class, Receipts.class, CountingManager.class)
+        .run(context -> {
+          Callable<?> storeAndFail =
+              () -> {
+                throw new IOException(context.getBean(Receipts.class).store().join());
+              };
+
+          assertThatThrownBy(() -> context.getBean(Facade.class).call(storeAndFail))
+              .hasMessage("stored");
+
+          assertThat(context.getBean(CountingManager.class).commits).isOne();
+        });
+  }
+
+  @Test
+  void retryWithAReactiveTransactionManagerNeedsAnIdempotentMethod() {
+    var manager =
+        (ReactiveTransactionManager)
+            new ProxyFactory(new Class<?>[] {ReactiveTransactionManager.class}).getProxy();
+
+    for (Class<?> bean : List.of(Facade.class, Orders.class)) {
+      retrying(bean)
+          .withBean(ReactiveTransactionManager.class, () -> manager)
+          .run(context ->
+              assertThat(context).getFailure().hasMessageContaining("reactive transaction"));
+    }
+    retrying(IdempotentFacade.class)
+        .withBean(ReactiveTransactionManager.class, () -> manager)
+        .run(context -> assertThat(context).hasNotFailed());
   }
 }

@@ -190,7 +190,7 @@ class GuardedTest {
   }
 
   @Test
-  void followsAStage() {
+  void guardsACompletionStageUntilItCompletes() {
     stock("retry.initial-backoff=1ms", "retry.budget=false")
         .run(context -> {
           Stock stock = context.getBean(Stock.class);

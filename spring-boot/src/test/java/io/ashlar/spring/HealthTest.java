@@ -11,7 +11,7 @@ class HealthTest {
   record Broken(String name, Map<String, ?> healthDetails, boolean isUp) implements HealthCheck {}
 
   @Test
-  void indicatorIsDownIfAPartIs() {
+  void indicatorIsDownIfAnyHealthCheckIsDown() {
     Applications.runner()
         .withPropertyValues("ashlar.cache.enabled=true")
         .withBean(HealthCheck.class, () -> new Broken("disk", Map.of("free", 0), false))

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.support.AbstractValueAdaptingCache;
 
-/** What the adapters of local and shared caches have in common: nulls, and failed loads. */
+/** Handles null values and failed loads for the adapters of both local and shared caches. */
 abstract class CacheAdapter extends AbstractValueAdaptingCache {
   CacheAdapter(CacheOptions options) {
     super(options.get(CacheProperties.Settings::cacheNulls, true));

@@ -9,7 +9,7 @@ package io.ashlar.spring.cache;
  */
 public interface CacheSerializer {
   /**
-   * {@return the bytes of a value, at least one}
+   * {@return the serialized value, which must not be empty}
    *
    * @param cache the name of the cache
    * @param value the value
@@ -17,8 +17,8 @@ public interface CacheSerializer {
   byte[] serialize(String cache, Object value);
 
   /**
-   * {@return the value of some bytes} If this method throws, for example because another release
-   * has written them, the value counts as absent.
+   * {@return the deserialized value} If this method throws, for example because another release has
+   * written them, the value counts as absent.
    *
    * @param cache the name of the cache
    * @param bytes a result of {@link #serialize}

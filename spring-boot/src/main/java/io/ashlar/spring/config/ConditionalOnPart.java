@@ -12,8 +12,8 @@ import org.springframework.context.annotation.Conditional;
 @Conditional(PartCondition.class)
 public @interface ConditionalOnPart {
   /**
-   * {@return the parts of which one must be active} Without any, it suffices that the application
-   * mentions some part, even a disabled one.
+   * {@return the parts, at least one of which must be active} If the list is empty, the condition
+   * holds whenever the application mentions any part, even a disabled one.
    */
   Part[] value() default {};
 }

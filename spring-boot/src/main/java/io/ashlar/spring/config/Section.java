@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
- * A place in the configuration. It applies values to builders, and names the property if a builder
- * rejects one.
+ * The properties with a common prefix. It applies values to builders, and names the property if a
+ * builder rejects one.
  *
  * @param prefix for example {@code ashlar.guards.stock}
  */
@@ -54,11 +54,11 @@ public record Section(String prefix) {
   }
 
   /**
-   * {@return the exception for an impossible value}
+   * {@return the exception for an invalid value}
    *
    * @param name the property's name within this section
    * @param value its value, or null
-   * @param reason what is wrong, and the way out
+   * @param reason what is wrong, and how to correct it
    */
   public RuntimeException invalid(String name, @Nullable Object value, String reason) {
     return new InvalidConfigurationPropertyValueException(prefix + "." + name, value, reason);

@@ -1,6 +1,4 @@
-/**
- * What the parts of the starter share to turn properties into objects. Not meant for applications.
- */
+/** Shared support classes that turn properties into objects. Not meant for applications. */
 @NullMarked
 package io.ashlar.spring.config;
 

@@ -38,7 +38,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @EnableConfigurationProperties(CoordinationProperties.class)
 @ConditionalOnPart(Part.COORDINATION)
 class AshlarCoordinationAutoConfiguration {
-  /** Holds if there are properties, or beans that can be the back end. */
+  /** Matches if coordination has properties, or if a bean can serve as its backend. */
   static final class IsWanted implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

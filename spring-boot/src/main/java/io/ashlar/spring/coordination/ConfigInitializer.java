@@ -10,7 +10,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Reads the configuration from a server before any bean is defined, so that conditions see it, too.
- * A back end that is itself a bean is read later, by the auto-configuration.
+ * A backend that is itself a bean is read later, by the auto-configuration.
  */
 final class ConfigInitializer
     implements ApplicationContextInitializer<ConfigurableApplicationContext> {

@@ -10,7 +10,10 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
 
-/** The current version of a configuration, below the environment variables and above files. */
+/**
+ * Exposes the current version of a configuration as properties. They override configuration files,
+ * but not environment variables.
+ */
 final class ConfigPropertySource extends EnumerablePropertySource<ConfigStore> {
   private ConfigPropertySource(ConfigStore config) {
     super("ashlarConfig", config);

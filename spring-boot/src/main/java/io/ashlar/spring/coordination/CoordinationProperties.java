@@ -14,11 +14,11 @@ import org.springframework.core.env.Environment;
  * The properties of the registry, the configuration, locks and ids.
  *
  * @param enabled Whether this part is active.
- * @param consul Consul as the back end. Default: the Raft group of ashlar.cluster.
- * @param raft A Raft group of which this instance is no member, as the back end.
+ * @param consul Consul as the backend. Default: the Raft group of ashlar.cluster.
+ * @param raft An external Raft group to use as the backend.
  * @param prefix Prefix of all keys. Default: ashlar.
  * @param timeToLive Time for which leases outlive a dead process. Default: 10 seconds.
- * @param timeout Time to wait for a back end that does not respond. Default: 10 seconds.
+ * @param timeout Time to wait for a backend that does not respond. Default: 10 seconds.
  * @param registration The entries of this instance in the registry.
  * @param config The configuration that becomes a property source.
  */
@@ -68,7 +68,7 @@ record CoordinationProperties(
    * @param port Port to which clients of the web server connect. Default: the one it listens on.
    * @param weight Share of calls in relation to other instances.
    * @param zone Location, for zone-aware policies.
-   * @param metadata Further information for clients.
+   * @param metadata Additional information for clients.
    */
   record Instance(
       @Nullable String service,
@@ -82,8 +82,8 @@ record CoordinationProperties(
   /**
    * The properties of the configuration.
    *
-   * @param name Its name in the back end.
-   * @param localCopy File from which the application starts while the back end is down.
+   * @param name Its name in the backend.
+   * @param localCopy File from which the application starts while the backend is down.
    */
   record Config(@Nullable String name, @Nullable String localCopy) {}
 }

@@ -59,7 +59,7 @@ final class Coordinators {
           throw SECTION.invalid(
               "consul.uri",
               null,
-              "there is no back end: set consul.uri, raft.members or ashlar.cluster");
+              "there is no backend: set consul.uri, raft.members or ashlar.cluster");
         }
         return RaftCoordinator.of(map, options);
       }

@@ -5,8 +5,13 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.Advisor;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -14,6 +19,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionExecution;
@@ -27,6 +33,9 @@ import org.springframework.util.ClassUtils;
  * future completes later. Further attempts then get the first outcome instead of running the method
  * again.
  *
+ * <p>The same applies to writes that may commit later: those in the caller's transaction, and those
+ * of an {@code @Async} method.
+ *
  * <p>An instance serves the attempts of one call.
  */
 @SuppressWarnings("NullAway") // methods may return null
@@ -38,10 +47,13 @@ final class CommitOnce {
   private static final ThreadLocal<CommitOnce> CURRENT = new ThreadLocal<>();
   private static final String ATTRIBUTE = CommitOnce.class.getName();
 
-  private volatile boolean hasJoined;
+  private volatile boolean mayCommitLater;
   private volatile boolean hasCommitted;
   private volatile Object result;
   private volatile Throwable failure;
+
+  /** The guarded call around the running attempt, or null. */
+  private volatile CommitOnce outer;
 
   private CommitOnce() {}
 
@@ -56,7 +68,8 @@ final class CommitOnce {
   }
 
   static boolean hasReactiveManager(BeanFactory beans) {
-    return beans instanceof ListableBeanFactory listable
+    return HAS_TRANSACTIONS
+        && beans instanceof ListableBeanFactory listable
         && listable.getBeanNamesForType(ReactiveTransactionManager.class, true, false).length > 0;
   }
 
@@ -71,14 +84,18 @@ final class CommitOnce {
     return hasCommitted;
   }
 
-  Object proceed(ProxyMethodInvocation invocation, boolean isTransactional) throws Throwable {
-    if (!hasCommitted && !hasJoined) {
+  Object proceed(ProxyMethodInvocation invocation) throws Throwable {
+    if (hasCommitted || mayCommitLater) {
+      LoggerFactory.getLogger(CommitOnce.class)
+          .warn(
+              "{} is not retried, because its writes could be applied twice. If that is harmless, set idempotent = true in its @Guarded",
+              invocation.getMethod());
+    } else {
       // The caller's transaction would keep the writes of every attempt.
-      hasJoined =
-          isTransactional
-              && TransactionSynchronizationManager.isActualTransactionActive()
+      mayCommitLater =
+          TransactionSynchronizationManager.isActualTransactionActive()
               && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
-      CommitOnce outer = CURRENT.get();
+      outer = CURRENT.get();
       CURRENT.set(this);
       try {
         result = invocation.invocableClone().proceed();
@@ -87,9 +104,6 @@ final class CommitOnce {
         failure = e;
       } finally {
         CURRENT.set(outer);
-        if (outer != null && hasCommitted) {
-          outer.hasCommitted = true;
-        }
       }
     }
     if (failure != null) {
@@ -102,6 +116,8 @@ final class CommitOnce {
   static final class Listener
       implements BeanPostProcessor, SmartInitializingSingleton, TransactionExecutionListener {
     private final ConfigurableListableBeanFactory beans;
+
+    private volatile boolean hasManager;
 
     Listener(ConfigurableListableBeanFactory beans) {
       this.beans = beans;
@@ -122,7 +138,30 @@ final class CommitOnce {
         List<TransactionExecutionListener> listeners =
             new ArrayList<>(manager.getTransactionExecutionListeners());
         listeners.add(this);
+        hasManager = true;
         manager.setTransactionExecutionListeners(listeners);
+      }
+      return bean;
+    }
+
+    /** Intercepts {@code @Async} methods while they are still in their caller's thread. */
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+      if (bean instanceof Advised proxy && !proxy.isFrozen()) {
+        for (Advisor advisor : proxy.getAdvisors()) {
+          if (advisor instanceof AsyncAnnotationAdvisor async) {
+            MethodInterceptor noteHandOff =
+                invocation -> {
+                  for (CommitOnce call = CURRENT.get();
+                      hasManager && call != null;
+                      call = call.outer) {
+                    call.mayCommitLater = true;
+                  }
+                  return invocation.proceed();
+                };
+            proxy.addAdvisor(0, new DefaultPointcutAdvisor(async.getPointcut(), noteHandOff));
+          }
+        }
       }
       return bean;
     }
@@ -133,11 +172,10 @@ final class CommitOnce {
      */
     @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-      CommitOnce call = CURRENT.get();
-      if (call != null
-          && !transaction.isReadOnly()
-          && !(failure instanceof ConcurrencyFailureException)) {
-        call.hasCommitted = true;
+      if (!transaction.isReadOnly() && !(failure instanceof ConcurrencyFailureException)) {
+        for (CommitOnce call = CURRENT.get(); call != null; call = call.outer) {
+          call.hasCommitted = true;
+        }
       }
     }
   }

@@ -16,7 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param rateLimit Rate limit.
  * @param timeLimit Time for one attempt, after which its thread is interrupted.
  * @param bulkhead Limit on concurrent calls.
- * @param ignoreExceptions Exceptions that are neither retried nor failures, with their subclasses.
+ * @param ignoreExceptions Exceptions that are neither retried nor counted as failures, including
+ *     their subclasses.
  * @param retryOn The only exceptions that are retried. Default: all but timeouts and the caller's
  *     mistakes.
  * @param recordOn The only exceptions that count against the circuit. Default: all but the caller's
@@ -39,7 +40,8 @@ record GuardProperties(
    * @param maxAttempts Number of attempts, including the first one. Default: 3.
    * @param initialBackoff Upper bound of the first wait, which is random. It doubles each time.
    * @param maxBackoff Upper bound of all waits.
-   * @param budget Whether successful calls must pay for retries, which prevents retry storms.
+   * @param budget Whether retries are limited to a share of the successful calls, which prevents
+   *     retry storms.
    */
   record RetrySettings(
       @DefaultValue("true") boolean enabled,
@@ -52,7 +54,7 @@ record GuardProperties(
    * The properties of a circuit breaker.
    *
    * @param enabled Whether there is a breaker. Any other property of the breaker enables it, too.
-   * @param window Number of recent calls that are judged. Default: 100.
+   * @param window Number of recent calls from which the failure rate is computed. Default: 100.
    * @param minimumCalls Number of calls before the circuit can open.
    * @param failureRate Share of failed calls that opens the circuit, up to 1. Default: 0.5.
    * @param slowCallDuration Time after which a call is slow. Default: no call is.

@@ -49,6 +49,7 @@ final class GuardedMethod {
   private final boolean isMono;
   private final boolean isFlux;
   private final boolean isTransactional;
+  private final boolean tracksCommits;
   private final @Nullable Expression key;
   private final @Nullable Fallbacks fallbacks;
   private final BeanResolver beans;
@@ -72,12 +73,13 @@ final class GuardedMethod {
         throw new IllegalArgumentException(
             "a retry could find the job's own @SchedulerLock taken and skip the job; guard a method of another bean that the job calls");
       }
-      if (guard.retry != null
-          && isTransactional
-          && (isMono || isFlux)
-          && CommitOnce.hasReactiveManager(beans)) {
+      tracksCommits =
+          CommitOnce.HAS_TRANSACTIONS
+              && !annotation.idempotent()
+              && (isTransactional || guard.retry != null);
+      if (guard.retry != null && tracksCommits && CommitOnce.hasReactiveManager(beans)) {
         throw new IllegalArgumentException(
-            "a retry could repeat a reactive transaction that has committed; use a guard without retries");
+            "a retry could repeat a reactive transaction that has committed; use a guard without retries, or set idempotent = true if repeating the method is harmless");
       }
       key = annotation.key().isEmpty() ? null : parse(annotation.key());
       Guard unused =
@@ -238,8 +240,8 @@ final class GuardedMethod {
   private <X extends Throwable> @Nullable Object proceed(ProxyMethodInvocation invocation)
       throws X {
     try {
-      if (isTransactional || (guard.retry != null && CommitOnce.HAS_TRANSACTIONS)) {
-        return CommitOnce.of(invocation).proceed(invocation, isTransactional);
+      if (tracksCommits) {
+        return CommitOnce.of(invocation).proceed(invocation);
       }
       return (guard.retry == null && !isMono && !isFlux ? invocation : invocation.invocableClone())
           .proceed();

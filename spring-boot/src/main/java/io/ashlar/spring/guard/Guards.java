@@ -29,7 +29,7 @@ public final class Guards implements HealthCheck {
   }
 
   /**
-   * {@return the guard of a name}
+   * {@return the named guard}
    *
    * @param name a name below {@code ashlar.guards}
    * @throws IllegalArgumentException if there is no such guard, or its rate limit needs a key
@@ -39,7 +39,7 @@ public final class Guards implements HealthCheck {
   }
 
   /**
-   * {@return the guard of a name, with the rate limit of one key}
+   * {@return the named guard, with the rate limit of one key}
    *
    * @param name a name below {@code ashlar.guards}
    * @param key for example a user's id
@@ -58,8 +58,8 @@ public final class Guards implements HealthCheck {
   }
 
   /**
-   * {@return the guard of a name without its retry, for calls that are not idempotent} It shares
-   * all other parts with {@link #get(String)}.
+   * {@return the named guard without its retry, for calls that are not idempotent} It shares all
+   * other parts with {@link #get(String)}.
    *
    * @param name a name below {@code ashlar.guards}
    * @throws IllegalArgumentException if there is no such guard, or its rate limit needs a key

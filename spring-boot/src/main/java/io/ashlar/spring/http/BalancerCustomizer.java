@@ -2,7 +2,7 @@ package io.ashlar.spring.http;
 
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
 
-/** A bean that sets further options of balancers, such as health checks or another source. */
+/** A bean that sets additional load balancer options, such as health checks or another source. */
 @FunctionalInterface
 public interface BalancerCustomizer {
   /**

@@ -4,6 +4,7 @@ import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.spring.HealthCheck;
 import io.ashlar.spring.config.Endpoints;
 import io.ashlar.spring.config.Section;
@@ -27,17 +28,13 @@ import org.springframework.http.client.ClientHttpRequestFactory;
  * properties. Other requests pass unchanged. Spring Boot's {@code RestClient.Builder} uses this
  * bean already; wrap other request factories with {@link #around}.
  *
- * <p>A 4xx is a response and no failure. A 5xx counts against the service, and the caller gets it
- * as a response, too. Only idempotent methods are retried: after an I/O error, 502, 503 or 504, and
- * on another endpoint if there is one. Thread-safe.
+ * <p>A 4xx response does not count as a failure of the service. A 5xx counts against the service,
+ * and the caller gets it as a response, too. Only idempotent methods are retried: after an I/O
+ * error, 502, 503 or 504, and on another endpoint if there is one. Thread-safe.
  */
 public final class HttpServices implements HealthCheck, AutoCloseable {
   private final ExecutorService bodyReaders =
-      Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "ashlar-http-body");
-        thread.setDaemon(true);
-        return thread;
-      });
+      Executors.newCachedThreadPool(Threads.daemonFactory("ashlar-http-body"));
 
   /** Each one watches the registry, and names may come from outside. */
   private static final int MAX_DISCOVERED = 256;
@@ -111,8 +108,8 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
   }
 
   /**
-   * {@return a request factory that balances <code>lb://</code> requests} It lies below all
-   * interceptors, so each attempt sends what they have made.
+   * {@return a request factory that balances <code>lb://</code> requests} It runs after all
+   * interceptors, so each attempt sends the request as they have modified it.
    *
    * @param delegate sends the attempts, and all other requests
    */

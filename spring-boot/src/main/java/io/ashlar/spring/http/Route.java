@@ -5,7 +5,7 @@ import io.ashlar.resilience.Guard;
 import java.util.Set;
 import org.springframework.http.HttpMethod;
 
-/** The way to one service. */
+/** The settings, guards and load balancer of one service. */
 record Route(
     HttpProperties.Service service, Guard guard, Guard withoutRetry, LoadBalancer balancer) {
   private static final Set<String> IDEMPOTENT =

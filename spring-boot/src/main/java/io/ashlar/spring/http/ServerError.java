@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerError extends ResilienceException implements RetryHint {
   private static final long serialVersionUID = 1L;
 
-  /** A caller rather gets the response than waits longer. */
+  /** If the server asks for a longer wait, the caller gets the response instead of a retry. */
   private static final Duration MAX_RETRY_AFTER = Duration.ofSeconds(5);
 
   private final int status;
@@ -29,7 +29,7 @@ final class ServerError extends ResilienceException implements RetryHint {
     }
   }
 
-  /** Other codes, such as 500, would come again. */
+  /** Other status codes, such as 500, would probably recur on a retry. */
   @Override
   public boolean isRetryable() {
     return status >= 502

@@ -8,7 +8,7 @@ import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.IllegalTransactionStateException;
 
-/** The outbox in Spring's current transaction. Thread-safe. */
+/** Writes messages to the outbox as part of Spring's current transaction. Thread-safe. */
 public final class TransactionalOutbox {
   private final Outbox outbox;
   private final DataSource dataSource;

@@ -72,7 +72,7 @@ public final class RpcClients implements HealthCheck, AutoCloseable {
   }
 
   /**
-   * {@return the client of a name}
+   * {@return the named client}
    *
    * @param name a name below {@code ashlar.rpc.clients}
    * @throws IllegalArgumentException if there is no such client

@@ -3,7 +3,10 @@ package io.ashlar.spring.rpc;
 import io.ashlar.rpc.RpcClientBuilder;
 import io.ashlar.rpc.RpcServerBuilder;
 
-/** A bean that sets further options, such as interceptors or a codec, after the properties. */
+/**
+ * A bean that sets additional options, such as interceptors or a codec, after the properties have
+ * been applied.
+ */
 public interface RpcCustomizer {
   /**
    * Changes the builder of the server.

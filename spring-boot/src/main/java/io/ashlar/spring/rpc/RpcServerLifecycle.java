@@ -32,7 +32,7 @@ final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
   private static final Logger LOG = LoggerFactory.getLogger(RpcServerLifecycle.class);
   private static final Section SECTION = new Section("ashlar.rpc.server");
 
-  /** That of Boot's WebServerGracefulShutdownLifecycle, which version 4 has moved. */
+  /** The phase of Boot's WebServerGracefulShutdownLifecycle, which version 4 has moved. */
   private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 1024;
 
   private final RpcProperties.Server properties;
