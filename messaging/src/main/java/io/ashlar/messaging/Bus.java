@@ -1,22 +1,23 @@
 package io.ashlar.messaging;
 
 /**
- * Topics that store messages, and consumer groups that read them. Thread-safe.
+ * A message broker with topics and consumer groups. Thread-safe.
  *
  * <p>A topic consists of partitions, each an append-only log. Messages with equal keys go to one
  * partition, so they keep their order. Every group gets every message of a topic. Within a group,
  * each partition is assigned to one subscription at a time, and the assignment is rebalanced when a
  * subscription joins or leaves.
  *
- * <p>Delivery is at-least-once: what a subscription has not committed is delivered again. An outbox
- * and an inbox on top of a bus make the effects exactly-once.
+ * <p>Delivery is at-least-once: messages that a subscription has not committed are delivered again.
+ * An outbox and an inbox on top of a bus make the effects exactly-once.
  */
 public interface Bus extends Sender, AutoCloseable {
   /**
    * Creates a topic. Does nothing if it exists, whatever its number of partitions.
    *
    * @param topic up to 249 letters, digits, dots, underscores and hyphens
-   * @param partitions from 1 to 64; the most subscriptions of one group that can work in parallel
+   * @param partitions from 1 to 64; the maximum number of subscriptions of one group that can work
+   *     in parallel
    * @throws MessagingException if the topic cannot be created
    */
   void createTopic(String topic, int partitions);

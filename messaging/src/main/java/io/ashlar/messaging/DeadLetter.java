@@ -3,8 +3,8 @@ package io.ashlar.messaging;
 import java.time.Instant;
 
 /**
- * A message or task that has failed for the last time. Later messages of its key wait until an
- * operator retries or discards it.
+ * A message or task that has failed and is no longer retried automatically. Later messages of its
+ * key wait until an operator retries or discards it.
  *
  * @param id the id of the message, prefixed by its source if that is a foreign producer
  * @param envelope the key, the headers and the serialized payload

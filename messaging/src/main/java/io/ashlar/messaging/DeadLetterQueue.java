@@ -27,7 +27,7 @@ public interface DeadLetterQueue {
   /**
    * Gives all dead letters a new set of attempts, for example after a bug was fixed.
    *
-   * @return their number
+   * @return the number of dead letters that will be retried
    */
   long retryAll();
 

@@ -4,8 +4,8 @@ import io.ashlar.resilience.ResilienceException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The root of this module's exceptions. Thrown as such when the database, the broker or Redis has
- * failed; the operation may then have taken effect.
+ * The root of this module's exceptions. This class itself is thrown when the database, the broker
+ * or Redis has failed; the operation may then have taken effect.
  */
 public class MessagingException extends ResilienceException {
   private static final long serialVersionUID = 1L;

@@ -49,7 +49,7 @@ public final class Serializer {
      * @param bytes the bytes
      * @param type the expected class
      * @return an instance of that class
-     * @throws Exception if the bytes are no such value
+     * @throws Exception if the bytes are not a valid value of that class
      */
     Object read(byte[] bytes, Class<?> type) throws Exception;
   }
@@ -134,7 +134,7 @@ public final class Serializer {
    * @param bytes the bytes
    * @param type the class of the value. Wrap a generic type such as a list in a record
    * @return the value
-   * @throws InvalidMessageException if the bytes are no such value
+   * @throws InvalidMessageException if the bytes are not a valid value of that class
    */
   public <T> T deserialize(byte[] bytes, Class<T> type) {
     if (type == byte[].class) {

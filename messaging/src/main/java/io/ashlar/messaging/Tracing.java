@@ -37,14 +37,17 @@ public interface Tracing {
    * @param system {@code kafka}, {@code log} or {@code redis}
    * @param destination the topic or the queue
    * @param id of the message or the task
-   * @param headers have the context of the sender
+   * @param headers the headers, which carry the sender's trace context
    * @return the span
    */
   default Span process(String system, String destination, String id, Map<String, String> headers) {
     return failure -> {};
   }
 
-  /** {@return a tracing without spans; {@code traceparent} is still passed on through the MDC} */
+  /**
+   * {@return an implementation that creates no spans; {@code traceparent} is still passed on
+   * through the MDC}
+   */
   static Tracing none() {
     return new Tracing() {};
   }

@@ -1,5 +1,6 @@
 /**
- * What all parts share: the {@link io.ashlar.messaging.Bus}, messages, serializers and exceptions.
+ * The types that all packages share: the {@link io.ashlar.messaging.Bus}, messages, serializers and
+ * exceptions.
  */
 @NullMarked
 package io.ashlar.messaging;

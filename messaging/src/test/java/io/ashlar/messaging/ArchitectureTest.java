@@ -25,7 +25,7 @@ class ArchitectureTest extends ModuleArchitecture {
 
   /** Otherwise the test of workers with different clocks would prove nothing. */
   @Test
-  void tasksReadOnlyTheInjectedClock() {
+  void tasksNeverReadTheLocalWallClock() {
     noClasses()
         .that()
         .resideInAPackage("..task")

@@ -94,7 +94,7 @@ class SerializerTest {
   }
 
   @Test
-  void inventsNoValues() {
+  void rejectsInputThatWouldBeCoercedOrDefaulted() {
 
     for (String json : List.of("{\"cents\": 49.99}", "{\"amountCents\": 4999}")) {
       assertThatThrownBy(() -> serializer.deserialize(json.getBytes(UTF_8), Price.class), json)

@@ -2,6 +2,7 @@ package io.ashlar.messaging.engine;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.slf4j.LoggerFactory;
 
 /** Actions that run once, when their owner has closed. Thread-safe. */
 public final class CloseActions {
@@ -18,7 +19,11 @@ public final class CloseActions {
   public void run() {
     hasRun = true;
     for (Runnable action = actions.poll(); action != null; action = actions.poll()) {
-      Failures.callListener(Runnable::run, action);
+      try {
+        action.run();
+      } catch (Throwable e) {
+        LoggerFactory.getLogger(CloseActions.class).warn("A close action has failed", e);
+      }
     }
   }
 }

@@ -2,15 +2,11 @@ package io.ashlar.messaging.engine;
 
 import java.sql.SQLException;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Descriptions of exceptions, and calls of user code that must not disturb its caller. */
+/** Classifies and describes exceptions. */
 public final class Failures {
-  private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
   private static final int MAX_CAUSES = 8;
   private static final int MAX_LENGTH = 2_000;
 
@@ -56,15 +52,6 @@ public final class Failures {
       return subject + ": " + line.get();
     } catch (RuntimeException e) {
       return subject + ": unknown, " + describe(e);
-    }
-  }
-
-  /** Calls a listener, and logs what it throws. */
-  public static <T> void callListener(Consumer<? super T> listener, T event) {
-    try {
-      listener.accept(event);
-    } catch (Throwable e) {
-      LOG.warn("a listener failed on {}", event, e);
     }
   }
 }

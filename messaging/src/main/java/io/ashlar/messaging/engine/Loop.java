@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A thread that repeats a step until it is stopped. A step that throws is retried with backoff. The
- * thread is no daemon, so a service whose {@code main} returns keeps working.
+ * thread is not a daemon, so a service whose {@code main} returns keeps working.
  */
 public final class Loop {
   private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
@@ -41,7 +41,7 @@ public final class Loop {
   public Loop(String name, Step step) {
     requireFluentLogging();
     failureLog = new FailureLog(LOG, name, Failures::describe);
-    thread = newThread(name, () -> repeat(step));
+    thread = Threads.nonDaemon("ashlar " + name, () -> repeat(step));
   }
 
   /** Kafka's client depends on SLF4J 1.7, with which a loop would die of its first warning. */
@@ -52,13 +52,6 @@ public final class Loop {
       throw new IllegalStateException(
           "Ashlar needs org.slf4j:slf4j-api 2: declare it in your build", e);
     }
-  }
-
-  /**
-   * Creates a thread that inherits neither the thread-locals nor the daemon flag of its creator.
-   */
-  public static Thread newThread(String name, Runnable work) {
-    return Threads.nonDaemon("ashlar " + name, work);
   }
 
   public void start() {
@@ -88,7 +81,8 @@ public final class Loop {
     try {
       var unused = stopped.await(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
-      // User code has left the flag set, or close is impatient. The loop checks for the latter.
+      // User code has left the flag set, or the shutdown has timed out. The loop checks for the
+      // latter.
     }
   }
 

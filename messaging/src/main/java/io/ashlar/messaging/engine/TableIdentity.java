@@ -7,8 +7,9 @@ import java.time.Duration;
 import java.util.concurrent.FutureTask;
 
 /**
- * Tells the table that our background threads read from its namesakes. A caller's connection can
- * lead to another database or schema, for example a tenant's. Thread-safe.
+ * Verifies that a caller writes to the table that our background threads read, and not to another
+ * table with the same name. A caller's connection can lead to another database or schema, for
+ * example a tenant's. Thread-safe.
  */
 public final class TableIdentity {
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write side of a kind of stream: it folds the events into a state, and appends the events that
- * a command decides on. Immutable.
+ * The write side of event sourcing. It rebuilds a stream's state from its events, passes that state
+ * to a command, and appends the events that the command returns. Immutable.
  *
  * @param <S> the type of the state
  * @param <E> the type of the events
@@ -43,8 +43,8 @@ public final class Aggregate<S, E> {
    * Returns an aggregate whose {@link #update} saves the state at intervals, so that loading
    * replays only the events since.
    *
-   * @param kind such as {@code order-1}. Change it with the state's class or the meaning of an
-   *     event, and the old snapshots are ignored
+   * @param kind names the snapshot format, such as {@code order-1}. Choose a new name when the
+   *     state's class or the meaning of an event changes, so that old snapshots are ignored
    * @param type the class of the state. A state is saved only if it equals its deserialized copy
    * @param interval the number of events between snapshots, at least 1
    * @return the new aggregate

@@ -25,14 +25,14 @@ import javax.sql.DataSource;
  * Streams of events in PostgreSQL. The events are the truth, and all state is derived from them.
  *
  * <p>A writer appends at the version that it has read. Of two writers at one version, one succeeds
- * and the other gets a {@link VersionConflictException}: optimistic concurrency, with the primary
- * key as the judge.
+ * and the other gets a {@link VersionConflictException}. This is optimistic concurrency control,
+ * enforced by the primary key.
  *
  * <p>All events also have one global order, which {@link Projection projections} follow. A serial
  * column cannot provide it: a transaction with a lower number can commit after a reader has passed
- * that number, and the reader would miss the event. So positions are assigned after the commit, as
- * the outbox does for its messages. The first reader that finds events without a position assigns
- * them, and writers never wait for each other.
+ * that number, and the reader would miss the event. So positions are assigned after the commit. The
+ * first reader that finds events without a position assigns them, and writers never wait for each
+ * other.
  *
  * <p>Thread-safe. It has no threads, and need not be closed.
  *
@@ -189,8 +189,8 @@ public final class EventStore<E> {
    * Returns the next events of all streams in the global order. It uses a connection of its own.
    *
    * @param afterPosition the position of the last event that the caller has seen, or 0
-   * @param limit the most to return, from 1 to 10,000. Fewer are returned if they exceed 4 MiB, or
-   *     if one of them cannot be read
+   * @param limit the maximum number of events, from 1 to 10,000. Fewer are returned if they exceed
+   *     4 MiB, or if one of them cannot be read
    * @return events with consecutive positions; empty if there are no more
    * @throws InvalidMessageException if the first event has an unknown type or cannot be
    *     deserialized
@@ -244,7 +244,7 @@ public final class EventStore<E> {
   }
 
   /**
-   * Returns the write side of a kind of stream.
+   * Returns an aggregate, which rebuilds the state of a stream and runs commands on it.
    *
    * @param <S> the type of the state, which must be immutable
    * @param initial the state of a stream without events

@@ -33,8 +33,8 @@ public final class EventStoreBuilder<E> {
   }
 
   /**
-   * Registers a class of events. The name is stored instead of the class's, so the class can be
-   * renamed or moved.
+   * Registers a class of events. The given name is stored instead of the class name, so the class
+   * can be renamed or moved.
    *
    * @param name such as {@code OrderPlaced}; must not change once events have it
    * @param eventType the exact class of the events
@@ -77,7 +77,7 @@ public final class EventStoreBuilder<E> {
   }
 
   /**
-   * Sets how events and snapshots become bytes.
+   * Sets the serializer for events and snapshots.
    *
    * @param serializer {@link Serializer#json} by default
    * @return this builder
@@ -88,9 +88,9 @@ public final class EventStoreBuilder<E> {
   }
 
   /**
-   * Sets the source of the times of events. The order of events does not depend on it.
+   * Sets the clock for event timestamps. The order of events does not depend on it.
    *
-   * @param clock the system's by default
+   * @param clock the system clock by default
    * @return this builder
    */
   public EventStoreBuilder<E> clock(InstantSource clock) {

@@ -26,7 +26,7 @@ import java.util.StringJoiner;
  */
 public final class Projection implements AutoCloseable {
   private static final Duration SHUTDOWN = Duration.ofSeconds(30);
-  private static final long AWAIT_STEP_MILLIS = 5;
+  private static final Duration AWAIT_INTERVAL = Duration.ofMillis(5);
 
   private final CloseActions closeActions = new CloseActions();
   private final Projector<?> projector;
@@ -60,16 +60,12 @@ public final class Projection implements AutoCloseable {
         return false;
       }
       loop.wake();
-      try {
-        Thread.sleep(AWAIT_STEP_MILLIS);
-      } catch (InterruptedException e) {
-        throw Waits.interrupted("read from " + this, e);
-      }
+      Waits.sleep(AWAIT_INTERVAL.toNanos());
     }
     return true;
   }
 
-  /** {@return how far this version is; queries the database} */
+  /** {@return the state, position and lag of this version; queries the database} */
   public ProjectionStatus status() {
     return projector.status();
   }
@@ -80,7 +76,8 @@ public final class Projection implements AutoCloseable {
   }
 
   /**
-   * Registers an action that runs at the end of {@link #close}, or now if that has happened.
+   * Registers an action that runs at the end of {@link #close}, or immediately if this object is
+   * already closed.
    *
    * @param action for example one that removes meters
    */

@@ -3,7 +3,7 @@ package io.ashlar.messaging.event;
 import java.time.Duration;
 
 /**
- * How far one version of a projection is.
+ * The progress of one version of a projection.
  *
  * @param state its place in the life cycle
  * @param position the position of the last event that it has applied

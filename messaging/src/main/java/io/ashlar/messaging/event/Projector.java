@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The transactions of a {@link Projection}. */
+/** Runs the transactions of a {@link Projection}. */
 final class Projector<E> implements Loop.Step {
   private static final Logger LOG = LoggerFactory.getLogger(Projector.class);
   private static final int BATCH = 500;
@@ -45,9 +45,7 @@ final class Projector<E> implements Loop.Step {
   private final Database database;
   private final String name;
   private final int version;
-  private final List<String> onCreate;
-  private final List<String> onTakeOver;
-  private final long pollNanos;
+  private final ProjectionSettings settings;
   private final EventHandler<E> handler;
   private final Watchdog watchdog;
 
@@ -80,9 +78,7 @@ final class Projector<E> implements Loop.Step {
     database = store.database();
     name = settings.name();
     version = settings.version();
-    onCreate = settings.onCreate();
-    onTakeOver = settings.onTakeOver();
-    pollNanos = settings.pollInterval().toNanos();
+    this.settings = settings;
     watchdog = new Watchdog("projection " + this, settings.timeout());
   }
 
@@ -103,7 +99,7 @@ final class Projector<E> implements Loop.Step {
     boolean isNew =
         Sql.update(connection, sql, store.name(), name, version, store.name(), name, version) > 0;
     if (isNew) {
-      runAll(connection, onCreate);
+      runAll(connection, settings.onCreate());
     }
     return isNew;
   }
@@ -132,7 +128,9 @@ final class Projector<E> implements Loop.Step {
     mustCommit = false;
     try {
       String action = "advance the projection " + this;
-      return database.transaction(action, connection -> advance(connection, limit)) ? 0 : pollNanos;
+      return database.transaction(action, connection -> advance(connection, limit))
+          ? 0
+          : settings.pollInterval().toNanos();
     } catch (RuntimeException e) {
       if (HandlerTransaction.wasEnded(e)) {
         fatal = new MessagingException("stopped until it is started again: " + e.getMessage(), e);
@@ -170,7 +168,7 @@ final class Projector<E> implements Loop.Step {
     long position = apply(connection, own.position(), events);
     boolean isShort = events.isEmpty() || (limit == BATCH && events.size() < BATCH);
     boolean isNearTheEnd = isShort && applied == events.size();
-    if (own.state() == State.BUILDING && isNearTheEnd && lag(connection) < BATCH) {
+    if (own.state() == State.BUILDING && isNearTheEnd && status(connection).lag() < BATCH) {
       takeOver(connection, position);
     }
     return !events.isEmpty();
@@ -243,7 +241,7 @@ final class Projector<E> implements Loop.Step {
       // While DDL waits for its lock, all later readers queue behind it, so give up and retry
       // later.
       Sql.update(connection, "SET LOCAL lock_timeout = '200ms'");
-      runAll(connection, onTakeOver);
+      runAll(connection, settings.onTakeOver());
     }
     State state = isOutdated ? State.SUPERSEDED : State.LIVE;
     Sql.update(
@@ -279,10 +277,6 @@ final class Projector<E> implements Loop.Step {
     return database.call(
         "read the head of " + store,
         connection -> Sql.first(connection, sql, row -> row.getLong(1), store.name()).orElse(0L));
-  }
-
-  private long lag(Connection connection) throws SQLException {
-    return status(connection).lag();
   }
 
   ProjectionStatus status() {

@@ -1,6 +1,5 @@
 package io.ashlar.messaging.inbox;
 
-import io.ashlar.messaging.DeadLetter;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Tombstone;
 import io.ashlar.messaging.Tracing;
@@ -12,7 +11,6 @@ import io.ashlar.messaging.engine.TraceParent;
 import io.ashlar.messaging.engine.Watchdog;
 import java.sql.Connection;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
@@ -197,15 +195,6 @@ final class HandlerInvoker {
             message.id,
             failure.attempt(),
             message.envelope.key());
-    Failures.callListener(
-        settings.onDeadLetter(),
-        new DeadLetter(
-            message.letterId(),
-            message.envelope,
-            failure.attempt(),
-            description,
-            Instant.now(),
-            0));
   }
 
   InboxStats stats(Duration lag) {

@@ -191,7 +191,7 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
     return parkedKeys.backlog();
   }
 
-  /** {@return the counts of this instance} */
+  /** {@return the statistics of this instance} */
   public InboxStats stats() {
     return invoker.stats(
         members.stream().map(GroupMember::lag).max(Comparator.naturalOrder()).orElseThrow());
@@ -203,7 +203,8 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
   }
 
   /**
-   * Registers an action that runs at the end of {@link #close}, or now if that has happened.
+   * Registers an action that runs at the end of {@link #close}, or immediately if this object is
+   * already closed.
    *
    * @param action for example one that removes meters
    */

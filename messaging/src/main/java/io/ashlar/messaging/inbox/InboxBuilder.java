@@ -3,7 +3,6 @@ package io.ashlar.messaging.inbox;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.Bus;
-import io.ashlar.messaging.DeadLetter;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.MessageType;
 import io.ashlar.messaging.MessagingException;
@@ -19,7 +18,6 @@ import io.ashlar.messaging.format.Partitioner;
 import io.ashlar.resilience.retry.Backoff;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.sql.DataSource;
 
@@ -32,7 +30,6 @@ public final class InboxBuilder {
   private Serializer serializer = Serializer.json();
   private Tracing tracing = Tracing.none();
   private RetryPolicy retries = RetryPolicy.DEFAULT;
-  private Consumer<? super DeadLetter> onDeadLetter = letter -> {};
   private String idHeader = Envelope.ID;
   private TypeRegistry<MessageHandler<Object>> handlers = TypeRegistry.empty();
   private int concurrency = 1;
@@ -50,8 +47,8 @@ public final class InboxBuilder {
   }
 
   /**
-   * Sets how bytes become payloads. A message that cannot be deserialized immediately becomes a
-   * dead letter.
+   * Sets the payload serializer. A message that cannot be deserialized immediately becomes a dead
+   * letter.
    *
    * @param serializer {@link Serializer#json} by default
    * @return this builder
@@ -73,7 +70,7 @@ public final class InboxBuilder {
   }
 
   /**
-   * Sets the number of threads that receive, each a member of the group with its own partitions.
+   * Sets the number of receiving threads. Each is a member of the group with its own partitions.
    * Four more threads work on stored messages. Each needs a connection while it works.
    *
    * @param threads from 1 to 64; 1 by default
@@ -117,7 +114,7 @@ public final class InboxBuilder {
   }
 
   /**
-   * Sets after how many failures a message becomes a dead letter.
+   * Sets the number of failed attempts after which a message becomes a dead letter.
    *
    * @param attempts at least 1; 20 by default, which take about an hour
    * @return this builder
@@ -139,25 +136,13 @@ public final class InboxBuilder {
   }
 
   /**
-   * Sets which failures are retried. The others immediately make a dead letter.
+   * Sets which failures are retried. Any other failure immediately makes the message a dead letter.
    *
    * @param predicate receives what the handler threw; accepts everything by default
    * @return this builder
    */
   public InboxBuilder retryIf(Predicate<Throwable> predicate) {
     retries = retries.withRetryIf(predicate);
-    return this;
-  }
-
-  /**
-   * Sets a listener that is called after a dead letter was stored, in the inbox's thread. A crash
-   * can skip the call. What it throws is logged.
-   *
-   * @param listener must not block
-   * @return this builder
-   */
-  public InboxBuilder onDeadLetter(Consumer<? super DeadLetter> listener) {
-    this.onDeadLetter = requireNonNull(listener, "listener");
     return this;
   }
 
@@ -177,7 +162,7 @@ public final class InboxBuilder {
    * Sets how long ids are kept to recognize duplicates. Positions and dead letters are kept
    * indefinitely.
    *
-   * @param retention should be at least that of the topic; 7 days by default
+   * @param retention should be at least the topic's retention time; 7 days by default
    * @return this builder
    */
   public InboxBuilder retention(Duration retention) {
@@ -292,7 +277,6 @@ public final class InboxBuilder {
             serializer,
             tracing,
             retries,
-            onDeadLetter,
             idHeader,
             concurrency,
             maxBatch,

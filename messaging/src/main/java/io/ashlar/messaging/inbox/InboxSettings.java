@@ -1,13 +1,11 @@
 package io.ashlar.messaging.inbox;
 
 import io.ashlar.messaging.Bus;
-import io.ashlar.messaging.DeadLetter;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.engine.RetryPolicy;
 import io.ashlar.messaging.engine.TypeRegistry;
 import java.time.Duration;
-import java.util.function.Consumer;
 
 /** The options of an inbox. Its builder documents them. */
 record InboxSettings(
@@ -16,7 +14,6 @@ record InboxSettings(
     Serializer serializer,
     Tracing tracing,
     RetryPolicy retries,
-    Consumer<? super DeadLetter> onDeadLetter,
     String idHeader,
     int concurrency,
     int maxBatch,

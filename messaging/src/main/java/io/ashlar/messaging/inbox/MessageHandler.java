@@ -3,7 +3,8 @@ package io.ashlar.messaging.inbox;
 import java.sql.Connection;
 
 /**
- * The application's reaction to a message. Called by several threads, but for one key at a time.
+ * Handles the messages of an inbox. It must be thread-safe, but is never called concurrently for
+ * the same key.
  *
  * @param <T> the type of the payload
  */

@@ -16,8 +16,8 @@ public final class KafkaBusBuilder {
   }
 
   /**
-   * Sets a property of Kafka's clients, for each of producer, consumer and admin client that has
-   * it.
+   * Sets a Kafka client property. It applies to whichever of the producer, the consumer and the
+   * admin client support it.
    *
    * @param name such as {@code security.protocol} or {@code session.timeout.ms}
    * @param value as Kafka takes it

@@ -25,7 +25,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** What the bus asks of Kafka's admin client. Thread-safe. */
+/** Creates and inspects topics through Kafka's admin client. Thread-safe. */
 final class Topics {
   private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LAG_TIMEOUT = Duration.ofSeconds(5);

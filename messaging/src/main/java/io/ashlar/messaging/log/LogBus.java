@@ -36,7 +36,8 @@ import java.util.function.Supplier;
  * with several instances needs a broker; its outboxes and inboxes stay the same.
  *
  * <p>A topic is created at its first use. A partition moves to another member of a group when its
- * owner next polls or closes. There is no session timeout, because members cannot die alone.
+ * owner next polls or closes. There is no session timeout, because all members are in the same
+ * process as the bus.
  */
 public final class LogBus implements Bus {
   private static final Duration RETENTION_INTERVAL = Duration.ofMinutes(1);

@@ -74,7 +74,7 @@ public final class LogBusBuilder {
   /**
    * Sets the source of timestamps, by which messages also expire.
    *
-   * @param clock the system's by default
+   * @param clock the system clock by default
    * @return this builder
    */
   public LogBusBuilder clock(InstantSource clock) {

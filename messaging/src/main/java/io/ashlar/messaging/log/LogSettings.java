@@ -4,7 +4,7 @@ import io.ashlar.storage.log.LogOptions;
 import java.time.Duration;
 import java.time.InstantSource;
 
-/** Builds a {@link LogBus}; {@link LogBusBuilder} describes them. */
+/** The options of a {@link LogBus}; {@link LogBusBuilder} describes them. */
 record LogSettings(
     int partitions,
     boolean isSynced,

@@ -21,10 +21,10 @@ import org.slf4j.LoggerFactory;
  * Inbox.builder(dataSource, bus, "orders", "billing").tracing(tracing);
  * }</pre>
  *
- * <p>The observation {@code ashlar.messaging.send} is a child of the sender's current one. Each
- * attempt of a handler is an {@code ashlar.messaging.process}, and a child of that. The pause
- * between the two is the time in the outbox and the broker. Messages and tasks keep the headers of
- * any propagator.
+ * <p>Each send creates the observation {@code ashlar.messaging.send} as a child of the sender's
+ * current observation. Each handler attempt creates {@code ashlar.messaging.process} as a child of
+ * that send. The pause between the two is the time in the outbox and the broker. Messages and tasks
+ * keep the headers of any propagator.
  *
  * <p>Thread-safe. Needs {@code io.micrometer:micrometer-observation}.
  */

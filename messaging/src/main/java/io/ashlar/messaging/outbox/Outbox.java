@@ -285,7 +285,7 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
     return true;
   }
 
-  /** {@return the counts of this instance's relay} */
+  /** {@return the statistics of this instance's relay} */
   public OutboxStats stats() {
     return relay.stats();
   }
@@ -296,7 +296,8 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
   }
 
   /**
-   * Registers an action that runs at the end of {@link #close}, or now if that has happened.
+   * Registers an action that runs at the end of {@link #close}, or immediately if this object is
+   * already closed.
    *
    * @param action for example one that removes meters
    */

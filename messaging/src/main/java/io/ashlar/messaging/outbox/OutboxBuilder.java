@@ -44,7 +44,7 @@ public final class OutboxBuilder {
   }
 
   /**
-   * Sets how payloads become bytes.
+   * Sets the payload serializer.
    *
    * @param serializer {@link Serializer#json} by default
    * @return this builder
@@ -66,9 +66,9 @@ public final class OutboxBuilder {
   }
 
   /**
-   * Sets the source of the time of production. Leases and retention use the database's clock.
+   * Sets the clock for message timestamps. Leases and retention use the database's clock.
    *
-   * @param clock the system's by default
+   * @param clock the system clock by default
    * @return this builder
    */
   public OutboxBuilder clock(InstantSource clock) {

@@ -1,7 +1,7 @@
 package io.ashlar.messaging.outbox;
 
 /**
- * What the relay of one instance has done since its start.
+ * Statistics of one instance's relay since its start.
  *
  * @param sent messages that the broker acknowledged, including those sent again
  * @param failures failed attempts to claim or send the messages of a topic

@@ -31,30 +31,12 @@ public final class Cron {
   private final CronFields times;
   private final boolean mayOverlap;
   private final boolean isEveryHour;
-  private final Missed missed;
-  private final @Nullable Instant start;
-  private final Instant end;
 
-  /** Selects among the times that passed during an outage, or during the previous run. */
-  public enum Missed {
-    /** Only the latest, which suits a report or a clean-up. The default. */
-    LATEST,
-    /** Each of them, which suits work that belongs to a period. */
-    ALL
-  }
+  private Cron(String expression, ZoneId zone, boolean mayOverlap) {
 
-  private Cron(
-      String expression,
-      ZoneId zone,
-      Missed missed,
-      @Nullable Instant start,
-      Instant end,
-      boolean mayOverlap) {
     this.expression = requireNonNull(expression, "expression").strip();
     this.zone = requireNonNull(zone, "zone");
-    this.missed = requireNonNull(missed, "missed");
-    this.start = start;
-    this.end = requireNonNull(end, "end");
+
     this.mayOverlap = mayOverlap;
     try {
       times = CronFields.parse(this.expression);
@@ -71,11 +53,11 @@ public final class Cron {
    * @param expression five fields as in Unix, such as {@code 30 2 * * MON-FRI}, or six with leading
    *     seconds as in Spring
    * @param zone the time zone of the fields
-   * @return the times
+   * @return the schedule
    * @throws IllegalArgumentException if the expression is invalid or matches no date
    */
   public static Cron of(String expression, ZoneId zone) {
-    Cron cron = new Cron(expression, zone, Missed.LATEST, null, Instant.MAX, false);
+    Cron cron = new Cron(expression, zone, false);
     if (cron.next(Instant.EPOCH).isEmpty()) {
       throw new IllegalArgumentException("cron=\"" + expression + "\" matches no date");
     }
@@ -83,44 +65,13 @@ public final class Cron {
   }
 
   /**
-   * Sets which missed times run after an outage.
+   * Lets a run start although the previous one is unfinished. By default it waits, and only the
+   * latest of the times that pass meanwhile runs.
    *
-   * @param missed {@link Missed#LATEST} by default
-   * @return the new times
-   */
-  public Cron withMissed(Missed missed) {
-    return new Cron(expression, zone, missed, start, end, mayOverlap);
-  }
-
-  /**
-   * Lets a run start although the previous one is unfinished. By default it waits, and the times
-   * that pass meanwhile count as {@linkplain #withMissed missed}.
-   *
-   * @return the new times
+   * @return a copy that allows overlapping runs
    */
   public Cron withOverlap() {
-    return new Cron(expression, zone, missed, start, end, true);
-  }
-
-  /**
-   * Leaves out the times up to an instant. If a new schedule starts in the past, the times since
-   * then count as missed. Without a start, it begins when it is first registered.
-   *
-   * @param start exclusive
-   * @return the new times
-   */
-  public Cron withStart(Instant start) {
-    return new Cron(expression, zone, missed, requireNonNull(start, "start"), end, mayOverlap);
-  }
-
-  /**
-   * Leaves out the times after an instant.
-   *
-   * @param end inclusive
-   * @return the new times
-   */
-  public Cron withEnd(Instant end) {
-    return new Cron(expression, zone, missed, start, end, mayOverlap);
+    return new Cron(expression, zone, true);
   }
 
   /**
@@ -130,8 +81,7 @@ public final class Cron {
    * @return the time, or empty if there is none
    */
   public Optional<Instant> next(Instant after) {
-    Instant cursor =
-        (start != null && start.isAfter(after) ? start : after).truncatedTo(ChronoUnit.SECONDS);
+    Instant cursor = after.truncatedTo(ChronoUnit.SECONDS);
     ZoneRules rules = zone.getRules();
     ZoneOffset offset = rules.getOffset(cursor);
     ZoneOffsetTransition change = rules.nextTransition(cursor);
@@ -144,11 +94,11 @@ public final class Cron {
       LocalDateTime local = found.toLocalDateTime();
       if (change == null || found.toInstant().isBefore(change.getInstant())) {
         if (isEveryHour || local.atZone(zone).getOffset().equals(offset)) {
-          return upToEnd(found.toInstant());
+          return Optional.of(found.toInstant());
         }
         cursor = found.toInstant(); // the second occurrence of a local time
       } else if (!isEveryHour && change.isGap() && local.isBefore(change.getDateTimeAfter())) {
-        return upToEnd(change.getInstant());
+        return Optional.of(change.getInstant());
       } else {
         cursor = change.getInstant().minusSeconds(1);
         offset = change.getOffsetAfter();
@@ -164,14 +114,10 @@ public final class Cron {
         .orElse(null);
   }
 
-  private Optional<Instant> upToEnd(Instant time) {
-    return time.isAfter(end) ? Optional.empty() : Optional.of(time);
-  }
-
-  /** Returns the next time to enqueue among those after {@code last} and up to {@code now}. */
+  /** Returns the latest time after {@code last} and up to {@code now}. */
   Optional<Instant> due(Instant last, Instant now) {
     Optional<Instant> due = next(last).filter(time -> !time.isAfter(now));
-    if (due.isEmpty() || missed == Missed.ALL) {
+    if (due.isEmpty()) {
       return due;
     }
     // Bisects, because an outage can span millions of times. None lies after "none" up to now.
@@ -191,10 +137,6 @@ public final class Cron {
 
   boolean mayOverlap() {
     return mayOverlap;
-  }
-
-  @Nullable Instant start() {
-    return start;
   }
 
   @Override

@@ -39,14 +39,13 @@ final class Lease {
   private boolean isDecided;
 
   /** Reads a task that the script has claimed. */
-  Lease(QueueScript.Reply reply, Deadline validUntil, Duration defaultTimeout, Duration maxWait) {
+  Lease(QueueScript.Reply reply, Deadline validUntil, Duration timeout, Duration maxWait) {
     this.validUntil = validUntil;
     id = reply.string();
     token = reply.number();
     payload = reply.bytes();
     attempt = (int) reply.number();
-    long timeoutMillis = reply.number();
-    timeout = timeoutMillis == 0 ? defaultTimeout : Duration.ofMillis(timeoutMillis);
+    this.timeout = timeout;
     scheduledAt = Instant.ofEpochMilli(reply.number());
     headers = TaskHeaders.decode(reply.string());
     traceparent = headers.getOrDefault(Envelope.TRACEPARENT, "");

@@ -1,14 +1,11 @@
 package io.ashlar.messaging.task;
 
-import io.ashlar.messaging.DeadLetter;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.engine.RetryPolicy;
 import io.ashlar.messaging.engine.TypeRegistry;
 import java.time.Duration;
-import java.time.InstantSource;
-import java.util.function.Consumer;
 
 /** The options of a task queue. Its builder documents them. */
 record QueueSettings<T>(
@@ -17,8 +14,6 @@ record QueueSettings<T>(
     Serializer serializer,
     Tracing tracing,
     RetryPolicy retries,
-    Consumer<? super DeadLetter> onDeadLetter,
-    InstantSource clock,
     int concurrency,
     Duration timeout,
     Duration lease,

@@ -64,7 +64,6 @@ final class Scheduler {
       this.cron = cron;
       this.payload = payload;
       this.options = options;
-      this.watermark = cron.start();
     }
   }
 
@@ -88,10 +87,6 @@ final class Scheduler {
   void add(String name, Cron cron, byte[] payload, TaskOptions options) {
     entries.put(name, new Entry(cron, payload, options));
     loop.wake();
-  }
-
-  boolean remove(String name) {
-    return entries.remove(name) != null;
   }
 
   private long run() {

@@ -4,14 +4,13 @@ import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Sender;
 import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.engine.TraceParent;
-import io.ashlar.messaging.format.MessageIds;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 /** Puts tasks into Redis, for the application and for the relay of an outbox. Thread-safe. */
 final class Submitter implements Sender {
@@ -24,16 +23,10 @@ final class Submitter implements Sender {
   private final String name;
   private final QueueScript script;
   private final Duration retention;
-  private final InstantSource clock;
   private final Runnable onSubmitted;
 
-  Submitter(
-      String name,
-      QueueScript script,
-      Duration retention,
-      InstantSource clock,
-      Runnable onSubmitted) {
-    this.clock = clock;
+  Submitter(String name, QueueScript script, Duration retention, Runnable onSubmitted) {
+
     this.name = name;
     this.script = script;
     this.retention = retention;
@@ -42,7 +35,7 @@ final class Submitter implements Sender {
 
   String idOf(TaskOptions options) {
     String id = options.values().get(TaskOptions.ID);
-    return id != null ? id : MessageIds.next(clock.instant()).toString();
+    return id != null ? id : UUID.randomUUID().toString();
   }
 
   Submission submit(byte[] payload, TaskOptions options, Tracing tracing) {
@@ -86,8 +79,6 @@ final class Submitter implements Sender {
     return List.of(
         id,
         payload,
-        values.getOrDefault(TaskOptions.PRIORITY, "0"),
-        values.getOrDefault(TaskOptions.TIMEOUT, "0"),
         keep.toMillis(),
         values.getOrDefault(TaskOptions.AT, ""),
         values.getOrDefault(TaskOptions.DELAY, "0"),

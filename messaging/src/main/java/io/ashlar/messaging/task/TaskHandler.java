@@ -3,7 +3,7 @@ package io.ashlar.messaging.task;
 import io.ashlar.resilience.Deadline;
 
 /**
- * The work of a queue. Called by several threads.
+ * Runs the tasks of a queue. It must be thread-safe, because several workers call it.
  *
  * @param <T> the type of the payload
  */

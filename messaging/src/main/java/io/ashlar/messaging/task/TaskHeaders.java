@@ -18,9 +18,7 @@ final class TaskHeaders {
           OutboxHeaders.ISSUED_FOR,
           TaskOptions.ID,
           TaskOptions.AT,
-          TaskOptions.DELAY,
-          TaskOptions.PRIORITY,
-          TaskOptions.TIMEOUT);
+          TaskOptions.DELAY);
 
   private TaskHeaders() {}
 

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** When and how one task runs. Immutable. */
+/** The id of one task, and the time at which it becomes due. Immutable. */
 public final class TaskOptions {
   private static final TaskOptions DEFAULTS = new TaskOptions(Map.of());
   private static final long MAX_EPOCH_SECOND =
@@ -18,8 +18,6 @@ public final class TaskOptions {
   static final String ID = "task-id";
   static final String AT = "task-at-millis";
   static final String DELAY = "task-delay-millis";
-  static final String PRIORITY = "task-priority";
-  static final String TIMEOUT = "task-timeout-millis";
 
   private final Map<String, String> values;
 
@@ -27,7 +25,7 @@ public final class TaskOptions {
     this.values = values;
   }
 
-  /** {@return the options of a task that runs now, with a new id and priority 0} */
+  /** {@return the options of a task that runs now, with a generated id} */
   public static TaskOptions ofDefaults() {
     return DEFAULTS;
   }
@@ -67,27 +65,6 @@ public final class TaskOptions {
                 * Checks.range(
                     "time.epochSecond", Math.max(0, time.getEpochSecond()), 0, MAX_EPOCH_SECOND)
             + time.getNano() / 1_000_000);
-  }
-
-  /**
-   * Sets the priority. Ready tasks start in the order of priority, and then of arrival. A steady
-   * overload of high priorities starves the lower ones.
-   *
-   * @param priority from 0, the default, to 9, the most urgent
-   * @return the new options
-   */
-  public TaskOptions withPriority(int priority) {
-    return with(PRIORITY, Checks.range("priority", priority, 0, 9));
-  }
-
-  /**
-   * Sets the timeout of each attempt, instead of the queue's.
-   *
-   * @param timeout at least 1 ms
-   * @return the new options
-   */
-  public TaskOptions withTimeout(Duration timeout) {
-    return with(TIMEOUT, Checks.time("timeout", timeout).toMillis());
   }
 
   TaskOptions withTypeOf(Object payload) {

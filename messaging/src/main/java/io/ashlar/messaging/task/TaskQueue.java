@@ -73,7 +73,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
     this.settings = settings;
     this.outbox = outbox;
     workers = new Workers<>(settings, script, handler);
-    submitter = new Submitter(name, script, settings.retention(), settings.clock(), workers::wake);
+    submitter = new Submitter(name, script, settings.retention(), workers::wake);
     scheduler = new Scheduler(name, script, submitter, settings.pollInterval(), workers::wake);
   }
 
@@ -145,8 +145,8 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
    * Submits a task.
    *
    * @param payload the content, at most 1,000,000 bytes when serialized
-   * @param options when and how it runs
-   * @return its id, and whether that was new
+   * @param options the task's id and due time
+   * @return the task's id, and whether it was accepted as a new task
    * @throws InvalidMessageException if the payload is too large or cannot be serialized
    * @throws MessagingException if Redis fails. The task may have been submitted, so retry only with
    *     an {@linkplain TaskOptions#withId id}
@@ -163,7 +163,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
    *
    * @param connection the caller's transaction
    * @param payload the content
-   * @param options when and how it runs
+   * @param options the task's id and due time
    * @return the id of the task
    * @throws IllegalStateException if the queue has no outbox, or the connection auto-commits
    */
@@ -210,7 +210,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
    *
    * @param schedule a name that is unique in this queue. A second call replaces the schedule. A
    *     changed expression begins at that moment
-   * @param cron the times
+   * @param cron the times at which the task runs. After an outage, only the latest missed one runs
    * @param payload the content of each task
    */
   public void schedule(String schedule, Cron cron, T payload) {
@@ -220,17 +220,6 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
         requireNonNull(cron, "cron"),
         serialize(payload).clone(),
         TaskOptions.ofDefaults().withTypeOf(payload));
-  }
-
-  /**
-   * Stops a schedule in this instance. Tasks that are already enqueued still run. If it is
-   * registered again, the times in between count as missed.
-   *
-   * @param schedule its name
-   * @return false if this instance has no such schedule
-   */
-  public boolean unschedule(String schedule) {
-    return scheduler.remove(schedule);
   }
 
   /**
@@ -308,7 +297,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
     return script.run(operation, List.of(arguments));
   }
 
-  /** {@return the counts of this instance} */
+  /** {@return the statistics of this instance} */
   public TaskStats stats() {
     return workers.stats();
   }
@@ -319,7 +308,8 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
   }
 
   /**
-   * Registers an action that runs at the end of {@link #close}, or now if that has happened.
+   * Registers an action that runs at the end of {@link #close}, or immediately if this object is
+   * already closed.
    *
    * @param action for example one that removes meters
    */

@@ -2,7 +2,6 @@ package io.ashlar.messaging.task;
 
 import static java.util.Objects.requireNonNull;
 
-import io.ashlar.messaging.DeadLetter;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.Tracing;
@@ -13,9 +12,7 @@ import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.resilience.retry.Backoff;
 import io.lettuce.core.RedisException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +31,7 @@ public final class TaskQueueBuilder<T> {
   private Serializer serializer = Serializer.json();
   private Tracing tracing = Tracing.none();
   private RetryPolicy retries = RetryPolicy.DEFAULT;
-  private Consumer<? super DeadLetter> onDeadLetter = task -> {};
   private @Nullable Outbox outbox;
-  private InstantSource clock = InstantSource.system();
   private int concurrency = 8;
   private Duration timeout = Duration.ofMinutes(30);
   private Duration lease = Duration.ofSeconds(30);
@@ -52,7 +47,8 @@ public final class TaskQueueBuilder<T> {
   }
 
   /**
-   * Sets how payloads become bytes. A task that cannot be deserialized is immediately dead.
+   * Sets the payload serializer. A task that cannot be deserialized immediately becomes a dead
+   * letter.
    *
    * @param serializer {@link Serializer#json} by default
    * @return this builder
@@ -85,8 +81,8 @@ public final class TaskQueueBuilder<T> {
   }
 
   /**
-   * Sets after how many failed attempts a task is dead. An expired lease counts as one, so a task
-   * that crashes its process does not do so indefinitely.
+   * Sets the number of failed attempts after which a task becomes a dead letter. An expired lease
+   * counts as one, so a task that crashes its process does not do so indefinitely.
    *
    * @param attempts at least 1; 20 by default, which take about an hour
    * @return this builder
@@ -108,7 +104,7 @@ public final class TaskQueueBuilder<T> {
   }
 
   /**
-   * Sets which failures are retried. After the others a task is immediately dead.
+   * Sets which failures are retried. Any other failure immediately makes the task a dead letter.
    *
    * @param predicate receives what the handler threw, or a {@link TimeoutException}; accepts
    *     everything by default
@@ -116,18 +112,6 @@ public final class TaskQueueBuilder<T> {
    */
   public TaskQueueBuilder<T> retryIf(Predicate<Throwable> predicate) {
     retries = retries.withRetryIf(predicate);
-    return this;
-  }
-
-  /**
-   * Sets a listener that a worker thread calls after a task has died. A crash can skip the call.
-   * What it throws is logged.
-   *
-   * @param listener occupies a worker while it runs
-   * @return this builder
-   */
-  public TaskQueueBuilder<T> onDeadLetter(Consumer<? super DeadLetter> listener) {
-    this.onDeadLetter = requireNonNull(listener, "listener");
     return this;
   }
 
@@ -190,20 +174,8 @@ public final class TaskQueueBuilder<T> {
   }
 
   /**
-   * Sets the source of the time in generated ids and in reports to the listener. It has no effect
-   * on when tasks run, which Redis's clock decides.
-   *
-   * @param clock the system's by default
-   * @return this builder
-   */
-  public TaskQueueBuilder<T> clock(InstantSource clock) {
-    this.clock = requireNonNull(clock, "clock");
-    return this;
-  }
-
-  /**
    * Enables the submission of tasks inside database transactions. The outbox's relay then delivers
-   * them to Redis, without passing its bus.
+   * them to Redis, bypassing the bus.
    *
    * @param outbox the application's outbox; the queue does not close it
    * @return this builder
@@ -249,8 +221,6 @@ public final class TaskQueueBuilder<T> {
               serializer,
               tracing,
               retries,
-              onDeadLetter,
-              clock,
               concurrency,
               timeout,
               lease,

@@ -1,6 +1,6 @@
 package io.ashlar.messaging.task;
 
-/** Where a task is in its life. */
+/** The states of a task. */
 public enum TaskState {
   /** It waits for its time, or for a retry. */
   DELAYED,
@@ -12,6 +12,6 @@ public enum TaskState {
   DONE,
   /** It has failed for the last time, and waits for an operator. */
   DEAD,
-  /** It was never submitted, was discarded, or succeeded before the retention time. */
+  /** It was never submitted, was discarded, or succeeded longer ago than the retention time. */
   UNKNOWN
 }

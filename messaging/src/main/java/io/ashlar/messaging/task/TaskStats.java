@@ -3,7 +3,7 @@ package io.ashlar.messaging.task;
 import java.time.Duration;
 
 /**
- * What the workers of one instance have done since their start.
+ * Statistics of one instance's workers since their start.
  *
  * @param completed tasks that Redis has recorded as done
  * @param failures failed attempts, including timeouts

@@ -70,7 +70,6 @@ final class Workers<T> {
   private final Queue<Lease> waiting = new ConcurrentLinkedQueue<>();
   private final Set<Lease> running = ConcurrentHashMap.newKeySet();
   private final Queue<Report> decided = new ConcurrentLinkedQueue<>();
-  private final Queue<DeadLetter> deaths = new ConcurrentLinkedQueue<>();
 
   /** Tasks that wait for a worker or occupy one. */
   private final AtomicInteger load = new AtomicInteger();
@@ -157,11 +156,7 @@ final class Workers<T> {
   // Worker threads
 
   private long work() {
-    DeadLetter dead = deaths.poll();
-    if (dead != null) {
-      Failures.callListener(settings.onDeadLetter(), dead);
-      return 0;
-    }
+
     Lease next = waiting.poll();
     if (next == null) {
       return Long.MAX_VALUE;
@@ -296,7 +291,10 @@ final class Workers<T> {
                       settings.timeout(),
                       Collections.min(List.of(MAX_PREFETCH_WAIT, renewal))));
           case "fenced" -> fenced(reply.string(), reply.number());
-          case "dead" -> died(reply.deadTask(), null);
+          case "dead" -> {
+            DeadLetter task = reply.deadTask();
+            logDeadLetter(task.id(), task.attempts(), task.failure(), null);
+          }
           default ->
               LOG.atError()
                   .addKeyValue("name", name)
@@ -308,7 +306,7 @@ final class Workers<T> {
       }
       unreported.forEach(this::recorded);
       unreported.clear();
-      if (!waiting.isEmpty() || !deaths.isEmpty()) {
+      if (!waiting.isEmpty()) {
         threads.forEach(Loop::wake);
       }
     }
@@ -360,31 +358,22 @@ final class Workers<T> {
                 report.delayMillis(),
                 report.description());
       } else {
-        died(
-            new DeadLetter(
-                task.id,
-                task.envelope(),
-                task.attempt,
-                report.description(),
-                settings.clock().instant(),
-                0),
-            report.failure());
+        logDeadLetter(task.id, task.attempt, report.description(), report.failure());
       }
     }
 
-    private void died(DeadLetter task, @Nullable Throwable cause) {
+    private void logDeadLetter(String id, int attempts, String failure, @Nullable Throwable cause) {
       LOG.atError()
           .addKeyValue("name", name)
-          .addKeyValue("task_id", task.id())
-          .addKeyValue("attempt", task.attempts())
+          .addKeyValue("task_id", id)
+          .addKeyValue("attempt", attempts)
           .setCause(cause)
           .log(
               "{}: task {} is dead after {} attempts; call retry or discard: {}",
               name,
-              task.id(),
-              task.attempts(),
-              task.failure());
-      deaths.add(task);
+              id,
+              attempts,
+              failure);
     }
 
     @Override
@@ -398,7 +387,6 @@ final class Workers<T> {
             .setCause(e)
             .log("{}: {} tasks will run again when their leases expire", name, held.size());
       }
-      deaths.forEach(dead -> Failures.callListener(settings.onDeadLetter(), dead));
     }
   }
 

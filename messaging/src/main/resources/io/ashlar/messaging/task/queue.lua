@@ -9,7 +9,6 @@ local state, schedules = prefix .. ':state', prefix .. ':schedules'
 
 local CHUNK = 500 -- bounds the time for which one call blocks Redis
 local MAX_CLAIMED_BYTES = 4 * 1024 * 1024
-local PRIORITY_STEP = 1e14 -- scores stay below 2^53, so they are exact
 
 local time = redis.call('TIME')
 local micros = time[1] * 1000000 + time[2]
@@ -31,10 +30,9 @@ end
 local function task(id) return prefix .. ':task:' .. id end
 local function done(id) return prefix .. ':done:' .. id end
 
--- Higher priorities come first, and equal ones in the order in which they became ready.
+-- Tasks start in the order in which they became ready.
 local function enqueue(id)
-  local priority = tonumber(redis.call('HGET', task(id), 'priority')) or 0
-  redis.call('ZADD', ready, redis.call('HINCRBY', state, 'arrivals', 1) - priority * PRIORITY_STEP, id)
+  redis.call('ZADD', ready, redis.call('HINCRBY', state, 'arrivals', 1), id)
 end
 
 local function schedule(id, due)
@@ -47,12 +45,11 @@ local function bury(id, failure)
 end
 
 local function submit()
-  local id, payload, priority, timeout, keep = argument(), argument(), argument(), argument(), argument()
+  local id, payload, keep = argument(), argument(), argument()
   local at, delay, headers = tonumber(argument()), tonumber(argument()), argument()
   if redis.call('EXISTS', task(id), done(id)) > 0 then return 0 end
   local due = (at or now) + delay
-  redis.call('HSET', task(id), 'payload', payload, 'priority', priority, 'timeout', timeout,
-    'keep', keep, 'due', due, 'attempts', 0, 'headers', headers)
+  redis.call('HSET', task(id), 'payload', payload, 'keep', keep, 'due', due, 'attempts', 0, 'headers', headers)
   schedule(id, due)
   return 1
 end
@@ -110,12 +107,12 @@ local function claim(count, lease)
   local bytes = 0
   for _, id in ipairs(redis.call('ZRANGE', ready, 0, count - 1)) do
     redis.call('ZREM', ready, id)
-    local fields = redis.call('HMGET', task(id), 'payload', 'attempts', 'timeout', 'due', 'headers')
+    local fields = redis.call('HMGET', task(id), 'payload', 'attempts', 'due', 'headers')
     if fields[1] then
       token = token + 1
       redis.call('HSET', task(id), 'token', string.format('%.0f', token), 'attempts', fields[2] + 1)
       redis.call('ZADD', running, now + lease, id)
-      emit('claimed', id, token, fields[1], fields[2] + 1, fields[3], fields[4], fields[5])
+      emit('claimed', id, token, fields[1], fields[2] + 1, fields[3], fields[4])
       bytes = bytes + #fields[1] + 1
       if bytes > MAX_CLAIMED_BYTES then break end
     else
@@ -232,9 +229,7 @@ function operations.backlog()
   local function consider(id)
     oldest = math.min(oldest, id and tonumber(redis.call('HGET', task(id), 'due')) or now)
   end
-  for priority = 0, 9 do
-    consider(redis.call('ZRANGEBYSCORE', ready, -priority * PRIORITY_STEP, '+inf', 'LIMIT', 0, 1)[1])
-  end
+  consider(redis.call('ZRANGE', ready, 0, 0)[1])
   consider(redis.call('ZRANGEBYSCORE', delayed, '-inf', now, 'LIMIT', 0, 1)[1])
   emit(redis.call('ZCARD', ready) + overdue, redis.call('ZCARD', delayed) - overdue,
     redis.call('ZCARD', running), redis.call('ZCARD', dead), now - oldest)

@@ -26,7 +26,7 @@ class EngineTest {
   }
 
   @Test
-  void backoffThatFollowsItsLastWaitGrows() {
+  void backoffThatDependsOnThePreviousDelayGrows() {
     RetryPolicy policy =
         RetryPolicy.DEFAULT.withBackoff((attempt, last, random) -> 2 * last + 1_000_000);
 
@@ -82,7 +82,7 @@ class EngineTest {
   }
 
   @Test
-  void checksNameTheValue() {
+  void argumentErrorsNameTheInvalidValue() {
     for (String id : List.of("", "x".repeat(501), "a\0")) {
       assertThatIllegalArgumentException().isThrownBy(() -> Checks.id("id", id));
     }

@@ -357,7 +357,7 @@ class EventStoreTest {
   }
 
   @Test
-  void newVersionAppliesWhatTheOldOneHasShownBeforeItTakesOver() {
+  void newVersionCatchesUpWithTheOldOneBeforeItTakesOver() {
     append("a", 0, 1);
     Projection old = test.own(store.projection("log", 1).build((connection, event) -> {}));
     assertThat(old.awaitCaughtUp(LONG)).isTrue();
@@ -438,7 +438,7 @@ class EventStoreTest {
 
   @Test
   @Tag("ci")
-  void takeoverGivesWayToALongReport() throws SQLException {
+  void takeoverDoesNotBlockReadersBehindALongQuery() throws SQLException {
     test.run("CREATE VIEW totals AS SELECT 1");
     Connection report = begin();
     Sql.update(report, "TABLE totals");

@@ -108,21 +108,14 @@ class InboxTest {
 
   @Test
   void failingMessageParksItsKeyWhileOthersGoOn() {
-    List<DeadLetter> reported = new CopyOnWriteArrayList<>();
+
     List<UUID> ids = test.send(outbox, "a1", "b1", "a2", "a3", "b2");
     Inbox inbox =
-        start(
-            test.inbox()
-                .maxAttempts(3)
-                .onDeadLetter(letter -> {
-                  reported.add(letter);
-                  throw new AssertionError("a broken listener");
-                }),
-            failing(message -> message.payload().equals("a2")));
+        start(test.inbox().maxAttempts(3), failing(message -> message.payload().equals("a2")));
 
     eventually(() -> assertThat(inbox.backlog()).isEqualTo(new InboxBacklog(0, 1, 2, 0)));
     eventually(() -> assertThat(test.effects()).containsExactlyInAnyOrder("a1", "b1", "b2"));
-    eventually(() -> assertThat(reported).hasSize(1));
+
     DeadLetter letter = inbox.listDeadLetters(10).get(0);
     assertThat(letter.id()).isEqualTo(ids.get(2).toString());
     assertThat(letter).extracting(DeadLetter::attempts, DeadLetter::waiting).containsExactly(3, 1L);
@@ -526,7 +519,7 @@ class InboxTest {
 
   @Test
   @Tag("ci")
-  void lostConflictIsNoFailureOfTheMessage() {
+  void serializationConflictDoesNotCountAsAnAttempt() {
     AtomicInteger calls = new AtomicInteger();
     Inbox inbox =
         start(

@@ -60,7 +60,7 @@ class CronTest {
   }
 
   @Test
-  void afterAnOutageTheLatestOrEveryTimeIsDue() {
+  void afterAnOutageOnlyTheLatestTimeIsDue() {
     Cron everySecond = Cron.of("* * * * * *", ZoneOffset.UTC);
     Cron daily = Cron.of("0 6 * * *", ZoneOffset.UTC);
     Instant last = Instant.parse("2025-01-01T06:00:00.250Z");
@@ -68,10 +68,7 @@ class CronTest {
 
     assertThat(everySecond.due(last, now)).contains(Instant.parse("2026-01-01T05:00:00Z"));
     assertThat(daily.due(last, now)).contains(Instant.parse("2025-12-31T06:00:00Z"));
-    assertThat(daily.withMissed(Cron.Missed.ALL).due(last, now))
-        .contains(Instant.parse("2025-01-02T06:00:00Z"));
-    assertThat(daily.withStart(now).due(last, now)).isEmpty();
-    assertThat(daily.withEnd(last).next(last)).isEmpty();
+    assertThat(daily.due(now, now)).isEmpty();
   }
 
   @Test

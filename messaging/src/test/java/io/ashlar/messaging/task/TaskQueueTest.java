@@ -22,11 +22,10 @@ import io.lettuce.core.cluster.RedisClusterClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -42,6 +41,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class TaskQueueTest {
   private static final TaskOptions NOW = TaskOptions.ofDefaults();
   private static final TaskBacklog EMPTY = new TaskBacklog(0, 0, 0, 0, Duration.ZERO);
+  private static final Cron LEAP_DAYS = Cron.of("0 7 29 2 *", ZoneOffset.UTC);
   private static RedisServer server;
   private static RedisClient redis;
 
@@ -79,13 +79,13 @@ class TaskQueueTest {
   }
 
   @Test
-  void runsByPriorityAndThenInOrder() {
+  void runsTasksInTheOrderOfTheirArrival() {
     TaskQueue<String> client = test.own(builder().buildWithoutWorkers());
-    client.submit("low 1");
-    client.submit("urgent", NOW.withPriority(9));
+    client.submit("first");
+    client.submit("second");
     String id =
-        client.submit("low 2", NOW.withTime(Instant.EPOCH).withDelay(Duration.ofDays(-1))).id();
-    client.submit("high", NOW.withPriority(5));
+        client.submit("third", NOW.withTime(Instant.EPOCH).withDelay(Duration.ofDays(-1))).id();
+    client.submit("fourth");
     assertThat(client.state(id)).isEqualTo(TaskState.READY);
     assertThat(client.describe()).contains("ready=4", "no workers", "risks: []");
 
@@ -94,7 +94,7 @@ class TaskQueueTest {
     eventually(() ->
         assertThat(runs)
             .extracting(Task::payload)
-            .containsExactly("urgent", "high", "low 1", "low 2"));
+            .containsExactly("first", "second", "third", "fourth"));
   }
 
   @Test
@@ -130,15 +130,14 @@ class TaskQueueTest {
   }
 
   @Test
-  void failingTaskIsRetriedDiesAndIsRevived() {
+  void failingTaskBecomesADeadLetterThatAnOperatorCanRetry() {
     AtomicBoolean hasBug = new AtomicBoolean(true);
-    List<DeadLetter> reported = new CopyOnWriteArrayList<>();
+
     TaskQueue<String> queue =
         test.own(
             builder()
                 .maxAttempts(3)
                 .retryIf(IOException.class::isInstance)
-                .onDeadLetter(reported::add)
                 .build(task -> {
                   if (hasBug.get()) {
                     Fixture.sneak(
@@ -151,7 +150,9 @@ class TaskQueueTest {
     List.of("a", "b").forEach(id -> queue.submit("mail", NOW.withId(id)));
 
     eventually(() ->
-        assertThat(reported).extracting(DeadLetter::attempts).containsExactlyInAnyOrder(3, 1));
+        assertThat(queue.listDeadLetters(10))
+            .extracting(DeadLetter::attempts)
+            .containsExactlyInAnyOrder(3, 1));
     assertThat(queue.listDeadLetters(10))
         .extracting(DeadLetter::failure)
         .contains("java.io.IOException: mail server is down");
@@ -170,7 +171,7 @@ class TaskQueueTest {
     TaskQueue<String> queue =
         test.own(
             builder()
-                .timeout(Duration.ofHours(1))
+                .timeout(Duration.ofMillis(20))
                 .concurrency(1)
                 .maxAttempts(2)
                 .build(task -> {
@@ -179,7 +180,7 @@ class TaskQueueTest {
                   new CountDownLatch(1).await();
                 }));
 
-    queue.submit("hangs", NOW.withTimeout(Duration.ofMillis(20)));
+    queue.submit("hangs");
 
     eventually(() ->
         assertThat(queue.listDeadLetters(1))
@@ -228,13 +229,12 @@ class TaskQueueTest {
   @Test
   @Tag("ci")
   void taskWhoseLastLeaseExpiresIsDead() {
-    List<DeadLetter> reported = new CopyOnWriteArrayList<>();
+
     TaskQueue<String> queue =
         test.own(
             builder()
                 .maxAttempts(1)
                 .lease(Duration.ofSeconds(3))
-                .onDeadLetter(reported::add)
                 .build(task -> {
                   runs.add(task);
                   new CountDownLatch(1).await();
@@ -245,7 +245,7 @@ class TaskQueueTest {
 
     eventually(() -> {
       commands.zadd(key("running"), io.lettuce.core.ZAddArgs.Builder.xx(), 0, id);
-      assertThat(reported)
+      assertThat(queue.listDeadLetters(10))
           .singleElement()
           .satisfies(dead -> assertThat(dead.failure()).contains("lease expired"));
     });
@@ -330,71 +330,23 @@ class TaskQueueTest {
   }
 
   @Test
-  void aWeekOfCronTimesAcrossEachClockChangeIsEnqueuedOnce() {
-    ZoneId berlin = ZoneId.of("Europe/Berlin");
+  void severalInstancesEnqueueTheLatestMissedTimeOnce() {
+    RedisCommands<String, String> commands = commands();
+    commands.hset(key("schedules"), "leap", "0"); // It last fired in 1970.
+
     for (int instance = 0; instance < 3; instance++) {
       TaskQueue<String> queue =
           test.own(builder().retention(Duration.ofMillis(1)).build(runs::add));
-      for (String monday : List.of("2024-03-28", "2024-10-24")) {
-        Instant start = LocalDate.parse(monday).atStartOfDay(berlin).toInstant();
-        Cron cron =
-            Cron.of("30 2 * * *", berlin).withStart(start).withEnd(start.plus(Duration.ofDays(7)));
-        queue.schedule("all-" + monday, cron.withMissed(Cron.Missed.ALL).withOverlap(), "all");
-        queue.schedule("latest-" + monday, cron, "latest");
-      }
-      eventually(() -> assertThat(queue.describe().split("no known time", -1)).hasSize(5));
+      queue.schedule("leap", LEAP_DAYS, "leap");
+      eventually(() ->
+          assertThat(queue.describe())
+              .contains("due at " + LEAP_DAYS.next(Instant.now()).orElseThrow()));
+      eventually(() -> assertThat(queue.backlog()).isEqualTo(EMPTY));
     }
 
-    eventually(() ->
-        assertThat(localTimes("all", berlin))
-            .containsExactly(
-                "03-28T02:30+01:00",
-                "03-29T02:30+01:00",
-                "03-30T02:30+01:00",
-                "03-31T03:00+02:00",
-                "04-01T02:30+02:00",
-                "04-02T02:30+02:00",
-                "04-03T02:30+02:00",
-                "10-24T02:30+02:00",
-                "10-25T02:30+02:00",
-                "10-26T02:30+02:00",
-                "10-27T02:30+02:00",
-                "10-28T02:30+01:00",
-                "10-29T02:30+01:00",
-                "10-30T02:30+01:00"));
-    eventually(() ->
-        assertThat(localTimes("latest", berlin))
-            .containsExactly("04-03T02:30+02:00", "10-30T02:30+01:00"));
-  }
-
-  private List<String> localTimes(String payload, ZoneId zone) {
-    return runs.stream()
-        .filter(task -> task.payload().equals(payload))
-        .map(Task::scheduledAt)
-        .sorted()
-        .map(time -> time.atZone(zone).toOffsetDateTime().toString().substring(5))
-        .toList();
-  }
-
-  @Test
-  @Tag("ci")
-  void workersWhoseClocksDifferByADayAgreeOnEveryTime() {
-    TaskQueue<String> ahead =
-        test.own(builder().clock(() -> Instant.now().plus(Duration.ofDays(1))).build(runs::add));
-    TaskQueue<String> behind =
-        test.own(builder().clock(() -> Instant.now().minus(Duration.ofDays(1))).build(runs::add));
-
-    String later = behind.submit("in an hour", NOW.withDelay(Duration.ofHours(1))).id();
-    ahead.submit("now");
-    List.of(ahead, behind)
-        .forEach(queue -> queue.schedule("tick", Cron.of("* * * * * *", ZoneOffset.UTC), "tick"));
-
-    eventually(() -> assertThat(runs).extracting(Task::payload).contains("now", "tick"));
-    assertThat(ahead.state(later)).isEqualTo(TaskState.DELAYED);
     assertThat(runs)
-        .allSatisfy(task ->
-            assertThat(task.scheduledAt())
-                .isBetween(Instant.now().minusSeconds(3_000), Instant.now()));
+        .extracting(Task::scheduledAt)
+        .containsExactly(LEAP_DAYS.due(Instant.EPOCH, Instant.now()).orElseThrow());
   }
 
   @Test
@@ -478,8 +430,8 @@ class TaskQueueTest {
     assertThatIllegalStateException()
         .isThrownBy(() -> queue.submit(null, "x", NOW))
         .withMessageContaining("no outbox");
-    assertThatIllegalArgumentException().isThrownBy(() -> NOW.withPriority(10));
-    assertThat(NOW.withPriority(1)).hasToString("TaskOptions{task-priority=1}");
+    assertThatIllegalArgumentException().isThrownBy(() -> NOW.withId(""));
+    assertThat(NOW.withId("x")).hasToString("TaskOptions{task-id=x}");
     assertThatThrownBy(() ->
             TaskQueue.builder(
                     test.own(RedisClient.create("redis://127.0.0.1:1")), name, String.class)
@@ -492,23 +444,18 @@ class TaskQueueTest {
   void changedScheduleDoesNotFireForATimeBeforeTheChange() {
     TaskQueue<String> queue = test.own(builder().build(runs::add));
     RedisCommands<String, String> commands = commands();
-    Instant lastWeek = Instant.now().minus(Duration.ofDays(7));
-    queue.schedule(
-        "digest",
-        Cron.of("0 7 * * *", ZoneOffset.UTC)
-            .withStart(lastWeek)
-            .withEnd(lastWeek.plus(Duration.ofDays(1))),
-        "old");
+    commands.hset(key("schedules"), "digest", "0");
+    queue.schedule("digest", LEAP_DAYS, "old");
     eventually(() -> assertThat(runs).hasSize(1));
 
-    queue.schedule(
-        "digest",
-        Cron.of("0 9 * * *", ZoneOffset.UTC).withEnd(lastWeek.plus(Duration.ofDays(5))),
-        "new");
+    Cron changed = Cron.of("0 9 29 2 *", ZoneOffset.UTC);
+    queue.schedule("digest", changed, "new");
 
-    eventually(() -> assertThat(commands.hget(key("schedules"), "digest cron")).contains("0 9"));
-    assertThat(queue.unschedule("digest")).isTrue();
-    assertThat(queue.unschedule("digest")).isFalse();
+    eventually(() ->
+        assertThat(queue.describe())
+            .contains("due at " + changed.next(Instant.now()).orElseThrow()));
+    eventually(() -> assertThat(queue.backlog()).isEqualTo(EMPTY));
+
     assertThat(runs).extracting(Task::payload).containsExactly("old");
   }
 
@@ -564,22 +511,22 @@ class TaskQueueTest {
   }
 
   @Test
+  @Tag("ci")
   void recurringTaskDoesNotOverlapItself() {
-    Cron threeTimes =
-        Cron.of("* * * * * *", ZoneOffset.UTC)
-            .withMissed(Cron.Missed.ALL)
-            .withStart(Instant.EPOCH)
-            .withEnd(Instant.ofEpochSecond(3));
+    Cron everySecond = Cron.of("* * * * * *", ZoneOffset.UTC);
+    RedisCommands<String, String> commands = commands();
+    commands.hset(key("schedules"), Map.of("serial", "0", "parallel", "0"));
     TaskQueue<String> queue = test.own(builder().buildWithoutWorkers());
 
-    queue.schedule("serial", threeTimes, "serial");
-    queue.schedule("parallel", threeTimes.withOverlap(), "parallel");
+    queue.schedule("serial", everySecond, "serial");
+    eventually(() -> assertThat(queue.backlog().ready()).isPositive());
+    queue.schedule("parallel", everySecond.withOverlap(), "parallel");
 
-    eventually(
-        () -> assertThat(queue.state("parallel@1970-01-01T00:00:03Z")).isEqualTo(TaskState.READY));
-    assertThat(queue.backlog().ready()).isEqualTo(3 + 1);
+    eventually(() -> assertThat(commands.keys(key("task:parallel@*"))).hasSizeGreaterThan(2));
+    assertThat(commands.keys(key("task:serial@*"))).hasSize(1);
     test.own(builder().build(runs::add));
-    eventually(() -> assertThat(runs).hasSize(3 + 3));
+    eventually(() ->
+        assertThat(runs).filteredOn(task -> task.payload().equals("serial")).hasSizeGreaterThan(1));
   }
 
   /** Redis used to reject the whole exchange, because it began with the long task's renewal. */
