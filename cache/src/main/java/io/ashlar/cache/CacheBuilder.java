@@ -9,6 +9,7 @@ import io.ashlar.cache.store.RemovalDispatcher;
 import io.ashlar.cache.store.RemovalRecorder;
 import io.ashlar.cache.store.StoreOptions;
 import io.ashlar.cache.task.DefaultExecutor;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the most general value type that the functions given so far accept
  */
 public final class CacheBuilder<K, V extends @Nullable Object> {
+  /** Keeps the hash seeds secret, because an attacker could predict the thread's random numbers. */
+  private static final long SEED_SECRET = new SecureRandom().nextLong();
+
   private static final long UNSET = -1;
 
   String name = "cache";
@@ -453,7 +457,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
         weighted ? maximumWeight : maximumSize,
         weighted,
         weakKeys,
-        seed != null ? seed : ThreadLocalRandom.current().nextLong(),
+        seed != null ? seed : SEED_SECRET ^ ThreadLocalRandom.current().nextLong(),
         policy,
         lifetimes(),
         scheduler,

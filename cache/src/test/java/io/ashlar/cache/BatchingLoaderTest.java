@@ -211,4 +211,25 @@ class BatchingLoaderTest {
             new BatchingLoader<>(this::find, 1, Duration.ofNanos(-1), world.executor(), executor))
         .hasMessage("longestDelay=PT-0.000000001S, must be >= 0");
   }
+
+  @ParameterizedTest
+  @CsvSource({"1", "2"})
+  void stageOfAnInnerCacheCanBlockOnTheOuterCache(int awaitedKey) {
+    LocalCache<Integer, String> inner = Cache.builder().maximumSize(100).build();
+    LocalCache<Integer, String> middle = Cache.builder().maximumSize(100).build();
+    AsyncLoader<Integer, String> layered =
+        key -> middle.async().get(key, same -> inner.async().get(key, loader));
+    for (int key = 1; key <= 2; key++) {
+      CompletableFuture<String> unused = cache.async().get(key, layered);
+    }
+    CompletableFuture<String> stage =
+        inner
+            .async()
+            .get(1, loader)
+            .thenApply(first -> cache.get(awaitedKey, key -> "loaded again"));
+
+    world.runFor(Duration.ofMillis(5));
+
+    assertThat(stage).isCompletedWithValue("v" + awaitedKey);
+  }
 }

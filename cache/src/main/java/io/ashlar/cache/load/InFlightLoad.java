@@ -13,6 +13,7 @@ import io.ashlar.cache.expiry.Durations;
 import io.ashlar.cache.store.EntryStore;
 import io.ashlar.cache.store.Lifetime;
 import io.ashlar.cache.table.Entry;
+import io.ashlar.cache.task.BlockedThread;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -61,6 +62,9 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
 
   /** Whether a thread runs this flight or is about to. Guarded by the cache's lock. */
   private boolean claimed;
+
+  /** The thread in which an asynchronous load has ended, or null. Published by the latch. */
+  private @Nullable Thread completer;
 
   // The outcome. Written by the thread that runs this flight, or that completes an asynchronous
   // load; published by the latch.
@@ -282,6 +286,7 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
       @Nullable Throwable cause,
       Weigher<? super K, ? super @NonNull V> weigher,
       EntryStore<K, @NonNull V> store) {
+    completer = Thread.currentThread();
     if (cause != null) {
       // A stage that depends on another one wraps that one's failure.
       Throwable failed =
@@ -464,6 +469,14 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
   }
 
   @Override
+  void runOwedStages() {
+    if (hasCompleted() && Thread.currentThread().equals(completer)) {
+      // Completing a future again runs those of its stages that have not started yet.
+      runApart(this::completeLoad);
+    }
+  }
+
+  @Override
   boolean hasCompleted() {
     return completed.getCount() == 0;
   }
@@ -504,7 +517,9 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
   }
 
   private void awaitCompletion(@Nullable Duration longestWait, long waitedNanos) {
+    completeDependencies();
     LoadNode waiting = joined();
+    BlockedThread blocked = BlockedThread.begin(this::runner);
     try {
       if (longestWait == null) {
         if (refreshes) {
@@ -523,6 +538,7 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
       Thread.currentThread().interrupt();
       throw new LoadInterruptedException(key, e);
     } finally {
+      blocked.end();
       if (waiting != null) {
         waiting.waitFor(null);
       }

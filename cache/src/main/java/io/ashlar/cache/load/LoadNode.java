@@ -53,16 +53,49 @@ public abstract sealed class LoadNode permits InFlightLoad {
   private volatile @Nullable LoadNode needs;
 
   /** The loads that this one's loader requested without waiting, or null. Guarded by JOINING. */
-  private @Nullable List<LoadNode> neededLater;
+  private volatile @Nullable List<LoadNode> neededLater;
 
   /** The size at which loads that have ended are removed from the list. Guarded by JOINING. */
   private int pruneAt;
+
+  /** The thread that is running the loader, or null. */
+  private volatile @Nullable Thread runner;
 
   /** Returns the key that is being loaded. */
   abstract Object key();
 
   /** Returns whether the load has ended. */
   abstract boolean hasCompleted();
+
+  /** Runs the dependent stages of this load now, if the calling thread still has to run them. */
+  abstract void runOwedStages();
+
+  final @Nullable Thread runner() {
+    return runner;
+  }
+
+  /**
+   * Keeps the calling thread from waiting for itself. With layered caches, this load ends in a
+   * stage of an inner cache's load, and the calling thread may have deferred that stage.
+   */
+  final void completeDependencies() {
+    if (neededLater == null) {
+      return;
+    }
+    List<LoadNode> dependencies;
+    JOINING.lock();
+    try {
+      dependencies = List.copyOf(neededLater);
+    } finally {
+      JOINING.unlock();
+    }
+    for (LoadNode dependency : dependencies) {
+      if (!dependency.hasCompleted()) {
+        dependency.completeDependencies();
+      }
+      dependency.runOwedStages();
+    }
+  }
 
   /** Makes this the innermost load of the calling thread and returns the previous one, or null. */
   final @Nullable LoadNode enter() {
@@ -71,11 +104,13 @@ public abstract sealed class LoadNode permits InFlightLoad {
       enclosing.needs = this;
     }
     CURRENT.set(this);
+    runner = Thread.currentThread();
     return enclosing;
   }
 
   /** Makes the previous load the innermost one again. */
   final void leave(@Nullable LoadNode enclosing) {
+    runner = null;
     if (enclosing == null) {
       CURRENT.remove();
     } else {

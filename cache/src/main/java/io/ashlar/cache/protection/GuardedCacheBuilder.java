@@ -81,7 +81,7 @@ public final class GuardedCacheBuilder<K> {
    * @throws IllegalArgumentException if the duration is not positive
    */
   public GuardedCacheBuilder<K> freshFor(Duration duration) {
-    capped(DurationOptions.positive("freshFor", duration));
+    DurationOptions.positive("freshFor", duration);
     freshFor = duration;
     return this;
   }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyLocks<K> {
   private static final long RECHECK_MILLIS = 10;
+  private static final long DEADLOCK_CHECK_MILLIS = 200;
 
   private final ConcurrentHashMap<K, KeyLock> locks = new ConcurrentHashMap<>();
 
@@ -31,6 +32,10 @@ public final class KeyLocks<K> {
      * compute}.
      */
     private int users;
+
+    @Nullable Thread holder() {
+      return getOwner();
+    }
   }
 
   /** Creates the locks, none of which is held. */
@@ -40,9 +45,10 @@ public final class KeyLocks<K> {
    * Locks a key, waiting while another thread holds it. Reentrant.
    *
    * @param key the key
+   * @throws IllegalStateException if waiting would deadlock
    */
   public void acquire(K key) {
-    use(key).lock();
+    lock(key, any -> false, DEADLOCK_CHECK_MILLIS);
   }
 
   /**
@@ -52,25 +58,51 @@ public final class KeyLocks<K> {
    * @param key the key
    * @param givesUp tested before waiting, and then every 10 milliseconds; must not throw
    * @return whether the key was locked
+   * @throws IllegalStateException if waiting would deadlock
    */
   public boolean acquireUnless(K key, Predicate<K> givesUp) {
+    return lock(key, givesUp, RECHECK_MILLIS);
+  }
+
+  private boolean lock(K key, Predicate<K> givesUp, long intervalMillis) {
     KeyLock lock = use(key);
-    boolean interrupted = false;
-    boolean locked = lock.tryLock();
-    while (!locked && !givesUp.test(key)) {
-      try {
-        locked = lock.tryLock(RECHECK_MILLIS, TimeUnit.MILLISECONDS);
-      } catch (InterruptedException e) {
-        interrupted = true;
+    boolean locked = false;
+    try {
+      locked = lock.tryLock() || await(lock, key, givesUp, intervalMillis);
+      return locked;
+    } finally {
+      if (!locked) {
+        endUse(key);
       }
     }
-    if (!locked) {
-      endUse(key);
+  }
+
+  private boolean await(KeyLock lock, K key, Predicate<K> givesUp, long intervalMillis) {
+    boolean interrupted = false;
+    BlockedThread blocked = BlockedThread.begin(() -> givesUp.test(key) ? null : lock.holder());
+    try {
+      while (!givesUp.test(key)) {
+        try {
+          if (lock.tryLock(intervalMillis, TimeUnit.MILLISECONDS)) {
+            return true;
+          }
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+        if (blocked.isDeadlockVictim()) {
+          throw new IllegalStateException(
+              "Deadlock: the thread that has locked the key "
+                  + key
+                  + " is waiting for this thread. Do not use other keys from an entry processor or a writer");
+        }
+      }
+      return false;
+    } finally {
+      blocked.end();
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
-    return locked;
   }
 
   /**

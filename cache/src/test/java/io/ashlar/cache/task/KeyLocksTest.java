@@ -22,7 +22,7 @@ class KeyLocksTest {
     locks.acquire("b");
 
     bulk.start();
-    await().until(() -> bulk.getState() == Thread.State.WAITING);
+    await().until(() -> bulk.getState() == Thread.State.TIMED_WAITING);
 
     assertThat(locks.acquireUnless("a", key -> true)).isTrue();
     locks.release("a");
@@ -41,7 +41,7 @@ class KeyLocksTest {
         CompletableFuture.runAsync(
             () -> {
               Thread.currentThread().interrupt();
-              assertThat(locks.acquireUnless("a", key -> checks.incrementAndGet() == 3)).isFalse();
+              assertThat(locks.acquireUnless("a", key -> checks.incrementAndGet() >= 3)).isFalse();
               assertThat(Thread.interrupted()).isTrue();
             },
             task -> new Thread(task).start());

@@ -131,7 +131,7 @@ class WriteThroughCacheTest {
     assertThat(inStore.await(20, TimeUnit.SECONDS)).isTrue();
     Thread secondThread = new Thread(second, "second");
     secondThread.start();
-    Awaitility.await().until(() -> secondThread.getState() == Thread.State.WAITING);
+    Awaitility.await().until(() -> secondThread.getState() == Thread.State.TIMED_WAITING);
 
     slow.put("b", 3); // another key does not wait
     release.countDown();

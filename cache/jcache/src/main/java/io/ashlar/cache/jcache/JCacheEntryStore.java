@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * listeners are called after the operation.
  *
  * <p>The lock of the key is held while a writer or an entry processor runs, because the standard
- * makes them part of the operation. So two processors that each change the other's key can
- * deadlock. A loader runs under a lock only if a processor calls it. Reads do not wait for that
- * lock, because cycle detection cannot see it. They load the key themselves.
+ * makes them part of the operation. If two processors each use the other's key, {@link KeyLocks}
+ * detects the deadlock and fails one of them. A loader runs under a lock only if a processor calls
+ * it. Reads do not wait for that lock, but load the key themselves.
  */
 final class JCacheEntryStore<K, V> {
   private final JCache<K, V> owner;

@@ -63,7 +63,11 @@ class ConcurrentChangesTest {
     one.start();
     paused.join();
     other.start();
-    await().until(() -> other.getState() == Thread.State.WAITING || !other.isAlive());
+    await()
+        .until(() ->
+            other.getState() == Thread.State.WAITING
+                || other.getState() == Thread.State.TIMED_WAITING
+                || !other.isAlive());
     resumed.complete(null);
     one.join();
     other.join();

@@ -185,4 +185,41 @@ class LoadingTest {
       throw new AssertionError(e);
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deadlockOverAKeyLockEndsWithAnException(boolean bothAreProcessors) {
+    CyclicBarrier bothInside = new CyclicBarrier(2);
+    AtomicInteger loads = new AtomicInteger();
+    List<Cache<String, String>> self = new ArrayList<>();
+    Function<String, String> changeA =
+        value -> {
+          await(bothInside);
+          self.get(0).put("a", value);
+          return value;
+        };
+    Cache<String, String> cache =
+        readThrough(key ->
+            bothAreProcessors || loads.incrementAndGet() > 1 ? "loaded" : changeA.apply("loaded"));
+    self.add(cache);
+
+    CompletableFuture<String> first =
+        inThread(() ->
+            cache.invoke(
+                "a",
+                (entry, arguments) -> {
+                  await(bothInside);
+                  return cache.get("b");
+                }));
+    CompletableFuture<String> second =
+        inThread(() ->
+            bothAreProcessors
+                ? cache.invoke("b", (entry, arguments) -> changeA.apply("processed"))
+                : cache.get("b"));
+
+    assertThatThrownBy(() -> CompletableFuture.allOf(first, second).get(20, TimeUnit.SECONDS))
+        .hasStackTraceContaining("Deadlock: the thread that has locked the key");
+    cache.put("a", "still usable");
+    assertThat(cache.get("a")).isEqualTo("still usable");
+  }
 }
