@@ -11,6 +11,9 @@ package io.ashlar.resilience.adaptive;
 final class AimdLimit implements ConcurrencyLimit {
   private static final long DEFAULT_TIMEOUT_NANOS = 5_000_000_000L;
 
+  /** Even a healthy service has some timeouts, which a lower limit would not prevent. */
+  private static final double TOLERATED_DROPS = 0.02;
+
   private final int minLimit;
   private final int maxLimit;
   private final double backoff;
@@ -38,7 +41,7 @@ final class AimdLimit implements ConcurrencyLimit {
   public int update(WindowSample sample) {
     int next = limit;
     fastestNanos = Math.min(fastestNanos, sample.minimumRttNanos());
-    if (sample.dropped() || sample.rttNanos() > mostNanos()) {
+    if (sample.dropsExceed(TOLERATED_DROPS) || sample.rttNanos() > mostNanos()) {
       next = (int) (limit * backoff);
     } else if (sample.maxInFlight() * 2L >= limit) {
       next = limit + 1;

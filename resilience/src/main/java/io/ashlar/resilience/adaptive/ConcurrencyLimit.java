@@ -19,9 +19,9 @@ public interface ConcurrencyLimit {
   int update(WindowSample sample);
 
   /**
-   * Returns a builder for additive increase, multiplicative decrease (AIMD). The limit grows by one
-   * after a window without timeouts in which at least half of the permits were in use. After a
-   * window with timeouts, it is multiplied by the backoff factor.
+   * Returns a builder for additive increase, multiplicative decrease (AIMD). After a window in
+   * which clearly more than 2 % of the calls timed out, the limit is multiplied by the backoff
+   * factor. Otherwise it grows by one, if at least half of the permits were in use.
    *
    * <p>TCP has shared networks in this way since 1988 (Jacobson, Congestion Avoidance and Control;
    * Chiu and Jain, 1989, explain why it is fair). It suits services that reject calls when they are

@@ -108,9 +108,7 @@ final class ShortQueueLimit implements ConcurrencyLimit {
     } else if (sample.maxInFlight() <= DRAINED * workers) {
       learnService(sample);
     }
-    // The margin of two standard deviations keeps small windows from exceeding the share by chance.
-    double tolerated = TOLERATED_DROPS * sample.count();
-    if (sample.drops() > tolerated + 2 * Math.sqrt(tolerated)) {
+    if (sample.dropsExceed(TOLERATED_DROPS)) {
       limit = Math.max(BACKOFF * Math.min(limit, before), 1);
     }
     return limit();

@@ -48,4 +48,11 @@ public record WindowSample(
   public boolean dropped() {
     return drops > 0;
   }
+
+  /** Returns whether clearly more than a share of the calls were dropped. */
+  boolean dropsExceed(double share) {
+    // The margin of two standard deviations keeps small windows from exceeding the share by chance.
+    double tolerated = share * count;
+    return drops > tolerated + 2 * Math.sqrt(tolerated);
+  }
 }

@@ -94,4 +94,13 @@ class ConcurrencyLimitTest {
     assertThatThrownBy(() -> ConcurrencyLimit.aimd().maxLatency(Duration.ofNanos(-1)))
         .hasMessageContaining("maxLatency=");
   }
+
+  @Test
+  void aimdToleratesRareTimeouts() {
+    ConcurrencyLimit limit = ConcurrencyLimit.aimd().build();
+
+    assertThat(limit.update(new WindowSample(MILLI, MILLI, 200, 20, 2, 200 * MILLI))).isEqualTo(21);
+    assertThat(limit.update(new WindowSample(MILLI, MILLI, 200, 20, 10, 200 * MILLI)))
+        .isEqualTo(18);
+  }
 }

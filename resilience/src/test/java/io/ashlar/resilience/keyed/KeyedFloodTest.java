@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Floods of keys that were never seen before: five million a second on a table of a megabyte, in
@@ -225,5 +227,27 @@ class KeyedFloodTest {
       granted[i % keys] += limiter.tryAcquire(i % keys) ? 1 : 0;
     }
     assertThat(Arrays.stream(granted).max()).hasValue(5);
+  }
+
+  /**
+   * The flood exhausts more keys than the table has bits, so no limiter of this size could tell
+   * them from new keys. It must either reject some new keys or forget some exhausted ones.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void floodOfExhaustedKeysIsReportedAndOnlyAStrictLimiterRejectsNewKeys(boolean isStrict) {
+    KeyedLimiterBuilder builder =
+        KeyedLimiter.builder(Limit.tokenBucket(Rate.perMinute(5), 5))
+            .capacity(16)
+            .seeds(new Random(1))
+            .ticker(() -> 0);
+    KeyedLimiter limiter = (isStrict ? builder.strict() : builder).build();
+    int keys = 2 * Byte.SIZE * limiter.table().bytes();
+
+    LongStream.range(0, keys).forEach(key -> limiter.request(key, 5, 0));
+
+    assertThat(limiter.overflowRequests()).isPositive();
+    assertThat(limiter.tryAcquire("new user")).isEqualTo(!isStrict);
+    assertThat(LongStream.range(0, keys).anyMatch(limiter::tryAcquire)).isEqualTo(!isStrict);
   }
 }
