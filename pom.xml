@@ -115,17 +115,17 @@
     <snakeyaml-engine.version>3.1</snakeyaml-engine.version>
     <fastexcel.version>0.20.2</fastexcel.version>
     <fastcsv.version>4.0.0</fastcsv.version>
-    <lz4.version>1.10.1</lz4.version>
+    <lz4.version>1.16.0</lz4.version>
     <zstd.version>1.5.7-4</zstd.version>
     <picocli.version>4.7.7</picocli.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <jcache.version>1.1.1</jcache.version>
-    <kafka.version>4.1.1</kafka.version>
+    <kafka.version>4.1.2</kafka.version>
     <spring-kafka.version>4.0.0</spring-kafka.version>
     <shedlock.version>7.10.1</shedlock.version>
     <curator.version>5.9.0</curator.version>
     <jsqlparser.version>5.3</jsqlparser.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
 
     <!-- Tests and measurements -->
     <junit.version>5.14.4</junit.version>

@@ -62,7 +62,7 @@ services:
     environment: {POSTGRES_PASSWORD: microblog}
 
   kafka:
-    image: apache/kafka:4.1.1
+    image: apache/kafka:4.1.2
     restart: unless-stopped
     volumes: ["kafka:/var/lib/kafka/data"]
     environment:
