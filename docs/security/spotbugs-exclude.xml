@@ -1,81 +1,322 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What the audit passes over, and why. A new entry needs a reason; "too many findings" is none. -->
+<!-- The findings that the audit ignores. Each entry needs a reason why its findings are harmless. -->
 <FindBugsFilter>
+
+  <!-- Security findings -->
   <Match>
-    <!-- Written by JMH's processor: racing, padded fields are its purpose. -->
-    <Package name="~.*\.jmh_generated"/>
+    <!-- These wrappers pass on the application's own SQL and settings. Rewritten queries consist of its tokens, and
+         keep its parameters bound. -->
+    <Bug pattern="SQL_INJECTION_JDBC,EXTERNAL_CONFIG_CONTROL"/>
+    <Or>
+      <Class name="~io\.ashlar\.sharding\.(ShardedDataSource|routing\.StreamedRows)\b.*"/>
+      <Class name="~io\.ashlar\.sharding\.jdbc\.(Execution|ForwardingConnection|LogicalStatement)\b.*"/>
+    </Or>
   </Match>
   <Match>
-    <!--
-      The detector cannot tell an immutable copy (List.copyOf in a record) from the original, nor a collaborator that is
-      handed out by contract from an internal. Mutable arrays in public types are looked for in review instead.
-    -->
-    <Bug pattern="EI_EXPOSE_REP,EI_EXPOSE_REP2"/>
+    <!-- The SQL consists of constants, scripts in the jar, the application's DDL, and quoted names from the catalog or
+         the configuration. Keys and payloads are bound as parameters. -->
+    <Bug pattern="SQL_INJECTION_JDBC,SQL_NONCONSTANT_STRING_PASSED_TO_EXECUTE,SQL_PREPARED_STATEMENT_GENERATED_FROM_NONCONSTANT_STRING"/>
+    <Or>
+      <Class name="~io\.ashlar\.messaging\.(engine\.HandlerTransaction|engine\.Sql|event\.Projector|schema\.Schema)\b.*"/>
+      <Class name="~io\.ashlar\.sharding\.(jdbc\.Jdbc|move\.BucketMove)\b.*"/>
+    </Or>
   </Match>
   <Match>
-    <!-- Written by the thread that runs the load, published to the others by the latch that lands it. -->
-    <Class name="io.ashlar.cache.load.Flight"/>
-    <Bug pattern="AT_STALE_THREAD_WRITE_OF_PRIMITIVE"/>
+    <!-- The detector takes "shard" for the name of a SHA hash. The digests in this module are checksums, not secrets. -->
+    <Bug pattern="UNSAFE_HASH_EQUALS"/>
+    <Class name="~io\.ashlar\.sharding\.(cluster|routing)\..*"/>
   </Match>
   <Match>
-    <!-- A simulation belongs to one thread and refuses calls from any other; nothing in it is shared. -->
-    <Package name="io.ashlar.testkit.simulation"/>
-    <Bug pattern="AT_NONATOMIC_64BIT_PRIMITIVE,AT_NONATOMIC_OPERATIONS_ON_SHARED_VARIABLE,AT_STALE_THREAD_WRITE_OF_PRIMITIVE"/>
+    <!-- These numbers are jitter, sampling, or ids that grant no access. CacheBuilder mixes a secure secret into its
+         hash seed. -->
+    <Bug pattern="PREDICTABLE_RANDOM"/>
+    <Or>
+      <Class name="~io\.ashlar\.cache\.(Cache|protection\.GuardedCache|tier\.TieredCache|update\.WriteBehindCache)Builder\b.*"/>
+      <Class name="~io\.ashlar\.capacity\.scalability\.BootstrapSampler\b.*"/>
+      <Class name="~io\.ashlar\.coordination\.(consul\.SessionLocks|engine\.WorkerLease|engine\.Workers|redis\.ExpiringKeys)\b.*"/>
+      <Class name="~io\.ashlar\.loadbalancer\.proxy\.(listener\.Engine|relay\.RequestContext|relay\.Router)\b.*"/>
+      <Class name="~io\.ashlar\.messaging\.(engine\.Loop|engine\.RetryPolicy|format\.Partitioner)\b.*"/>
+      <Class name="~io\.ashlar\.resilience\.(breaker\.CircuitBreaker|retry\.Retry)Builder\b.*"/>
+      <Class name="~io\.ashlar\.rpc\.RpcClientBuilder\b.*"/>
+      <Class name="~io\.ashlar\.sharding\.(routing\.GlobalTransaction|transaction\.Saga)\b.*"/>
+      <Class name="~io\.ashlar\.storage\.btree\.mvcc\.StoreFiles\b.*"/>
+    </Or>
   </Match>
   <Match>
-    <!-- A task is equal to itself only, and ordered by its due time for queues that ask for Delayed. -->
-    <Class name="io.ashlar.testkit.simulation.SimulatedTask"/>
-    <Bug pattern="EQ_COMPARETO_USE_OBJECT_EQUALS"/>
+    <!-- Each nested group is optional or begins with its own delimiter, so these patterns cannot backtrack
+         exponentially. BodyDecoder also limits its input to 256 bytes. -->
+    <Bug pattern="REDOS"/>
+    <Or>
+      <Class name="~io\.ashlar\.capacity\.expression\.ExpressionParser\b.*"/>
+      <Class name="~io\.ashlar\.conventions\.ModuleArchitecture\b.*"/>
+      <Class name="~io\.ashlar\.coordination\.CoordinationOptions\b.*"/>
+      <Class name="~io\.ashlar\.loadbalancer\.(EndpointFile|proxy\.admin\.AdminServer|proxy\.message\.BodyDecoder)\b.*"/>
+      <Class name="~io\.ashlar\.loadbalancer\.proxy\.config\.(ConfigSection|RouteParser|Values)\b.*"/>
+      <Class name="~io\.ashlar\.messaging\.kafka\.ClientSettings\b.*"/>
+      <Class name="~io\.ashlar\.network\.codec\.JsonDefaults\b.*"/>
+      <Class name="~io\.ashlar\.sharding\.sql\.Lexer\b.*"/>
+    </Or>
   </Match>
   <Match>
-    <!-- The JDK's own signature lets a runnable be null as seen from here; AbstractExecutorService has checked it. -->
-    <Class name="io.ashlar.testkit.simulation.SimulatedExecutor"/>
-    <Bug pattern="NP_PARAMETER_MUST_BE_NONNULL_BUT_MARKED_AS_NULLABLE"/>
+    <!-- Copier reads only the bytes that it has just written. SerializedMap is the serial form of a map, and runs only
+         inside the application's own ObjectInputStream. -->
+    <Bug pattern="OBJECT_DESERIALIZATION"/>
+    <Or>
+      <Class name="~io\.ashlar\.cache\.jcache\.Copier\b.*"/>
+      <Class name="~io\.ashlar\.storage\.btree\.SerializedMap\b.*"/>
+    </Or>
   </Match>
   <Match>
-    <!-- Gives the lock up while it waits on purpose, and has it again in a finally block. -->
-    <Class name="io.ashlar.testkit.files.CrashFileSystem"/>
-    <Method name="announce"/>
-    <Bug pattern="UL_UNRELEASED_LOCK,UL_UNRELEASED_LOCK_EXCEPTION_PATH"/>
-  </Match>
-  <Match>
-    <!-- Every text that comes from outside goes through escape(); ViolationPictureTest holds it to that. -->
-    <Class name="io.ashlar.testkit.history.ViolationPicture"/>
+    <!-- Names and texts are escaped before they are appended, by methods that the detector does not know. -->
     <Bug pattern="POTENTIAL_XML_INJECTION"/>
+    <Or>
+      <Class name="~io\.ashlar\.capacity\.output\.HtmlReport\b.*"/>
+      <Class name="~io\.ashlar\.storage\.btree\.picture\.TreeFilm\b.*"/>
+      <Class name="~io\.ashlar\.testkit\.history\.ViolationPicture\b.*"/>
+    </Or>
   </Match>
   <Match>
-    <!-- To start the processes its caller names is what it is for; no shell is involved. -->
-    <Package name="~io\.ashlar\.(testkit\.process|benchmarks\..*)"/>
-    <Bug pattern="COMMAND_INJECTION"/>
+    <!-- LdapName only parses a certificate's subject. No directory is queried. -->
+    <Bug pattern="LDAP_INJECTION"/>
+    <Class name="~io\.ashlar\.network\.peer\.CertificateNames\b.*"/>
   </Match>
   <Match>
-    <!-- The stage is kept by the parent's handle; the variable only tells the compiler that it is ignored on purpose. -->
-    <Class name="io.ashlar.testkit.process.ChildMain"/>
+    <!-- The URL comes from the configuration, never from a token, and must use HTTPS or the loopback interface. -->
+    <Bug pattern="URLCONNECTION_SSRF_FD"/>
+    <Class name="~io\.ashlar\.rpc\.auth\.Provider\b.*"/>
+  </Match>
+  <Match>
+    <!-- The Ketama ring is defined by MD5. The hash only places keys. -->
+    <Bug pattern="WEAK_MESSAGE_DIGEST_MD5"/>
+    <Class name="~io\.ashlar\.loadbalancer\.hash\.Ketama\b.*"/>
+  </Match>
+  <Match>
+    <!-- The proxy warms up by sending itself fixed requests on the loopback interface. -->
+    <Bug pattern="UNENCRYPTED_SOCKET,UNENCRYPTED_SERVER_SOCKET"/>
+    <Class name="~io\.ashlar\.loadbalancer\.proxy\.WarmUp\b.*"/>
+  </Match>
+  <Match>
+    <!-- The socket only shows that its owner is alive, which a successor under another user must be able to test. -->
+    <Bug pattern="OVERLY_PERMISSIVE_FILE_PERMISSION"/>
+    <Class name="~io\.ashlar\.storage\.log\.file\.OwnerSocket\b.*"/>
+  </Match>
+  <Match>
+    <!-- These tools run on a developer's machine and trust their caller, as the threat model says. Their purpose is to
+         start the programs and open the files that the caller names, with repeatable seeds. -->
+    <Bug pattern="COMMAND_INJECTION,PATH_TRAVERSAL_IN,PREDICTABLE_RANDOM,SQL_INJECTION_JDBC,UNENCRYPTED_SOCKET,UNENCRYPTED_SERVER_SOCKET,URLCONNECTION_SSRF_FD,DMI_HARDCODED_ABSOLUTE_FILENAME"/>
+    <Class name="~io\.ashlar\.(testkit|conventions|benchmarks)\..*"/>
+  </Match>
+
+  <!-- Concurrency -->
+  <Match>
+    <!-- The detector assumes that all fields are shared once a class has a volatile or concurrent one. These fields
+         belong to one thread at a time, usually an event loop. -->
+    <Bug pattern="AT_NONATOMIC_64BIT_PRIMITIVE,AT_NONATOMIC_OPERATIONS_ON_SHARED_VARIABLE,AT_STALE_THREAD_WRITE_OF_PRIMITIVE"/>
+    <Or>
+      <Class name="~io\.ashlar\.kv\.(coordinator|link)\..*"/>
+      <Class name="~io\.ashlar\.kv\.node\.(DiskLane|Engine|Server)\b.*"/>
+      <Class name="~io\.ashlar\.loadbalancer\.proxy\.(relay\.Exchange|upstream\.IdleConnections|upstream\.ServerPool)\b.*"/>
+      <Class name="~io\.ashlar\.messaging\.(inbox\.GroupMember|kafka\.KafkaSubscription|outbox\.TopicRelay)\b.*"/>
+      <Class name="~io\.ashlar\.network\.peer\.(ClusterClient|Member)\b.*"/>
+      <Class name="~io\.ashlar\.raft\.engine\.(DiskWriter|Polls|ReplicatedState)\b.*"/>
+      <Class name="~io\.ashlar\.rpc\.(client\.EndpointLink|server\.CallContext|server\.ServedCall|wire\.FramedConnection)\b.*"/>
+      <Class name="~io\.ashlar\.rpc\.stream\.(Duplex|Inbound|InboundIterator)\b.*"/>
+      <Class name="~io\.ashlar\.sharding\.(jdbc\.LogicalConnection|jdbc\.LogicalStatement|routing\.StreamedRows)\b.*"/>
+      <Class name="~io\.ashlar\.testkit\.simulation\..*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- These fields are guarded by a lock that a calling method holds, which the detector cannot see. -->
+    <Bug pattern="AT_NONATOMIC_64BIT_PRIMITIVE,AT_NONATOMIC_OPERATIONS_ON_SHARED_VARIABLE,AT_STALE_THREAD_WRITE_OF_PRIMITIVE"/>
+    <Or>
+      <Class name="~io\.ashlar\.cache\.(clock\.TinyLfuClocks|load\.LoadRegistry|store\.EntryStore|table\.HashTable)\b.*"/>
+      <Class name="~io\.ashlar\.coordination\.engine\.LockQueue\b.*"/>
+      <Class name="~io\.ashlar\.loadbalancer\.Cluster\b.*"/>
+      <Class name="~io\.ashlar\.resilience\.(adaptive\.SampleStripes|limiter\.WaitQueue)\b.*"/>
+      <Class name="~io\.ashlar\.storage\.log\.(ControlFile|Segment|WriteAheadLog)\b.*"/>
+      <Class name="~io\.ashlar\.storage\.lsm\.(CommitPipeline|version\.Manifest)\b.*"/>
+      <Class name="~io\.ashlar\.testkit\.files\.OperationInterceptor\b.*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- A lost update only affects an estimate or the choice of a stripe. The array of stripes is replaced as a whole. -->
+    <Bug pattern="AT_NONATOMIC_OPERATIONS_ON_SHARED_VARIABLE,VO_VOLATILE_REFERENCE_TO_ARRAY"/>
+    <Or>
+      <Class name="~io\.ashlar\.loadbalancer\.policy\.LoadMeter\b.*"/>
+      <Class name="~io\.ashlar\.resilience\.breaker\.TimeWindow\b.*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- These counters have one writer at a time, and are volatile for their readers. -->
+    <Bug pattern="VO_VOLATILE_INCREMENT,AT_NONATOMIC_OPERATIONS_ON_SHARED_VARIABLE"/>
+    <Or>
+      <Class name="~io\.ashlar\.raft\.(client\.Caller|engine\.Applier)\b.*"/>
+      <Class name="~io\.ashlar\.storage\.btree\.(mvcc\.Versions|page\.FreeSpace)\b.*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- The fields of Engine and Inbound are confined to one thread, which sometimes holds the monitor for other
+         fields. Outbound's lambda runs under the monitor. -->
+    <Bug pattern="IS2_INCONSISTENT_SYNC"/>
+    <Or>
+      <Class name="~io\.ashlar\.kv\.node\.Engine\b.*"/>
+      <Class name="~io\.ashlar\.rpc\.stream\.(Inbound|Outbound)\b.*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- The monitor of this private collection makes compound steps atomic. -->
+    <Bug pattern="JLM_JSR166_UTILCONCURRENT_MONITORENTER"/>
+    <Class name="~io\.ashlar\.raft\.engine\.LeaderListeners\b.*"/>
+  </Match>
+  <Match>
+    <!-- The calling method loops and checks the condition again. -->
+    <Bug pattern="WA_AWAIT_NOT_IN_LOOP,RV_RETURN_VALUE_IGNORED"/>
+    <Class name="~io\.ashlar\.cache\.(load\.InFlightLoad|update\.WriteBehindCache)\b.*"/>
+  </Match>
+  <Match>
+    <!-- It releases its caller's lock while it waits, and takes it back in a finally block. -->
+    <Bug pattern="UL_UNRELEASED_LOCK,UL_UNRELEASED_LOCK_EXCEPTION_PATH"/>
+    <Class name="~io\.ashlar\.testkit\.files\.OperationInterceptor\b.*"/>
+  </Match>
+
+  <!-- Detectors that do not apply to this project -->
+  <Match>
+    <!-- These guard against hostile code in the same JVM, such as a finalizer attack or a stolen monitor. The threat
+         model trusts that code. -->
+    <Bug pattern="CT_CONSTRUCTOR_THROW,USO_UNSAFE_METHOD_SYNCHRONIZATION,USO_UNSAFE_STATIC_METHOD_SYNCHRONIZATION,USO_UNSAFE_OBJECT_SYNCHRONIZATION,USO_UNSAFE_ACCESSIBLE_OBJECT_SYNCHRONIZATION"/>
+  </Match>
+  <Match>
+    <!-- The detector cannot tell an immutable copy from its original, or a collaborator from internal state. -->
+    <Bug pattern="EI_EXPOSE_REP,EI_EXPOSE_REP2,MS_EXPOSE_REP"/>
+  </Match>
+  <Match>
+    <!-- Error Prone requires a variable named "unused" for a result that is ignored on purpose, and rejects other
+         unused variables. -->
     <Bug pattern="DLS_DEAD_LOCAL_STORE"/>
   </Match>
   <Match>
-    <!-- The benchmarks run on a developer's machine: loopback sockets, files their user names, seeds that must repeat. -->
-    <Package name="~io\.ashlar\.benchmarks(\..*)?"/>
-    <Bug pattern="UNENCRYPTED_SOCKET,UNENCRYPTED_SERVER_SOCKET,PATH_TRAVERSAL_IN,PREDICTABLE_RANDOM,DMI_HARDCODED_ABSOLUTE_FILENAME"/>
+    <!-- NullAway checks nullness. These detectors take two calls of a record's accessor for different values, and
+         every path for a possible root directory. -->
+    <Bug pattern="NP_NULL_ON_SOME_PATH_FROM_RETURN_VALUE,NP_PARAMETER_MUST_BE_NONNULL_BUT_MARKED_AS_NULLABLE"/>
   </Match>
   <Match>
-    <!-- NullAway judges nullness there; this detector takes two calls of a record's accessor for two values. -->
-    <Package name="~io\.ashlar\.benchmarks(\..*)?"/>
-    <Bug pattern="NP_NULL_ON_SOME_PATH_FROM_RETURN_VALUE"/>
+    <!-- SQL, file formats and reports use a line feed on every platform. -->
+    <Bug pattern="VA_FORMAT_STRING_USES_NEWLINE"/>
   </Match>
   <Match>
-    <!-- One generator thread owns the tally and the client; constructors that refuse bad arguments may throw. -->
-    <Package name="io.ashlar.benchmarks.harness.load.generator"/>
-    <Bug pattern="AT_NONATOMIC_64BIT_PRIMITIVE,AT_NONATOMIC_OPERATIONS_ON_SHARED_VARIABLE,CT_CONSTRUCTOR_THROW"/>
+    <!-- JMH generates these classes. -->
+    <Class name="~io\.ashlar\..*\.jmh_generated\..*"/>
+  </Match>
+
+  <!-- Other findings -->
+  <Match>
+    <!-- These data structures are shared between packages that their module does not export. -->
+    <Bug pattern="PA_PUBLIC_PRIMITIVE_ATTRIBUTE,PA_PUBLIC_ARRAY_ATTRIBUTE,MS_MUTABLE_ARRAY"/>
+    <Or>
+      <Class name="~io\.ashlar\.cache\.table\.Entry\b.*"/>
+      <Class name="~io\.ashlar\.kv\.protocol\.Message\b.*"/>
+      <Class name="~io\.ashlar\.storage\.btree\.counted\..*"/>
+      <Class name="~io\.ashlar\.storage\.btree\.cow\.Keys\b.*"/>
+    </Or>
   </Match>
   <Match>
-    <!-- nginx reads line feeds on every system; Netty's futures are ignored on purpose, by name. -->
-    <Package name="io.ashlar.benchmarks.suites.echo"/>
-    <Bug pattern="VA_FORMAT_STRING_USES_NEWLINE,DLS_DEAD_LOCAL_STORE"/>
+    <!-- A SecureRandom supplies one secret or seed at the start. -->
+    <Bug pattern="DMI_RANDOM_USED_ONLY_ONCE"/>
+    <Or>
+      <Class name="~io\.ashlar\.cache\.CacheBuilder\b.*"/>
+      <Class name="~io\.ashlar\.loadbalancer\.proxy\.cluster\.Affinity\b.*"/>
+      <Class name="~io\.ashlar\.network\.peer\.PeersBuilder\b.*"/>
+      <Class name="~io\.ashlar\.raft\.RaftNodeBuilder\b.*"/>
+    </Or>
   </Match>
   <Match>
-    <!-- The peer is a map locked as Collections.synchronizedMap locks it: on an object nobody else has. -->
-    <Class name="io.ashlar.benchmarks.suites.cache.LinkedHashMapCache"/>
-    <Bug pattern="USO_UNSAFE_ACCESSIBLE_OBJECT_SYNCHRONIZATION"/>
+    <!-- Exact equality is intended, for example with infinity or a whole number. -->
+    <Bug pattern="FE_FLOATING_POINT_EQUALITY"/>
+    <Or>
+      <Class name="~io\.ashlar\.capacity\.(output\.TornadoChart|plan\.PlanReader)\b.*"/>
+      <Class name="~io\.ashlar\.loadbalancer\.policy\.PrequalPolicy\b.*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- Comparing a key with itself checks its type, as in TreeMap. -->
+    <Bug pattern="RV_RETURN_VALUE_IGNORED_NO_SIDE_EFFECT"/>
+    <Class name="~io\.ashlar\.storage\.btree\.(BPlusTreeMap|RangeView)\b.*"/>
+  </Match>
+  <Match>
+    <!-- The operator &= accumulates a flag, and its right side is always safe to evaluate. -->
+    <Bug pattern="NS_DANGEROUS_NON_SHORT_CIRCUIT"/>
+    <Or>
+      <Class name="~io\.ashlar\.sharding\.routing\.GlobalTransaction\b.*"/>
+      <Class name="~io\.ashlar\.testkit\.simulation\.SimulatedConnection\b.*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- The statement is closed together with its execution or its connection. -->
+    <Bug pattern="OBL_UNSATISFIED_OBLIGATION_EXCEPTION_EDGE"/>
+    <Class name="~io\.ashlar\.sharding\.(ShardedDataSource|jdbc\.Execution)\b.*"/>
+  </Match>
+  <Match>
+    <!-- A weak key equals its referent, so that lookups allocate nothing. -->
+    <Bug pattern="EQ_UNUSUAL"/>
+    <Class name="~io\.ashlar\.cache\.table\.WeakKey\b.*"/>
+  </Match>
+  <Match>
+    <!-- A task equals only itself, but queues order it by its due time. -->
+    <Bug pattern="EQ_COMPARETO_USE_OBJECT_EQUALS"/>
+    <Class name="~io\.ashlar\.testkit\.simulation\.SimulatedTask\b.*"/>
+  </Match>
+  <Match>
+    <!-- The byte array is one Redis key. -->
+    <Bug pattern="VA_PRIMITIVE_ARRAY_PASSED_TO_OBJECT_VARARG"/>
+    <Class name="~io\.ashlar\.cache\.tier\.RedisStore\b.*"/>
+  </Match>
+  <Match>
+    <!-- Picocli replaces the empty array with exactly three paths. -->
+    <Bug pattern="RANGE_ARRAY_INDEX"/>
+    <Class name="~io\.ashlar\.kv\.tool\.ClientOptions\b.*"/>
+  </Match>
+  <Match>
+    <!-- The replay of the log, which the constructor starts, has set the field. -->
+    <Bug pattern="UR_UNINIT_READ"/>
+    <Class name="~io\.ashlar\.messaging\.log\.Partition\b.*"/>
+  </Match>
+  <Match>
+    <!-- The constant holds the default options; the class is not a singleton. -->
+    <Bug pattern="SING_SINGLETON_HAS_NONPRIVATE_CONSTRUCTOR"/>
+    <Class name="~io\.ashlar\.messaging\.task\.TaskOptions\b.*"/>
+  </Match>
+  <Match>
+    <!-- The cast extracts one byte of an integer. -->
+    <Bug pattern="ICAST_QUESTIONABLE_UNSIGNED_RIGHT_SHIFT"/>
+    <Class name="~io\.ashlar\.loadbalancer\.hash\.HashRing\b.*"/>
+  </Match>
+  <Match>
+    <!-- An invalid digit gives -1, which must mean "not sampled". -->
+    <Bug pattern="IM_BAD_CHECK_FOR_ODD"/>
+    <Class name="~io\.ashlar\.loadbalancer\.proxy\.relay\.RequestContext\b.*"/>
+  </Match>
+  <Match>
+    <!-- The class describes an exception that a remote method declares. -->
+    <Bug pattern="NM_CLASS_NOT_EXCEPTION"/>
+    <Class name="~io\.ashlar\.rpc\.call\.DeclaredException\b.*"/>
+  </Match>
+  <Match>
+    <!-- These loops are short or rarely run, so the clearer form stays. -->
+    <Bug pattern="BX_UNBOXING_IMMEDIATELY_REBOXED,SBSC_USE_STRINGBUFFER_CONCATENATION,WMI_WRONG_MAP_ITERATOR"/>
+    <Or>
+      <Class name="~io\.ashlar\.capacity\.output\.WorkbookWriter\b.*"/>
+      <Class name="~io\.ashlar\.loadbalancer\.WeightAdjuster\b.*"/>
+      <Class name="~io\.ashlar\.network\.codec\.JsonTreeReader\b.*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- Leak detection and memory measurements need a garbage collection. -->
+    <Bug pattern="DM_GC"/>
+    <Class name="~io\.ashlar\.(testkit|conventions|benchmarks)\..*"/>
+  </Match>
+  <Match>
+    <!-- A temporary file that cannot be deleted must not fail a test. -->
+    <Bug pattern="RV_RETURN_VALUE_IGNORED_BAD_PRACTICE"/>
+    <Class name="~io\.ashlar\.testkit\.server\.ServerProcess\b.*"/>
   </Match>
 </FindBugsFilter>
