@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,19 +14,19 @@ public final class BlockedThread {
   private static final Map<Thread, BlockedThread> ALL = new ConcurrentHashMap<>();
   private static final Object CHOOSING_VICTIM = new Object();
 
-  private final Supplier<@Nullable Thread> blocker;
+  private final Blocker blocker;
 
-  private BlockedThread(Supplier<@Nullable Thread> blocker) {
+  private BlockedThread(Blocker blocker) {
     this.blocker = blocker;
   }
 
   /**
    * Records that the current thread is about to wait.
    *
-   * @param blocker returns the thread that it waits for, or null if the wait is about to end
+   * @param blocker finds the thread that it waits for
    * @return the edge, which the same thread must {@linkplain #end end}
    */
-  public static BlockedThread begin(Supplier<@Nullable Thread> blocker) {
+  public static BlockedThread begin(Blocker blocker) {
     BlockedThread blocked = new BlockedThread(blocker);
     ALL.put(Thread.currentThread(), blocked);
     return blocked;
@@ -59,9 +58,20 @@ public final class BlockedThread {
     BlockedThread next = this;
     while (next != null && !path.contains(next)) {
       path.add(next);
-      Thread thread = next.blocker.get();
+      Thread thread = next.blocker.thread();
       next = thread == null ? null : ALL.get(thread);
     }
     return equals(next) ? path : List.of();
+  }
+
+  /** Finds the other end of an edge. */
+  @FunctionalInterface
+  public interface Blocker {
+    /**
+     * Returns the thread that is being waited for.
+     *
+     * @return the thread, or null if the wait is about to end
+     */
+    @Nullable Thread thread();
   }
 }
