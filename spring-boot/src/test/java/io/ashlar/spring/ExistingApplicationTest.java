@@ -21,7 +21,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.aot.generate.ClassNameGenerator;
 import org.springframework.aot.generate.DefaultGenerationContext;
 import org.springframework.aot.generate.GeneratedFiles;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
@@ -38,6 +37,7 @@ import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGe
 import org.springframework.context.aot.ApplicationContextAotGenerator;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.javapoet.ClassName;
+import org.springframework.util.ClassUtils;
 import org.springframework.web.client.RestClient;
 
 /**
@@ -108,7 +108,7 @@ class ExistingApplicationTest {
     "CaffeineCacheManager, javax.cache org.springframework.data",
     "ConcurrentMapCacheManager, javax.cache org.springframework.data com.github.benmanes"
   })
-  void starterAddsOnlyItsCheck(String manager, String hiddenPackages) {
+  void starterAddsOnlyItsCheck(String manager, String hiddenPackages) throws Exception {
     Behavior before = run(application(BOOT, hiddenPackages));
 
     Behavior after = run(application(BOOT_AND_STARTER, hiddenPackages));
@@ -171,11 +171,17 @@ class ExistingApplicationTest {
   }
 
   /** Runs the generator of {@code process-aot}, and returns the names of its source files. */
-  private static Set<String> processAheadOfTime(GenericApplicationContext context) {
+  private static Set<String> processAheadOfTime(GenericApplicationContext context)
+      throws ReflectiveOperationException {
+    // Spring renamed this class between the supported versions.
+    String oldName = "org.springframework.aot.generate.ClassNameGenerator";
+    String newName = "org.springframework.aot.generate.NameGenerator";
+    Class<?> type = Class.forName(ClassUtils.isPresent(oldName, null) ? oldName : newName);
+    ClassName application = ClassName.get("example", "Shop");
+    Object names = type.getConstructor(ClassName.class).newInstance(application);
+    var constructor = DefaultGenerationContext.class.getConstructor(type, GeneratedFiles.class);
     var files = new InMemoryGeneratedFiles();
-    var generation =
-        new DefaultGenerationContext(
-            new ClassNameGenerator(ClassName.get("example", "Shop")), files);
+    var generation = constructor.newInstance(names, files);
     new ApplicationContextAotGenerator().processAheadOfTime(context, generation);
     generation.writeGeneratedContent();
     return files.getGeneratedFiles(GeneratedFiles.Kind.SOURCE).keySet();
