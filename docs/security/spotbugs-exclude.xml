@@ -319,4 +319,131 @@
     <Bug pattern="RV_RETURN_VALUE_IGNORED_BAD_PRACTICE"/>
     <Class name="~io\.ashlar\.testkit\.server\.ServerProcess\b.*"/>
   </Match>
+
+  <!-- Logging -->
+  <Match>
+    <!-- Logback sets the options, including the file name, from its configuration before the appender starts. -->
+    <Bug pattern="AT_NONATOMIC_64BIT_PRIMITIVE,PATH_TRAVERSAL_IN"/>
+    <Class name="~io\.ashlar\.observability\.(NonBlockingAppender|Destination)\b.*"/>
+  </Match>
+  <Match>
+    <!-- The lambda runs under the monitor. -->
+    <Bug pattern="IS2_INCONSISTENT_SYNC"/>
+    <Class name="~io\.ashlar\.observability\.LineQueue\b.*"/>
+  </Match>
+
+  <!-- Examples and benchmarks -->
+  <Match>
+    <!-- These numbers generate load, faults and placements. None of them grants access. -->
+    <Bug pattern="PREDICTABLE_RANDOM"/>
+    <Or>
+      <Class name="~io\.ashlar\.jmh\..*"/>
+      <Class name="~io\.ashlar\.examples\.microblog\.lab\..*"/>
+      <Class name="~io\.ashlar\.examples\.(clusters\.KvLoad|microblog\.feed\.Timelines|redis\.SkipList|shortener\.BreakIt|tuning\.Threads)\b.*"/>
+      <Class name="~io\.ashlar\.examples\.filesystem\.(BreakIt|Repair)\b.*"/>
+      <Class name="~io\.ashlar\.examples\.rides\.(Fleet|Riders)\b.*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- One key, seed or port is drawn at the start. -->
+    <Bug pattern="DMI_RANDOM_USED_ONLY_ONCE"/>
+    <Or>
+      <Class name="~io\.ashlar\.benchmarks\.suites\.coordination\.Servers\b.*"/>
+      <Class name="~io\.ashlar\.examples\.(microblog\.lab\.Lab|redis\.Dict|shop\.standin\.StandIns|shortener\.Instance)\b.*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- The cipher permutes one block to hide the order of ids. It protects no message. -->
+    <Bug pattern="CIPHER_INTEGRITY"/>
+    <Class name="~io\.ashlar\.examples\.shortener\.Codes\b.*"/>
+  </Match>
+  <Match>
+    <!-- The launchers start local tools with their own arguments. -->
+    <Bug pattern="COMMAND_INJECTION"/>
+    <Or>
+      <Class name="~io\.ashlar\.examples\.shop\.observe\.(Observatory|Server)\b.*"/>
+      <Class name="~io\.ashlar\.examples\.tuning\.Wrk\b.*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- The nested groups are possessive or occur at most once. -->
+    <Bug pattern="REDOS"/>
+    <Or>
+      <Class name="~io\.ashlar\.examples\.(filesystem\.Client|redis\.Text)\b.*"/>
+      <Class name="~io\.ashlar\.examples\.microblog\.(lab\.ControlRoom|lab\.Lab|node\.Gateway)\b.*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- The error page answers every HTTP method, and changes nothing. -->
+    <Bug pattern="SPRING_CSRF_UNRESTRICTED_REQUEST_MAPPING"/>
+    <Class name="~io\.ashlar\.examples\.shop\.platform\.ErrorPage\b.*"/>
+  </Match>
+  <Match>
+    <!-- These helpers run the example's own statements. Input from users is bound as parameters. -->
+    <Bug pattern="SQL_INJECTION_JDBC"/>
+    <Class name="~io\.ashlar\.examples\.(microblog\.platform\.Sql|tuning\.Database)\b.*"/>
+  </Match>
+  <Match>
+    <!-- These sockets use the loopback interface. -->
+    <Bug pattern="UNENCRYPTED_SOCKET,UNENCRYPTED_SERVER_SOCKET"/>
+    <Or>
+      <Class name="~io\.ashlar\.examples\.(course\.echo\.ThreadedEchoServer|tuning\.DistantNetwork|redis\.Client)\b.*"/>
+      <Class name="~io\.ashlar\.examples\.(microblog\.lab\.Deployment|shop\.launch\.Service)\b.*"/>
+    </Or>
+  </Match>
+  <Match>
+    <!-- The example calls its own server. -->
+    <Bug pattern="URLCONNECTION_SSRF_FD"/>
+    <Class name="~io\.ashlar\.examples\.(microblog\.web\.Site|tuning\.Threads)\b.*"/>
+  </Match>
+  <Match>
+    <!-- The detector takes "shard" for the name of a SHA hash. -->
+    <Bug pattern="UNSAFE_HASH_EQUALS"/>
+    <Class name="~io\.ashlar\.examples\.microblog\.platform\.Events\b.*"/>
+  </Match>
+  <Match>
+    <!-- The field belongs to the server's event loop. -->
+    <Bug pattern="AT_NONATOMIC_64BIT_PRIMITIVE"/>
+    <Class name="~io\.ashlar\.examples\.redis\.Database\b.*"/>
+  </Match>
+  <Match>
+    <!-- A timer equals only itself, but the queue orders it by its due time. -->
+    <Bug pattern="EQ_COMPARETO_USE_OBJECT_EQUALS"/>
+    <Class name="~io\.ashlar\.examples\.simulators\.overload\.VirtualScheduler\b.*"/>
+  </Match>
+  <Match>
+    <!-- The product only keeps the compiler from removing the read. -->
+    <Bug pattern="ICAST_INTEGER_MULTIPLY_CAST_TO_LONG"/>
+    <Class name="~io\.ashlar\.benchmarks\.suites\.log\.LogBenchmark\b.*"/>
+  </Match>
+  <Match>
+    <!-- The number of remaining arguments is never negative. -->
+    <Bug pattern="IM_BAD_CHECK_FOR_ODD"/>
+    <Class name="~io\.ashlar\.examples\.redis\.SortedSetCommands\b.*"/>
+  </Match>
+  <Match>
+    <!-- Javalin closes the stream after sending it. -->
+    <Bug pattern="OBL_UNSATISFIED_OBLIGATION"/>
+    <Class name="~io\.ashlar\.examples\.(rides\.MapPage|shortener\.Api)\b.*"/>
+  </Match>
+  <Match>
+    <!-- A line is only a signal; its text does not matter. -->
+    <Bug pattern="RV_DONT_JUST_NULL_CHECK_READLINE"/>
+    <Class name="~io\.ashlar\.benchmarks\.suites\.raft\.ServingMember\b.*"/>
+  </Match>
+  <Match>
+    <!-- The lesson needs wasteful code to profile. -->
+    <Bug pattern="SBSC_USE_STRINGBUFFER_CONCATENATION"/>
+    <Class name="~io\.ashlar\.examples\.tuning\.Pages\b.*"/>
+  </Match>
+  <Match>
+    <!-- The student's solution reads the field. -->
+    <Bug pattern="URF_UNREAD_FIELD"/>
+    <Class name="~io\.ashlar\.examples\.course\.homework\.Voter\b.*"/>
+  </Match>
+  <Match>
+    <!-- The extra lookup is negligible beside storing the count. -->
+    <Bug pattern="WMI_WRONG_MAP_ITERATOR"/>
+    <Class name="~io\.ashlar\.examples\.shortener\.Clicks\b.*"/>
+  </Match>
 </FindBugsFilter>
