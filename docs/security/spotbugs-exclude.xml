@@ -362,7 +362,7 @@
     <Bug pattern="COMMAND_INJECTION"/>
     <Or>
       <Class name="~io\.ashlar\.examples\.shop\.observe\.(Observatory|Server)\b.*"/>
-      <Class name="~io\.ashlar\.examples\.tuning\.Wrk\b.*"/>
+      <Class name="~io\.ashlar\.examples\.(launcher\.ChildProcess|tuning\.Wrk)\b.*"/>
     </Or>
   </Match>
   <Match>
@@ -388,7 +388,7 @@
     <Bug pattern="UNENCRYPTED_SOCKET,UNENCRYPTED_SERVER_SOCKET"/>
     <Or>
       <Class name="~io\.ashlar\.examples\.(course\.echo\.ThreadedEchoServer|tuning\.DistantNetwork|redis\.Client)\b.*"/>
-      <Class name="~io\.ashlar\.examples\.(microblog\.lab\.Deployment|shop\.launch\.Service)\b.*"/>
+      <Class name="~io\.ashlar\.examples\.(launcher\.AdoptedServer|launcher\.Waits)\b.*"/>
     </Or>
   </Match>
   <Match>

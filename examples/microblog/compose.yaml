@@ -9,10 +9,10 @@ services:
     restart: unless-stopped
     ports: ["127.0.0.1:8080:8080"]
     environment:
-      NODE: gateway
-      HOST: gateway
-      LISTEN: 0.0.0.0
-      MEMBERS: &members n1=n1:7000,n2=n2:7000,n3=n3:7000
+      EXAMPLE_NODE: gateway
+      EXAMPLE_HOST: gateway
+      EXAMPLE_LISTEN: 0.0.0.0
+      EXAMPLE_MEMBERS: &members n1=n1:7000,n2=n2:7000,n3=n3:7000
 
   n1:
     build: *build
@@ -20,10 +20,10 @@ services:
     restart: unless-stopped
     volumes: ["n1:/data"]
     environment:
-      NODE: n1
-      MEMBERS: *members
-      KAFKA: kafka:9092
-      DATABASES: &databases >-
+      EXAMPLE_NODE: n1
+      EXAMPLE_MEMBERS: *members
+      EXAMPLE_KAFKA: kafka:9092
+      EXAMPLE_DATABASES: &databases >-
         jdbc:postgresql://db1/postgres?user=postgres&password=microblog
         jdbc:postgresql://db2/postgres?user=postgres&password=microblog
 
@@ -33,10 +33,10 @@ services:
     restart: unless-stopped
     volumes: ["n2:/data"]
     environment:
-      NODE: n2
-      MEMBERS: *members
-      KAFKA: kafka:9092
-      DATABASES: *databases
+      EXAMPLE_NODE: n2
+      EXAMPLE_MEMBERS: *members
+      EXAMPLE_KAFKA: kafka:9092
+      EXAMPLE_DATABASES: *databases
 
   n3:
     build: *build
@@ -44,10 +44,10 @@ services:
     restart: unless-stopped
     volumes: ["n3:/data"]
     environment:
-      NODE: n3
-      MEMBERS: *members
-      KAFKA: kafka:9092
-      DATABASES: *databases
+      EXAMPLE_NODE: n3
+      EXAMPLE_MEMBERS: *members
+      EXAMPLE_KAFKA: kafka:9092
+      EXAMPLE_DATABASES: *databases
 
   db1:
     image: postgres:17

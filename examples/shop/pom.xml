@@ -224,6 +224,17 @@
     <!-- The launcher's servers and its certificate. A deployment would leave them out. -->
     <dependency>
       <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-examples-launcher</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-simple</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -293,29 +304,40 @@
           <excludes>
             <!-- Mains of processes, and tools whose kills and successful attacks run with -Psoak. -->
             <exclude>io/ashlar/examples/shop/ShopApplication.class</exclude>
+            <exclude>io/ashlar/examples/shop/Demo*.class</exclude>
             <exclude>io/ashlar/examples/shop/launch/*.class</exclude>
             <exclude>io/ashlar/examples/shop/observe/*.class</exclude>
             <exclude>io/ashlar/examples/shop/attack/*.class</exclude>
           </excludes>
         </configuration>
       </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- For the scripts. A plain class path starts faster than an executable jar. -->
-            <id>class-path</id>
-            <phase>package</phase>
-            <goals>
-              <goal>build-classpath</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputFile>${project.build.directory}/libraries</outputFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The class path for launcher/run. -->
+      <id>start</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>libraries</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>copy-dependencies</goal>
+                </goals>
+                <configuration>
+                  <includeScope>runtime</includeScope>
+                  <outputDirectory>${project.build.directory}/lib</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -6,7 +6,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} - %msg%n</pattern>
     </encoder>
   </appender>
-  <root level="${LOG_LEVEL:-ERROR}">
+  <root level="${EXAMPLE_LOG_LEVEL:-ERROR}">
     <appender-ref ref="console"/>
   </root>
 </configuration>

@@ -65,6 +65,7 @@ spring:
     data.redis.repository-type: indexed # finds the sessions of a user
     servlet.filter-dispatcher-types: request # The error page must work without Redis.
   web.error.whitelabel.enabled: false
+  web.resources.static-locations: classpath:/static/, classpath:/io/ashlar/examples/launcher/static/
   security.oauth2.authorizationserver.issuer: ${shop.url}
 
 shop.unused: >

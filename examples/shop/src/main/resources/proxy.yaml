@@ -2,6 +2,7 @@
 listen:
   - address: 127.0.0.1:${PORT}
     certificates: [{certificate: "${DATA}/localhost.crt", key: "${DATA}/localhost.key"}]
+  - address: 127.0.0.1:${INTERNAL_PORT} # The services get tokens and keys here, from any instance of accounts.
 admin: none
 warmUp: 0s
 metrics: 127.0.0.1:${METRICS_PORT}
@@ -10,11 +11,11 @@ accessLog: "${ACCESS_LOG}"
 maxBodySize: 1MiB
 maxConnectionsPerClient: 128 # fewer than the threads of a service
 clusters:
-  accounts: {source: accounts}
-  catalog: {source: catalog}
-  notifications: {source: notifications}
+  accounts: {source: accounts, ejection: {duration: 5s}}
+  catalog: {source: catalog, ejection: {duration: 5s}}
+  notifications: {source: notifications, ejection: {duration: 5s}}
   orders: {source: orders, ejection: {duration: 5s}}
-  payments: {source: payments}
+  payments: {source: payments, ejection: {duration: 5s}}
 routes:
   - {path: /actuator, respond: 404}
   - {exactPath: /, cluster: catalog}

@@ -7,6 +7,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.conventions",
         "javax.tools..",
         "ch.qos.logback..",
+        "com.fasterxml.jackson..",
         "com.tngtech.archunit..",
         "io.micrometer.core..",
         "io.netty..",

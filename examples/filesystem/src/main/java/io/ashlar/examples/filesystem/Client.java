@@ -69,7 +69,8 @@ final class Client implements AutoCloseable {
         if (blocks.isEmpty()) {
           break;
         } else if (id.index() == MAX_CHUNKS) {
-          throw new IOException("a file has at most " + MAX_CHUNKS + " chunks; raise CHUNK_MIB");
+          throw new IOException(
+              "a file has at most " + MAX_CHUNKS + " chunks; raise EXAMPLE_CHUNK_MIB");
         } else if (id.index() >= CHUNKS_IN_FLIGHT) {
           Chunk unused = writes.get(id.index() - CHUNKS_IN_FLIGHT).join();
         }

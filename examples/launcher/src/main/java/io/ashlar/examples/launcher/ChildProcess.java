@@ -2,6 +2,7 @@ package io.ashlar.examples.launcher;
 
 import io.ashlar.testkit.process.ChildJvm;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,32 @@ final class ChildProcess implements Incarnation {
   @Override
   public boolean isAlive() {
     return jvm.isAlive();
+  }
+
+  @Override
+  public State probe() {
+    if (!jvm.isAlive()) {
+      return State.DOWN;
+    } else if (isSuspended()) {
+      return State.SILENT;
+    }
+    return Files.exists(readyFile) ? State.UP : State.STARTING;
+  }
+
+  /** Java has no API for this. Linux shows the state in a file, and other systems through ps. */
+  private boolean isSuspended() {
+    String pid = Long.toString(jvm.pid());
+    try {
+      if (Files.exists(Path.of("/proc/self"))) {
+        return Files.readString(Path.of("/proc", pid, "stat")).contains(") T ");
+      }
+      try (InputStream state =
+          new ProcessBuilder("ps", "-o", "stat=", "-p", pid).start().getInputStream()) {
+        return state.read() == 'T';
+      }
+    } catch (IOException hasEnded) {
+      return false;
+    }
   }
 
   @Override

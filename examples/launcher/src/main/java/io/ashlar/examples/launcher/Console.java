@@ -53,8 +53,13 @@ public final class Console {
    * Otherwise it runs until {@code quit} or a signal.
    */
   public static void launch(Example example, String... arguments) {
+    launch(example, Settings.ofEnvironment(), arguments);
+  }
+
+  /** Runs an example with settings other than those of the environment, and ends the process. */
+  public static void launch(Example example, Settings settings, String... arguments) {
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-    System.exit(run(example, Settings.ofEnvironment(), in, System.out, arguments));
+    System.exit(run(example, settings, in, System.out, arguments));
   }
 
   /** Starts an example, performs some commands, ends it, and returns everything that it printed. */

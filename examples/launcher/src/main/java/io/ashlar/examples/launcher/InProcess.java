@@ -32,6 +32,14 @@ final class InProcess implements Incarnation {
   }
 
   @Override
+  public State probe() {
+    if (!isAlive()) {
+      return State.DOWN;
+    }
+    return node.isDone() ? State.UP : State.STARTING;
+  }
+
+  @Override
   public synchronized void kill() {
     if (closed == null) {
       closed = node.thenAcceptAsync(Node::close, NEW_THREAD);

@@ -13,6 +13,9 @@ interface Incarnation {
 
   boolean isAlive();
 
+  /** Asks the system, so that a signal from a shell is noticed, too. */
+  State probe();
+
   /** Begins to end the node, as abruptly as possible. */
   void kill();
 

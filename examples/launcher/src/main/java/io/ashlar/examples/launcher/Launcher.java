@@ -12,7 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.StringJoiner;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,9 +40,10 @@ public final class Launcher implements AutoCloseable {
     THREADS
   }
 
-  private record Entry(Class<? extends Node> type, Settings settings, Incarnation incarnation) {}
+  private record Entry(Incarnation incarnation, Runnable restart) {}
 
   private final Mode mode;
+  private final Duration maxWait;
   private final boolean isTemporary;
   private final Path directory;
 
@@ -53,6 +55,7 @@ public final class Launcher implements AutoCloseable {
   /** Creates a launcher without nodes. It reads {@code MODE} and {@code DIRECTORY}. */
   public Launcher(Settings settings) {
     mode = settings.choice("MODE", Mode.PROCESSES);
+    maxWait = settings.maxWait();
     isTemporary = settings.text("DIRECTORY", "").isEmpty();
     try {
       directory =
@@ -87,44 +90,84 @@ public final class Launcher implements AutoCloseable {
     String[] options = own.text("JAVA_OPTIONS", JAVA_OPTIONS).split(" +", -1);
     Incarnation incarnation =
         mode == Mode.THREADS ? new InProcess(type, own) : new ChildProcess(type, own, options);
-    entries.put(name, new Entry(type, own, incarnation));
+    entries.put(name, new Entry(incarnation, () -> start(name, type, settings)));
+  }
+
+  /**
+   * Adds a running server to the nodes, so that the same commands apply to it. The caller closes
+   * it.
+   */
+  public synchronized void adopt(String name, int port, Runnable kill, Runnable restart) {
+    Runnable start =
+        () -> {
+          if (isAlive(name)) {
+            throw new IllegalStateException(name + " is running");
+          }
+          kill.run(); // If it was killed from a shell, this cleans up.
+          restart.run();
+        };
+    entries.put(name, new Entry(new AdoptedServer(port, kill), start));
   }
 
   /** Starts nodes that have ended, with their earlier settings and files, and waits for them. */
   public void restart(String... names) {
-    for (String name : names) {
-      start(name, entry(name).type, entry(name).settings);
-    }
-    for (String name : names) {
-      Waits.until(name + " is ready", entry(name).incarnation::isReady);
-    }
+    Stream.of(names).forEach(name -> entry(name).restart.run());
+    awaitReady(List.of(names));
+  }
+
+  /** Waits until all nodes that were not killed are ready; see {@link #awaitReady(List)}. */
+  public void awaitReady() {
+    awaitReady(names());
   }
 
   /**
-   * Waits until all nodes that were not killed are ready.
+   * Waits until some nodes are ready or were killed.
    *
    * @throws RuntimeException with the end of its log, as soon as one of them has failed
    */
-  public void awaitReady() {
-    Waits.until("all nodes in " + directory + " are ready", this::allAreReady);
+  public void awaitReady(List<String> names) {
+    Waits.until(
+        () -> starting(names) + " are ready (see the logs in " + directory + ")",
+        maxWait,
+        () -> starting(names).isEmpty());
   }
 
-  private synchronized boolean allAreReady() {
+  private synchronized List<String> starting(List<String> names) {
     // Asks every node: one that has failed may be the reason why the others wait.
-    return entries.values().stream()
-        .map(Entry::incarnation)
-        .filter(node -> !killed.contains(node) && !node.isReady())
-        .toList()
-        .isEmpty();
+    return names.stream()
+        .filter(name -> !killed.contains(entry(name).incarnation))
+        .filter(name -> !entry(name).incarnation.isReady())
+        .toList();
   }
 
   /** Kills nodes at the same time, as {@code kill -9} does, and waits for their end. */
   public void kill(String... names) {
+    end(Incarnation::kill, names);
+  }
+
+  /** Stops a node gracefully, as a deployment does, and waits for its end. */
+  public void stop(String name) {
+    end(Incarnation::terminate, name);
+  }
+
+  /** Kills a node, and deletes its files. */
+  public void wipe(String name) {
+    kill(name);
+    delete(directory.resolve(name));
+  }
+
+  /** Wipes and forgets a node that has left its cluster. */
+  public synchronized void remove(String name) {
+    wipe(name);
+    entries.remove(name);
+  }
+
+  private void end(Consumer<Incarnation> signal, String... names) {
     List<Incarnation> victims = Stream.of(names).map(name -> entry(name).incarnation).toList();
     synchronized (this) {
       killed.addAll(victims);
     }
-    victims.forEach(Incarnation::kill);
+    victims.forEach(signal);
     Waits.until("the nodes have ended", () -> victims.stream().noneMatch(Incarnation::isAlive));
   }
 
@@ -144,12 +187,30 @@ public final class Launcher implements AutoCloseable {
     return entry != null && entry.incarnation.isAlive();
   }
 
+  /** {@return the state of a node at this moment; an unknown node is down} */
+  public State probe(String name) {
+    Entry entry;
+    synchronized (this) {
+      entry = entries.get(name);
+    }
+    return entry == null ? State.DOWN : entry.incarnation.probe();
+  }
+
+  /** {@return the names of all nodes, in the order of their first start} */
+  public synchronized List<String> names() {
+    return List.copyOf(entries.keySet());
+  }
+
+  /** {@return the process id of a node that has its own JVM} */
+  public long pid(String name) {
+    return entry(name).incarnation.process().pid();
+  }
+
   /** {@return a line for each node} */
   public synchronized String describe() {
-    StringJoiner lines = new StringJoiner("\n");
-    entries.forEach((name, entry) ->
-        lines.add(name + (isAlive(name) ? " is up, " : " is down, ") + entry.incarnation));
-    return lines.toString();
+    return names().stream()
+        .map(name -> name + " is " + probe(name) + ", " + entry(name).incarnation)
+        .collect(Collectors.joining("\n"));
   }
 
   private synchronized Entry entry(String name) {
@@ -168,7 +229,10 @@ public final class Launcher implements AutoCloseable {
     }
     isClosed = true;
     List<Incarnation> alive =
-        entries.values().stream().map(Entry::incarnation).filter(Incarnation::isAlive).toList();
+        entries.values().stream()
+            .map(Entry::incarnation)
+            .filter(node -> !(node instanceof AdoptedServer) && node.isAlive())
+            .toList();
     if (!isTemporary) {
       alive.forEach(Incarnation::terminate);
       awaitEnd(alive);
@@ -176,11 +240,19 @@ public final class Launcher implements AutoCloseable {
     alive.forEach(Incarnation::kill);
     awaitEnd(alive);
     if (isTemporary) {
-      try (Stream<Path> files = Files.walk(directory)) {
-        files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
-      } catch (IOException | UncheckedIOException e) {
+      try {
+        delete(directory);
+      } catch (UncheckedIOException e) {
         System.err.println(directory + " was not deleted: " + e);
       }
+    }
+  }
+
+  private static void delete(Path folder) {
+    try (Stream<Path> files = Files.walk(Files.createDirectories(folder))) {
+      files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -9,10 +9,15 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The configuration of a node, which is its environment variables. A value that is missing or out
- * of range causes an {@link IllegalArgumentException} that names the variable. Immutable.
+ * The configuration of a node, which is its environment variables. Immutable.
+ *
+ * <p>Each variable has the prefix {@value #PREFIX}, because shells and tools set names such as
+ * {@code HOST} for their own purposes. The methods take names without that prefix. A value that is
+ * missing or out of range causes an {@link IllegalArgumentException} that names the variable.
  */
 public final class Settings {
+  private static final String PREFIX = "EXAMPLE_";
+
   private final Map<String, String> values;
 
   private Settings(Map<String, String> values) {
@@ -32,22 +37,28 @@ public final class Settings {
   /** {@return a copy with another value of a variable} */
   public Settings with(String name, Object value) {
     Map<String, String> copy = new HashMap<>(values);
-    copy.put(name, value.toString());
+    copy.put(PREFIX + name, value.toString());
     return new Settings(copy);
+  }
+
+  /** {@return a copy in which a variable has this value, unless it is set already} */
+  public Settings withDefault(String name, Object value) {
+    return with(name, text(name, value.toString()));
   }
 
   /** {@return a variable that must be set} */
   public String text(String name) {
     String value = text(name, "");
     if (value.isEmpty()) {
-      throw new IllegalArgumentException("the environment variable " + name + " is not set");
+      throw new IllegalArgumentException(
+          "the environment variable " + PREFIX + name + " is not set");
     }
     return value;
   }
 
   /** {@return a variable, or the default if it is absent or blank} */
   public String text(String name, String defaultValue) {
-    String value = values.getOrDefault(name, "").strip();
+    String value = values.getOrDefault(PREFIX + name, "").strip();
     return value.isEmpty() ? defaultValue : value;
   }
 
@@ -97,7 +108,7 @@ public final class Settings {
     for (int port = first; port < first + count; port++) {
       if (!FreePorts.isFree(port)) {
         throw new IllegalStateException(
-            "port %s is not available; set PORT to the first of %s free ports"
+            "port %s is not available; set EXAMPLE_PORT to the first of %s free ports"
                 .formatted(port, count));
       }
     }
@@ -114,11 +125,20 @@ public final class Settings {
     return seconds("TIMEOUT_SECONDS", 10);
   }
 
+  /**
+   * {@return the longest wait for a start or a recovery: twelve timeouts, and at least two minutes}
+   */
+  public Duration maxWait() {
+    return Duration.ofSeconds(Math.max(120, timeout().multipliedBy(12).toSeconds()));
+  }
+
   Map<String, String> asMap() {
     return values;
   }
 
-  private IllegalArgumentException invalid(String name, String expected) {
-    return new IllegalArgumentException(name + "=" + values.get(name) + " must be " + expected);
+  /** {@return the exception for a variable whose value is not as expected} */
+  public IllegalArgumentException invalid(String name, String expected) {
+    return new IllegalArgumentException(
+        PREFIX + name + "=" + text(name, "") + " must be " + expected);
   }
 }

@@ -19,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,6 +67,7 @@ class LauncherTest {
       launcher.start("a", Diary.class, HELLO);
       launcher.awaitReady();
       launcher.suspend("a");
+      await().atMost(Duration.ofMinutes(1)).until(() -> launcher.probe("a") == State.SILENT);
       launcher.resume("a");
 
       launcher.kill("a");
@@ -72,6 +75,7 @@ class LauncherTest {
       launcher.restart("a");
 
       assertThatThrownBy(() -> launcher.restart("a")).hasMessage("a is running");
+      assertThat(launcher.describe()).startsWith("a is up, pid " + launcher.pid("a"));
     }
     assertThat(directory.resolve("a/diary")).hasContent("a hello\na hello\nclosed");
   }
@@ -97,6 +101,7 @@ class LauncherTest {
       launcher.kill("a", "b");
 
       launcher.restart("a", "b");
+      assertThat(launcher.mode()).isEqualTo(Launcher.Mode.THREADS);
 
       assertThat(launcher.describe()).contains("a is up", "b is up");
     }
@@ -111,7 +116,7 @@ class LauncherTest {
 
       assertThatThrownBy(launcher::awaitReady)
           .hasMessageContaining(
-              "Diary did not start: the environment variable GREETING is not set");
+              "Diary did not start: the environment variable EXAMPLE_GREETING is not set");
     }
     assertThat(launcher.directory()).doesNotExist();
     assertThatThrownBy(() -> launcher.restart("a")).hasMessage("the launcher is closed");
@@ -198,14 +203,15 @@ class LauncherTest {
         Settings.none().with("PORT", "70000").with("TIMEOUT_SECONDS", "10s").with("MODE", "x");
 
     assertThatThrownBy(() -> wrong.port(1))
-        .hasMessage("PORT=70000 must be a whole number from 1 to 65535");
+        .hasMessage("EXAMPLE_PORT=70000 must be a whole number from 1 to 65535");
     assertThatThrownBy(() -> wrong.with("PORT", "-1").port(1))
-        .hasMessageStartingWith("PORT=-1 must");
+        .hasMessageStartingWith("EXAMPLE_PORT=-1 must");
     assertThatThrownBy(wrong::timeout)
-        .hasMessageStartingWith("TIMEOUT_SECONDS=10s must be a positive");
+        .hasMessageStartingWith("EXAMPLE_TIMEOUT_SECONDS=10s must be a positive");
     assertThatThrownBy(() -> new Launcher(wrong))
-        .hasMessage("MODE=x must be one of [processes, threads]");
+        .hasMessage("EXAMPLE_MODE=x must be one of [processes, threads]");
     assertThat(wrong.seconds("ABSENT", 0.25)).hasMillis(250);
+    assertThat(wrong.withDefault("MODE", "threads").text("MODE")).isEqualTo("x");
     assertThat(wrong.number("ABSENT", 7, 9)).isEqualTo(7);
   }
 
@@ -215,7 +221,8 @@ class LauncherTest {
     try (ServerSocket taken = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
       assertThat(Settings.none().freePorts(port, 1)).isEqualTo(port);
       assertThatThrownBy(() -> Settings.none().freePorts(port, 2))
-          .hasMessageStartingWith("port " + taken.getLocalPort() + " is not available; set PORT");
+          .hasMessageStartingWith(
+              "port " + taken.getLocalPort() + " is not available; set EXAMPLE_PORT");
     }
   }
 
@@ -235,5 +242,85 @@ class LauncherTest {
     load.awaitSteps(1_000);
 
     assertThatThrownBy(load::close).hasRootCauseMessage("the third step");
+  }
+
+  @Test
+  void stateOfAServerIsProbedAndNotRemembered() throws IOException {
+    ServerSocket server = new ServerSocket(FreePorts.next(), 50, InetAddress.getLoopbackAddress());
+    List<String> calls = new ArrayList<>();
+    try (Launcher launcher = new Launcher(Settings.none())) {
+      launcher.adopt(
+          "db", server.getLocalPort(), () -> calls.add("kill"), () -> calls.add("start"));
+      try (server) {
+        Waits.untilListening("db", server.getLocalPort());
+        assertThat(launcher.probe("db")).as("only the kernel accepts").isEqualTo(State.SILENT);
+        new Thread(() -> hangUpOnEachClient(server)).start();
+        await().atMost(Duration.ofMinutes(1)).until(() -> launcher.probe("db") == State.UP);
+        assertThatThrownBy(() -> launcher.restart("db")).hasMessage("db is running");
+        assertThatThrownBy(() -> launcher.suspend("db")).hasMessageContaining("only be killed");
+      }
+
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> launcher.describe().startsWith("db is down"));
+      launcher.restart("db");
+      assertThat(calls).containsExactly("kill", "start");
+    }
+  }
+
+  private static void hangUpOnEachClient(ServerSocket server) {
+    try {
+      while (true) {
+        server.accept().close();
+      }
+    } catch (IOException closed) {
+      // The test has ended the server.
+    }
+  }
+
+  @Test
+  void stoppedNodeKeepsItsFilesAndRemovedNodeLosesThem() {
+    try (Launcher launcher = new Launcher(Settings.none().with("MODE", "threads"))) {
+      launcher.start("a", Diary.class, HELLO);
+      launcher.awaitReady();
+
+      launcher.stop("a");
+      assertThat(launcher.directory().resolve("a/diary")).hasContent("a hello\nclosed");
+
+      launcher.remove("a");
+      assertThat(launcher.directory().resolve("a")).doesNotExist();
+      assertThat(launcher.names()).isEmpty();
+      assertThat(launcher.probe("a")).isEqualTo(State.DOWN);
+    }
+  }
+
+  /** Conda sets HOST, which once moved the microblog's ports off loopback. */
+  @Test
+  void variablesWithoutThePrefixAreIgnored() {
+    assertThat(Settings.ofEnvironment().text("PATH", "ignored")).isEqualTo("ignored");
+    assertThat(HELLO.asMap()).containsOnlyKeys("EXAMPLE_GREETING");
+  }
+
+  @Test
+  void waitsFollowTheTimeoutAndSayHowToRaiseIt() {
+    assertThat(Settings.none().maxWait()).hasMinutes(2);
+    assertThat(Settings.none().with("TIMEOUT_SECONDS", 60).maxWait()).hasMinutes(12);
+    assertThatThrownBy(() -> Waits.until(() -> "n2 is ready", Duration.ZERO, () -> false))
+        .hasMessageContainingAll("n2 is ready", "EXAMPLE_TIMEOUT_SECONDS");
+  }
+
+  @Test
+  void retryRepeatsAStepUntilItSucceeds() {
+    AtomicInteger attempts = new AtomicInteger();
+
+    Waits.retry(
+        "the second attempt",
+        () -> {
+          if (attempts.incrementAndGet() < 2) {
+            throw new IOException("not yet");
+          }
+        });
+
+    assertThat(attempts).hasValue(2);
   }
 }

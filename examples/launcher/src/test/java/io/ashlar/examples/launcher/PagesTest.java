@@ -2,13 +2,17 @@ package io.ashlar.examples.launcher;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.capacity.model.CapacityModel;
 import io.ashlar.conventions.MarkdownLinks;
 import io.ashlar.conventions.MarkdownSnippets;
+import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,5 +54,30 @@ class PagesTest {
   @ValueSource(strings = {"README.md", "../README.md"})
   void overviewHasNoBrokenLinks(String page) {
     MarkdownLinks.assertValid(page);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"redis", "shortener", "rides", "filesystem", "microblog", "shop"})
+  void helpNeedsNoBuildAndListsTheCommonCommands(String example) throws Exception {
+    assumeTrue(File.separatorChar == '/', "the scripts need a Unix shell");
+    Process start =
+        new ProcessBuilder(EXAMPLES.resolve(example + "/start").toString(), "--help")
+            .redirectErrorStream(true)
+            .start();
+
+    assertThat(start.getInputStream())
+        .asString(UTF_8)
+        .startsWith("Usage: start")
+        .contains("kill NODE", "EXAMPLE_PORT");
+    assertThat(start.waitFor()).isZero();
+  }
+
+  @Test
+  void sharedAssetsExist() throws IOException {
+    for (String name : Assets.TYPES.keySet()) {
+      try (InputStream file = Assets.open(name)) {
+        assertThat(file).isNotEmpty();
+      }
+    }
   }
 }

@@ -20,21 +20,17 @@ public final class Demo {
     System.setProperty("java.awt.headless", "true");
     String level = Settings.ofEnvironment().text("LOG_LEVEL", "INFO");
     if (!level.matches("(?i)error|warn|info|debug")) { // Logback would take it as DEBUG.
-      exit("LOG_LEVEL=" + level + " must be ERROR, WARN, INFO or DEBUG");
+      System.err.println(
+          "error: EXAMPLE_LOG_LEVEL=" + level + " must be ERROR, WARN, INFO or DEBUG");
+      System.exit(2);
     }
     switch (arguments.length == 0 ? "" : arguments[0]) {
       case "instance" -> NodeMain.run(Instance.class);
       case "gateway" -> NodeMain.run(Gateway.class);
-      case "", "try", "break", "check" -> {
+      default -> {
         System.getProperties().putIfAbsent("logback.configurationFile", "logback-prompt.xml");
         Console.launch(Lab::start, arguments);
       }
-      default -> exit("use start [instance | gateway | try EXPERIMENT | break MINUTES | check]");
     }
-  }
-
-  private static void exit(String mistake) {
-    System.err.println("error: " + mistake);
-    System.exit(2);
   }
 }

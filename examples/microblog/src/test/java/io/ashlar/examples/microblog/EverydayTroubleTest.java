@@ -350,6 +350,14 @@ class EverydayTroubleTest {
   }
 
   @Test
+  void instancePassesItsProbesAndServesTheSharedStylesheet(RunningSite site) {
+    for (String path : List.of("/alive", "/health", "/ready", "/assets/ashlar.css")) {
+      eventually(() ->
+          assertThat(new Browser(site.direct).get(path).statusCode()).as(path).isEqualTo(200));
+    }
+  }
+
+  @Test
   void wrongSettingsAreNamed(RunningSite site) {
     Settings settings =
         Settings.none()
@@ -365,11 +373,11 @@ class EverydayTroubleTest {
     assertThatThrownBy(() -> new Shards(settings.with("DATABASES", "postgres://db")))
         .hasMessageContaining("jdbc:postgresql:");
     assertThatThrownBy(() -> new Gateway(settings.with("TRACE_SAMPLING", 10)))
-        .hasMessage("TRACE_SAMPLING=10 must be from 0 to 1");
+        .hasMessage("EXAMPLE_TRACE_SAMPLING=10 must be from 0 to 1");
     assertThatThrownBy(() ->
             new Shards(
                 settings.with("DATABASES", site.databases.get(1) + " " + site.databases.get(0))))
-        .hasMessageStartingWith("DATABASES must list db1, db2");
+        .hasMessageStartingWith("EXAMPLE_DATABASES must list db1, db2");
     assertThat(Instance.parseThreshold("infinity")).isEqualTo(Integer.MAX_VALUE);
   }
 

@@ -101,6 +101,7 @@ public final class RunningSite implements AutoCloseable {
   public final URI direct;
 
   public final List<String> databases;
+  public final Settings settings;
   public final Client client;
   public final Services services;
   public final KvClient store;
@@ -115,7 +116,7 @@ public final class RunningSite implements AutoCloseable {
     int port = FreePorts.nextRange(7);
     PostgresServer postgres = PostgresServer.shared();
     databases = List.of(postgres.createDatabase(), postgres.createDatabase());
-    Settings settings =
+    settings =
         Settings.none()
             .with("MEMBERS", "n1=127.0.0.1:" + (port + 6))
             .with("DATABASES", String.join(" ", databases))

@@ -123,7 +123,7 @@ final class Database implements AutoCloseable {
 
   private void save(Replies out) {
     if (journal == null) {
-      throw new RedisError("ERR nothing is saved with PERSISTENCE=none");
+      throw new RedisError("ERR nothing is saved with EXAMPLE_PERSISTENCE=none");
     }
     snapshot(journal);
     out.status("OK");

@@ -24,7 +24,7 @@ public final class Demo {
   }
 
   static Node start(Console console, Launcher launcher, Settings given) {
-    Settings settings = given.with("JAVA_OPTIONS", given.text("JAVA_OPTIONS", JAVA_OPTIONS));
+    Settings settings = given.withDefault("JAVA_OPTIONS", JAVA_OPTIONS);
     int port = settings.freePorts(6379, 1);
     launcher.start("redis", Server.class, settings);
     launcher.awaitReady();

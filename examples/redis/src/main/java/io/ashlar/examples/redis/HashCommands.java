@@ -35,7 +35,7 @@ final class HashCommands {
 
   private static void getAll(Keyspace keys, byte[][] args, Replies out) {
     Hash hash = read(keys, args);
-    out.array(2 * hash.size());
+    out.map(hash.size());
     hash.forEach((field, value) -> {
       out.bulk(field);
       out.bulk(value);

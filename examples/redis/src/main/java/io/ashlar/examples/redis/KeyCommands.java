@@ -6,12 +6,14 @@ import static io.ashlar.examples.redis.Commands.Kind.SHRINKS;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The commands for connections, and for keys of any type. */
 final class KeyCommands {
   private KeyCommands() {}
 
   static void addTo(Commands table) {
+    table.add("hello", -1, READS, KeyCommands::hello);
     table.add("ping", -1, READS, KeyCommands::ping);
     table.add("echo", 2, READS, (keys, args, out) -> out.bulk(args[1]));
     table.add("select", 2, READS, KeyCommands::select);
@@ -30,6 +32,30 @@ final class KeyCommands {
     table.add("ttl", 2, READS, (keys, args, out) -> out.integer(ttl(keys, args[1], 1_000)));
     table.add("pttl", 2, READS, (keys, args, out) -> out.integer(ttl(keys, args[1], 1)));
     table.add("persist", 2, SHRINKS, KeyCommands::persist);
+  }
+
+  /**
+   * {@code HELLO [2 | 3 [SETNAME name]]}. Clients choose their commands by the version in the
+   * reply.
+   */
+  private static void hello(Keyspace keys, byte[][] args, Replies out) {
+    long version = args.length == 1 ? out.protocol() : Text.toLong(args[1]);
+    if (version != 2 && version != 3) {
+      throw new RedisError("NOPROTO unsupported protocol version");
+    } else if (args.length > 2
+        && !(args.length == 4 && Text.lowerCase(args[2]).equals("setname"))) {
+      throw new RedisError("ERR the only option here is SETNAME; this server has no passwords");
+    }
+    out.setProtocol((int) version);
+    out.map(7);
+    Stream.of("server", "redis", "version", "6.0.0", "mode", "standalone", "role", "master")
+        .forEach(word -> out.bulk(Text.bytes(word)));
+    out.bulk(Text.bytes("proto"));
+    out.integer(version);
+    out.bulk(Text.bytes("id"));
+    out.integer(1);
+    out.bulk(Text.bytes("modules"));
+    out.array(0);
   }
 
   private static void ping(Keyspace keys, byte[][] args, Replies out) {

@@ -4,7 +4,7 @@ import io.ashlar.network.Connection;
 import io.ashlar.network.bytes.ByteOutput;
 import org.jspecify.annotations.Nullable;
 
-/** Replies in RESP2 that have not been sent yet. */
+/** The replies that a client has not been sent yet. RESP3 adds types for null, maps and doubles. */
 final class Replies {
   /** The limit for the replies that a client has not read, beyond which it is disconnected. */
   static final int MAX_BYTES = (int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16);
@@ -12,6 +12,16 @@ final class Replies {
   private static final int KEPT_BYTES = 64 << 10;
 
   private ByteOutput out = new ByteOutput(256);
+
+  private int protocol = 2;
+
+  int protocol() {
+    return protocol;
+  }
+
+  void setProtocol(int version) {
+    protocol = version;
+  }
 
   void status(String text) {
     line('+', text);
@@ -29,8 +39,30 @@ final class Replies {
     line('*', Integer.toString(length));
   }
 
+  /** Begins a map, whose keys and values follow in turn. */
+  void map(int entries) {
+    if (protocol == 3) {
+      line('%', Integer.toString(entries));
+    } else {
+      array(2 * entries);
+    }
+  }
+
+  /** Adds a formatted double, or nil. */
+  void score(byte @Nullable [] digits) {
+    if (protocol == 3 && digits != null) {
+      line(',', Text.of(digits));
+    } else {
+      bulk(digits);
+    }
+  }
+
   /** Adds a binary string, or nil. */
   void bulk(byte @Nullable [] bytes) {
+    if (protocol == 3 && bytes == null) {
+      line('_', "");
+      return;
+    }
     line('$', Integer.toString(bytes == null ? -1 : bytes.length));
     if (bytes != null && !isOverflowing()) {
       out.writeBytes(bytes, 0, bytes.length);

@@ -5,7 +5,6 @@ import static io.ashlar.examples.redis.Commands.Kind.READS;
 import static io.ashlar.examples.redis.Commands.Kind.SHRINKS;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -92,7 +91,7 @@ final class SortedSetCommands {
     }
     set.put(args[3], score);
     keys.put(args[1], set);
-    out.bulk(Text.bytes(score));
+    out.score(Text.bytes(score));
   }
 
   private static void remove(Keyspace keys, byte[][] args, Replies out) {
@@ -103,7 +102,7 @@ final class SortedSetCommands {
 
   private static void score(Keyspace keys, byte[][] args, Replies out) {
     Double score = read(keys, args).score(args[2]);
-    out.bulk(score == null ? null : Text.bytes(score));
+    out.score(score == null ? null : Text.bytes(score));
   }
 
   private static void rank(Keyspace keys, byte[][] args, Replies out) {
@@ -198,7 +197,16 @@ final class SortedSetCommands {
 
   /** Replies with the members, and with their scores if the width is 2. */
   private static void reply(List<byte[][]> pairs, int width, Replies out) {
-    out.array(width * pairs.size());
-    pairs.forEach(pair -> Arrays.stream(pair, 0, width).forEach(out::bulk));
+    boolean isNested = width == 2 && out.protocol() == 3;
+    out.array(isNested ? pairs.size() : width * pairs.size());
+    for (byte[][] pair : pairs) {
+      if (isNested) {
+        out.array(2);
+      }
+      out.bulk(pair[0]);
+      if (width == 2) {
+        out.score(pair[1]);
+      }
+    }
   }
 }

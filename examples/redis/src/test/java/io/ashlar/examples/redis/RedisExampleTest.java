@@ -1,5 +1,6 @@
 package io.ashlar.examples.redis;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +13,8 @@ import io.lettuce.core.ScoredValue;
 import io.lettuce.core.SetArgs;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.Collections;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -146,5 +149,19 @@ class RedisExampleTest {
         .containsPattern("none .* s +[1-9]")
         .containsPattern("everysec .* s +0 ")
         .containsPattern("always .* s +0 +0\\b");
+  }
+
+  /** Current versions of node-redis and redis-py begin with HELLO 3, and do not fall back. */
+  @Test
+  void helloSwitchesAConnectionToResp3() throws IOException {
+    String requests =
+        "HELLO 4,HELLO 3 AUTH a b,HELLO,HELLO 3 SETNAME me,GET absent,HSET h3 a b,HGETALL h3,ZINCRBY z3 1.5 m,ZRANGE z3 0 0 WITHSCORES,QUIT,";
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.getOutputStream().write(requests.replace(",", "\r\n").getBytes(UTF_8));
+
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8).replace("\r\n", " "))
+          .containsSubsequence("-NOPROTO", "no passwords", "*14", "proto :2", "%7", "proto :3")
+          .endsWith("*0 _ :1 %1 $1 a $1 b ,1.5 *1 *2 $1 m ,1.5 +OK ");
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.ashlar.examples.rides;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ashlar.examples.launcher.Assets;
 import io.ashlar.examples.launcher.Node;
 import io.javalin.Javalin;
 import io.javalin.http.Context;
@@ -36,6 +37,10 @@ final class MapPage implements Node {
                   config.startup.showJavalinBanner = false;
                   config.startup.showOldJavalinVersionWarning = false;
                   config.routes.get("/", MapPage::page);
+                  Assets.TYPES.forEach((name, type) ->
+                      config.routes.get(
+                          "/assets/" + name,
+                          context -> context.contentType(type).result(Assets.open(name))));
                   config.routes.get("/state", this::state);
                 })
             .start("127.0.0.1", city.port);

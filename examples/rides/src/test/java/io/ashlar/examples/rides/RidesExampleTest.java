@@ -3,6 +3,7 @@ package io.ashlar.examples.rides;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.conventions.Chromium;
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Settings;
@@ -11,11 +12,13 @@ import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A small city whose concert ends while a matching node fails. */
 @Timeout(300)
@@ -69,6 +72,23 @@ class RidesExampleTest {
         .containsPattern("rides: [123]\\d\\d of 300")
         .doesNotContain("error:");
     assertThat(maps.get(0)).contains("<canvas", "\"fleet\":2000", "\"doubleBookings\":0");
+  }
+
+  @Test
+  @Tag("soak")
+  void mapShowsTheCityInABrowser(@TempDir Path profile) throws IOException {
+    Settings settings = small().with("MODE", "threads");
+    try (Chromium browser = new Chromium(profile);
+        Launcher launcher = new Launcher(settings);
+        City city = new City(launcher, settings)) {
+      MapPage map = new MapPage(city);
+      try (map) {
+        browser.open(URI.create("http://127.0.0.1:" + city.port), "2,000 drivers");
+        browser.inspect("map");
+      }
+
+      browser.awaitText("The example cannot be reached.");
+    }
   }
 
   private static String get(Settings settings, String path) throws IOException {

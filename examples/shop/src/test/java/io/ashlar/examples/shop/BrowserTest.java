@@ -1,9 +1,7 @@
 package io.ashlar.examples.shop;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.ashlar.conventions.Chromium;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +15,7 @@ class BrowserTest {
   @Test
   void customerLogsInAndBuys(RunningShop shop, @TempDir Path profile) throws IOException {
     try (Chromium browser = new Chromium(profile)) {
-      browser.open(shop.url.resolve("/sales/phones"));
+      browser.open(shop.url.resolve("/sales/phones"), "Log in");
       look(browser, "sale", "of 100 left");
       browser.click(".brand");
       look(browser, "home", "Marble Camera");
@@ -31,15 +29,16 @@ class BrowserTest {
       look(browser, "checkout", "Place order");
       browser.click("[value=TRANSFER]");
       browser.click("main button");
-      browser.awaitText("Pay now");
+      look(browser, "unpaid", "Pay now");
       browser.click("#pay");
-      browser.awaitText("Transfer $199.00");
+      look(browser, "payment", "Transfer $199.00");
       browser.click("button");
       browser.awaitText("Payment paid");
       browser.click("a");
       look(browser, "order", "Confirmed");
       browser.click("[href=\"/orders\"]");
       look(browser, "orders", "Your orders");
+      browser.open(shop.url, "ann@shop.example");
 
       browser.click("[href=\"/swagger-ui.html\"]");
       browser.awaitText("/api/v1/sales/{id}/orders");
@@ -47,13 +46,7 @@ class BrowserTest {
   }
 
   private static void look(Chromium browser, String page, String text) throws IOException {
-    Path folder = Files.createDirectories(Path.of("target/screenshots"));
     browser.awaitText(text);
-    browser.screenshot(folder.resolve(page + "-narrow.png"), 360, "light");
-    assertThat(browser.evaluate("document.documentElement.scrollWidth"))
-        .as("the width of " + page)
-        .isEqualTo("360");
-    browser.screenshot(folder.resolve(page + "-dark.png"), 1_100, "dark");
-    browser.screenshot(folder.resolve(page + "-light.png"), 1_100, "light");
+    browser.inspect(page);
   }
 }

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.nimbusds.jwt.SignedJWT;
 import io.ashlar.examples.shop.attack.Visitor;
 import io.ashlar.examples.shop.attack.Visitor.Reply;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.text.ParseException;
 import java.util.Base64;
 import java.util.Locale;
@@ -185,5 +188,38 @@ class LoginTest {
   private String register(String address, String password) {
     Map<String, String> form = Map.of("email", address, "name", "Eve", "password", password);
     return browser.stranger().submit("/register", "/register", form).expect(400).body();
+  }
+
+  @Test
+  void foreignHostNameGetsNoTokenDespiteThePublishedSecret(RunningShop shop) throws IOException {
+    String secret = Base64.getEncoder().encodeToString("warehouse:demo-secret".getBytes(UTF_8));
+    String request =
+        """
+        POST /oauth2/token HTTP/1.0
+        Host: other.test
+        X-Forwarded-Host: localhost
+        Authorization: Basic %s
+        Content-Type: application/x-www-form-urlencoded
+        Content-Length: 29
+
+        grant_type=client_credentials\
+        """
+            .formatted(secret);
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), shop.url.getPort())) {
+      socket.getOutputStream().write(request.replace("\n", "\r\n").getBytes(UTF_8));
+
+      assertThat(socket.getInputStream()).asString(UTF_8).startsWith("HTTP/1.1 403");
+    }
+  }
+
+  @Test
+  void headerLearnsWhoIsLoggedInWithoutCreatingASession(RunningShop shop) {
+    Visitor browser = shop.visitor();
+    assertThat(browser.get("/session").text("user")).isEmpty();
+    assertThat(browser.cookies()).isEmpty();
+
+    String email = browser.register(Map.of());
+
+    assertThat(browser.get("/session").text("user")).isEqualTo(email);
   }
 }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.examples.shop.attack.Visitor;
 import io.ashlar.examples.shop.attack.Visitor.Reply;
+import io.ashlar.examples.shop.platform.Money;
 import io.ashlar.resilience.shedding.LoadShedder;
 import java.io.IOException;
 import java.net.Socket;
@@ -212,5 +213,14 @@ class ProductsTest {
 
   private static List<String> fields(Reply reply) {
     return reply.expect(400).json().findValuesAsString("field");
+  }
+
+  @Test
+  void pagesShareOneStylesheetAndGroupTheDigitsOfPrices(RunningShop shop) {
+    Visitor browser = shop.visitor();
+
+    assertThat(browser.get("/assets/ashlar.css").expect(200).body())
+        .isEqualTo(browser.get(shop.standIns.url() + "/ashlar.css").body());
+    assertThat(Money.format(6_990_000)).isEqualTo("$69,900.00");
   }
 }

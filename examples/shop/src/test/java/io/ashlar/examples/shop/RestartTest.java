@@ -37,16 +37,16 @@ class RestartTest {
     properties.put("spring.datasource.hikari.connection-timeout", "1000");
     Reply tokens;
     Reply unpaid;
-    try (Deployment shop = new Deployment(data, port, properties, System.out::println)) {
-      shop.startOne();
+    try (Deployment shop = Deployment.in(data, port, properties)) {
+      shop.start(Deployment.Layout.ONE);
       browser.register(Map.of());
       tokens = browser.grant();
       Visitor api = browser.withToken(tokens.text("access_token"));
       unpaid = awaitStatus(api, api.order("key", 1, 69_900, 1, "TRANSFER"), "AWAITING_PAYMENT");
     }
 
-    try (Deployment shop = new Deployment(data, port, properties, System.out::println)) {
-      shop.startOne();
+    try (Deployment shop = Deployment.in(data, port, properties)) {
+      shop.start(Deployment.Layout.ONE);
       Visitor api = browser.withToken(tokens.text("access_token"));
       api.post(shop.standIns().url() + "/pay/" + unpaid.text("id"), Map.of()).expect(200);
       awaitStatus(api, unpaid, "CONFIRMED");
@@ -54,7 +54,7 @@ class RestartTest {
       browser.refresh(tokens.text("refresh_token")).expect(200);
       assertThat(browser.get("/products/1").body()).contains("499 in stock");
 
-      shop.kill("postgres");
+      shop.launcher().kill("postgres");
 
       browser.stranger().logIn("ann@shop.example", "ann-password").expect(503);
       Instant stale = Instant.now().plusSeconds(8); // Beyond freshFor and staleWhileRevalidate.

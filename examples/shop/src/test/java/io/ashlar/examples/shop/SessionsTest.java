@@ -3,8 +3,10 @@ package io.ashlar.examples.shop;
 import static io.ashlar.examples.shop.RunningShop.RELAXED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.shop.attack.Visitor;
-import io.ashlar.examples.shop.launch.Service;
+import io.ashlar.examples.shop.launch.SpringNode;
 import io.ashlar.examples.shop.launch.TestTokens;
 import io.ashlar.loadbalancer.proxy.ProxyConfig;
 import io.ashlar.loadbalancer.proxy.ReverseProxy;
@@ -98,11 +100,13 @@ class SessionsTest {
               front.toString(),
               "shop.data",
               data.toString()));
-      try (Service first = instance(a, properties);
-          Service second = instance(b, properties);
+      try (Launcher launcher = new Launcher(Settings.none().with("TIMEOUT_SECONDS", 60));
           ReverseProxy proxy = ReverseProxy.start(ProxyConfig.parse("sessions", yaml))) {
-        first.awaitReady();
-        second.awaitReady();
+        for (int port : List.of(a, b)) {
+          properties.put("server.port", Integer.toString(port));
+          SpringNode.start(launcher, "accounts-" + port, Settings.none(), properties);
+        }
+        launcher.awaitReady();
         System.out.println(proxy);
         Visitor anonymous =
             new Visitor(
@@ -120,20 +124,10 @@ class SessionsTest {
                     "PUT", "http://127.0.0.1:" + b + "/api/v1/users/" + user.email() + "/lock", "")
                 .expect(204));
         Served afterLock = Served.of(toLock);
-        kill(first);
+        launcher.kill("accounts-" + a);
         return new Result(Served.of(others), afterLock);
       }
     }
-  }
-
-  private static void kill(Service instance) {
-    instance.close();
-  }
-
-  private Service instance(int port, Map<String, String> shared) {
-    Map<String, String> properties = new HashMap<>(shared);
-    properties.put("server.port", Integer.toString(port));
-    return Service.spring("accounts-" + port, properties, data.resolve("log"));
   }
 
   private static List<User> users(Visitor anonymous) {

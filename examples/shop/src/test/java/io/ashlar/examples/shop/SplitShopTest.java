@@ -11,13 +11,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.examples.shop.attack.Visitor;
 import io.ashlar.examples.shop.attack.Visitor.Reply;
 import io.ashlar.examples.shop.contract.Catalog;
-import io.ashlar.examples.shop.launch.Commands;
 import io.ashlar.examples.shop.launch.Deployment;
 import io.ashlar.examples.shop.standin.StandIns;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
+import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.redis.RedisServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -59,8 +59,8 @@ class SplitShopTest {
     properties.put("shop.notifications.limit.burst", "1000000");
     properties.put("shop.orders.payment-check", "2s");
     properties.put("ashlar.coordination.timeout", "60s");
-    shop = new Deployment(data, 0, properties, System.out::println);
-    shop.startSplit();
+    shop = Deployment.in(data, FreePorts.next(), properties);
+    shop.start(Deployment.Layout.SPLIT);
     HttpClient client = shop.client();
     ApiContract contract =
         new ApiContract(
@@ -134,14 +134,12 @@ class SplitShopTest {
 
   @Test
   void consoleShowsTheProcessesAndIssuesTokens() throws IOException {
-    assertThat(Commands.run(shop, "start kafka").lines())
-        .hasSize(13)
-        .allMatch(line -> line.contains("running"));
-    assertThat(Commands.run(shop, "status")).containsOnlyOnce("primary");
-    assertThat(Commands.run(shop, "kill nobody")).contains("there is no nobody", "orders-2");
-    assertThat(Commands.run(shop, "help")).contains("promote");
+    eventually(() ->
+        assertThat(shop.launcher().describe().lines())
+            .hasSize(13)
+            .allMatch(line -> line.contains(" is up")));
 
-    Commands.run(shop, "tokens 1 " + data.resolve("tokens"));
+    shop.tokens().write(1, data.resolve("tokens"));
 
     assertThat(
             anonymous
@@ -172,7 +170,7 @@ class SplitShopTest {
                 4, i -> order(anonymous.withToken(tokens.get(i)), product, accepted, isRunning)));
 
     try {
-      List<String> faults = new ArrayList<>(shop.names());
+      List<String> faults = new ArrayList<>(shop.launcher().names());
       faults.add(faults.size() / 2, "promotion");
       for (String name : faults) {
         awaitMore(accepted, load);
@@ -180,9 +178,9 @@ class SplitShopTest {
         if (name.equals("promotion")) {
           shop.promote();
         } else {
-          shop.kill(name);
+          shop.launcher().kill(name);
           pause(3_000);
-          shop.restart(name);
+          shop.launcher().restart(name);
         }
         System.out.printf("%-14s %s orders accepted meanwhile%n", name, accepted.size() - before);
       }
@@ -200,11 +198,8 @@ class SplitShopTest {
   void replayWaitsUntilTheReplicaHasTheOrder() throws Exception {
     Visitor customer = anonymous.withToken(shop.tokens().customer("replay@shop.example"));
     Reply placed = awaitStatus(customer, place(customer, "key", 2, 19_900, 1, "CARD"), "CONFIRMED");
-    String replica =
-        Commands.run(shop, "status").matches("(?s).*orders-db-a +running, primary.*")
-            ? "orders-db-b"
-            : "orders-db-a";
-    shop.kill(replica);
+    String replica = shop.ordersPrimary().equals("orders-db-a") ? "orders-db-b" : "orders-db-a";
+    shop.launcher().kill(replica);
     CompletableFuture<Reply> replay =
         CompletableFuture.supplyAsync(() -> place(customer, "key", 2, 19_900, 1, "CARD"));
 
@@ -213,7 +208,7 @@ class SplitShopTest {
           "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query LIKE 'UPDATE order_request%'";
       eventually(() -> assertThat(number("orders", waiting)).isPositive());
     } finally {
-      shop.restart(replica);
+      shop.launcher().restart(replica);
     }
 
     assertThat(replay.get().text("id")).isEqualTo(placed.text("id"));

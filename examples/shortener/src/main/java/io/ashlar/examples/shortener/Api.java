@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.cache.CacheLoadException;
+import io.ashlar.examples.launcher.Assets;
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.resilience.ResilienceException;
 import io.javalin.Javalin;
@@ -41,6 +42,10 @@ final class Api {
               config.startup.showJavalinBanner = false;
               config.startup.showOldJavalinVersionWarning = false;
               config.routes.get("/", Api::page);
+              Assets.TYPES.forEach((name, type) ->
+                  config.routes.get(
+                      "/assets/" + name,
+                      context -> context.contentType(type).result(Assets.open(name))));
               config.routes.post("/links", this::create);
               config.routes.get("/{code}", context -> redirect(context, clicks::record));
               // Link previews and checkers send HEAD, which is no click.

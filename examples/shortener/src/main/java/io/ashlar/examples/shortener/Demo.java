@@ -29,7 +29,7 @@ public final class Demo {
   private static Node administer(Console console, Launcher launcher, Settings settings) {
     console.add(
         "swap OLD NAME=HOST:PORT",
-        "exchanges a member of the cluster in MEMBERS",
+        "exchanges a member of the cluster in EXAMPLE_MEMBERS",
         args -> {
           Deployment.replace(settings, args.get(0), args.get(1));
           return args.get(1) + " has replaced " + args.get(0);

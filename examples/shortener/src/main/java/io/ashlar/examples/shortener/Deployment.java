@@ -3,15 +3,19 @@ package io.ashlar.examples.shortener;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.launcher.Waits;
+import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvClient;
 import io.ashlar.network.Cluster;
+import io.ashlar.raft.GroupMember;
 import io.ashlar.raft.RaftClient;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Three instances and their proxy on this machine. */
 final class Deployment implements Node {
@@ -23,20 +27,67 @@ final class Deployment implements Node {
   private final Launcher launcher;
   private final Settings settings;
   private final int port;
-  private final Path membersFile;
-  private final List<String> names;
+  private final List<String> names = new ArrayList<>();
   private final Gateway gateway;
 
   Deployment(Launcher launcher, Settings given) throws IOException {
     this.launcher = launcher;
     port = given.freePorts(8100, PORTS);
     settings = given.with("PUBLIC_URL", url()).with("FOUNDERS", FOUNDERS);
-    membersFile = launcher.directory().resolve("members");
-    String saved = Files.exists(membersFile) ? Files.readString(membersFile) : FOUNDERS;
-    names = new ArrayList<>(List.of(saved.split(",")));
+    List<String> stored =
+        IntStream.rangeClosed(1, 9)
+            .mapToObj(n -> "n" + n)
+            .filter(name -> Files.exists(launcher.directory().resolve(name)))
+            .toList();
+    names.addAll(stored.isEmpty() ? List.of(FOUNDERS.split(",")) : stored);
+    for (String name : names) {
+      Files.createDirectories(launcher.directory().resolve(name));
+    }
     names.forEach(name -> start(name, members()));
+    if (!stored.isEmpty()) {
+      followGroup();
+    }
     launcher.awaitReady();
     gateway = new Gateway(settings.with("PORT", port).with("MEMBERS", members()));
+  }
+
+  /**
+   * Takes the members from the Raft group. An earlier launcher may have ended in the middle of a
+   * replacement, which leaves a surplus directory, and perhaps a store with the old members.
+   */
+  private void followGroup() {
+    Cluster cluster = Cluster.ofClient(members());
+    try (RaftClient group = RaftClient.connect(cluster);
+        KvClient store = KvClient.connect(cluster)) {
+      Waits.retry(
+          "the group of " + names + " has three voters",
+          () -> {
+            List<String> voters =
+                group.members().stream().map(GroupMember::name).distinct().sorted().toList();
+            if (voters.size() != 3) {
+              throw new IllegalStateException("a replacement is in progress among " + voters);
+            }
+            names.clear();
+            names.addAll(voters);
+          });
+      names.stream()
+          .filter(name -> !launcher.isAlive(name))
+          .forEach(name -> start(name, members()));
+      Waits.retry("the store has the members " + names, () -> completeReplacement(store));
+    }
+    launcher.names().stream().filter(name -> !names.contains(name)).forEach(launcher::remove);
+  }
+
+  private void completeReplacement(KvClient store) {
+    ClusterStatus status = store.status();
+    if (status.nodes().isEmpty() || status.isMoving()) {
+      throw new IllegalStateException(status.toString());
+    }
+    for (ClusterStatus.Node node : status.nodes()) {
+      if (!names.contains(node.name())) {
+        store.replace(node.name(), member(Collections.max(names)));
+      }
+    }
   }
 
   String url() {
@@ -58,6 +109,15 @@ final class Deployment implements Node {
         name, Instance.class, settings.with("MEMBERS", members).with("PORT", port + number(name)));
   }
 
+  /**
+   * Starts a future member. On a busy machine, that alone can exceed the time limit of a change.
+   */
+  void startNewcomer(String name) throws IOException {
+    Files.createDirectories(launcher.directory().resolve(name));
+    start(name, members() + "," + member(name));
+    Waits.untilListening(name, port + PORTS / 2 + number(name));
+  }
+
   /** Starts a new instance in place of another one, and returns its name. */
   String replace(String old) throws IOException {
     int next = number(names.get(names.size() - 1)) + 1;
@@ -67,13 +127,13 @@ final class Deployment implements Node {
       throw new IllegalStateException("the ports suffice for nine instances; start again");
     }
     String name = "n" + next;
-    start(name, members() + "," + member(name));
+    startNewcomer(name);
     replace(settings.with("MEMBERS", members()), old, member(name));
     launcher.awaitReady();
-    launcher.kill(old);
+    launcher.remove(old);
     names.remove(old);
     names.add(name);
-    Files.writeString(membersFile, String.join(",", names));
+
     return name;
   }
 
@@ -87,11 +147,11 @@ final class Deployment implements Node {
     }
   }
 
-  private String members() {
+  String members() {
     return names.stream().map(this::member).collect(Collectors.joining(","));
   }
 
-  private String member(String name) {
+  String member(String name) {
     return name + "=127.0.0.1:" + (port + PORTS / 2 + number(name));
   }
 

@@ -98,7 +98,8 @@ final class Instance implements Node {
   private static URI publicUrl(Settings settings) {
     String url = settings.text("PUBLIC_URL").replaceFirst("/$", "");
     if (!url.matches("https?://[^/]+") || URI.create(url).getHost() == null) {
-      throw new IllegalArgumentException("PUBLIC_URL=" + url + " must look like https://sho.rt");
+      throw new IllegalArgumentException(
+          "EXAMPLE_PUBLIC_URL=" + url + " must look like https://sho.rt");
     }
     return URI.create(url);
   }

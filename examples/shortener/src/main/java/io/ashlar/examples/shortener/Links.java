@@ -20,6 +20,11 @@ final class Links {
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("(?:[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::([0-9]{1,5}))?");
 
+  /**
+   * Browsers accept these characters in a path, a query and a fragment, and {@link URI} does not.
+   */
+  private static final Pattern UNESCAPED = Pattern.compile("[|^`{}#]|%(?!\\p{XDigit}{2})");
+
   private final Bucket<String, String> store;
   private final LongSupplier ids;
   private final Codes codes;
@@ -63,7 +68,7 @@ final class Links {
   private String validate(String target) {
     URI uri;
     try {
-      uri = new URI(target);
+      uri = new URI(escape(target));
     } catch (URISyntaxException e) {
       throw new InvalidTargetException(
           "this is no URL: " + e.getReason() + " at index " + e.getIndex() + "; percent-encode it");
@@ -85,6 +90,15 @@ final class Links {
     return uri.toASCIIString();
   }
 
+  /** Percent-encodes those characters, except for the number sign that begins the fragment. */
+  private static String escape(String target) {
+    int fragment = target.indexOf('#');
+    return UNESCAPED
+        .matcher(target)
+        .replaceAll(found ->
+            found.start() == fragment ? "#" : "%%%02X".formatted((int) found.group().charAt(0)));
+  }
+
   /** Finds this service also under another name, such as its IP address. */
   private boolean endsWithOwnCode(URI uri) {
     String path = uri.normalize().getPath().replaceFirst("/$", "");
@@ -102,7 +116,13 @@ final class Links {
     return Objects.requireNonNullElse(uri.getRawAuthority(), "");
   }
 
+  /**
+   * Returns the host with its port, unless that is a default port. Another port is another service.
+   */
   private static String hostOf(URI uri) {
-    return authorityOf(uri).toLowerCase(Locale.ROOT).replaceFirst("\\.?(:[0-9]+)?$", "");
+    return authorityOf(uri)
+        .toLowerCase(Locale.ROOT)
+        .replaceFirst("\\.(?=:|$)", "")
+        .replaceFirst(":0*(80|443)$", "");
   }
 }

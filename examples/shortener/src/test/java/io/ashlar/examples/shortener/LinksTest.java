@@ -134,7 +134,7 @@ class LinksTest {
         "https://example.org:99999 | no port above",
         "https://bank.example@evil.example | disguise",
         "https://sho.rt/anything | loop",
-        "http://SHO.RT.:8080 | loop"
+        "http://SHO.RT.:80 | loop"
       })
   void dangerousTargetIsRejected(String target, String reason) {
     assertThatThrownBy(() -> links.create(target))
@@ -174,5 +174,16 @@ class LinksTest {
       await().atMost(Duration.ofMinutes(1)).until(() -> totals.lostResponses.get() < 0);
     }
     assertThat(totals.values).containsEntry("code/n1", 10_005L).containsEntry("code/n2", 20L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "https://example.org/?f=a|b, https://example.org/?f=a%7Cb",
+    "https://example.org/#/a#b, https://example.org/#/a%23b",
+    "https://example.org/{id}?off=5%, https://example.org/%7Bid%7D?off=5%25",
+    "http://sho.rt:3000/app, http://sho.rt:3000/app"
+  })
+  void acceptsWhatBrowsersAccept(String target, String stored) {
+    assertThat(links.resolve(links.create(target))).isEqualTo(stored);
   }
 }

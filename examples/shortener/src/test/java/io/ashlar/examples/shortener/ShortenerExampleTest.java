@@ -4,17 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.conventions.Chromium;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Three instances and their proxy, in this JVM. */
 @Timeout(300)
@@ -82,5 +87,19 @@ class ShortenerExampleTest {
     assertThat(result.redirects()).isGreaterThan(50);
     assertThat(result.failedRedirects()).isZero();
     assertThat(result.lostLinks()).isZero();
+  }
+
+  @Test
+  @Tag("soak")
+  void pageShortensALinkInABrowser(@TempDir Path profile) throws IOException {
+    shorten("https://example.org/once-the-proxy-is-ready");
+    try (Chromium browser = new Chromium(profile)) {
+      browser.open(URI.create(service.url()), "Shorten a link");
+      browser.type("target", "http://localhost:3000/app?f=a|b");
+      browser.click("button");
+
+      browser.awaitText(service.url() + "/");
+      browser.inspect("shortener");
+    }
   }
 }

@@ -87,6 +87,12 @@ public final class Images implements Origin {
     });
   }
 
+  /** {@return whether the store has the uploaded file, and its content still matches the hash} */
+  public boolean isIntact(String hash) {
+    return originals.get(hash).values().stream()
+        .anyMatch(original -> Hashes.of(original.file).equals(hash));
+  }
+
   /** Stores the three sizes of an image, unless it has been collected. Idempotent. */
   public void resize(String hash) throws IOException {
     decoding.run(() -> {

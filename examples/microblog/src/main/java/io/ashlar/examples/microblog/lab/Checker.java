@@ -37,6 +37,9 @@ public final class Checker implements AutoCloseable {
   private final AtomicInteger walks = new AtomicInteger();
   private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
 
+  private volatile long lastPostNanos = System.nanoTime();
+  private volatile long lastWalkNanos = System.nanoTime();
+
   /** Held while a post waits for its acknowledgement, and during an audit. */
   private final ReentrantLock posting = new ReentrantLock(true);
 
@@ -86,6 +89,7 @@ public final class Checker implements AutoCloseable {
       String token = tokens.apply(authors.get(number % authors.size()));
       JsonNode reply = Client.insist(() -> client.post(token, "/posts", "text", key, "key", key));
       ledger.acknowledge(new Ledger.Entry(reply.path("id").asLong(), key), System.nanoTime());
+      lastPostNanos = System.nanoTime();
     } finally {
       posting.unlock();
     }
@@ -111,6 +115,7 @@ public final class Checker implements AutoCloseable {
               entries.add(new Ledger.Entry(post.path("id").asLong(), post.path("text").asText())));
       cursor = page.path("next").asText();
     }
+    lastWalkNanos = System.nanoTime();
     return Optional.of(new Ledger.Walk(reader, start, entries, cursor.isEmpty()));
   }
 
@@ -136,6 +141,11 @@ public final class Checker implements AutoCloseable {
     }
     Waits.sleep(Duration.ofMillis(250));
     return false;
+  }
+
+  /** Returns the age of the verdict, which grows while the checker cannot post or cannot read. */
+  double ageSeconds() {
+    return Math.max(Waits.secondsSince(lastPostNanos), Waits.secondsSince(lastWalkNanos));
   }
 
   /** {@return the counts so far} */

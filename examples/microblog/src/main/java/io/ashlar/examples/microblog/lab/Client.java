@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.launcher.Waits;
 import io.ashlar.examples.microblog.platform.RequestException;
 import java.io.ByteArrayOutputStream;
@@ -79,14 +80,16 @@ public final class Client {
             .POST(HttpRequest.BodyPublishers.ofByteArray(body.toByteArray())));
   }
 
-  /** Repeats a request for up to two minutes, until it succeeds. It must be idempotent. */
+  /**
+   * Repeats a request for up to {@link Settings#maxWait}, until it succeeds. It must be idempotent.
+   */
   public static JsonNode insist(Supplier<CompletableFuture<JsonNode>> request) {
     long start = System.nanoTime();
     while (true) {
       try {
         return request.get().join();
       } catch (CompletionException e) {
-        if (Waits.secondsSince(start) > 120) {
+        if (Waits.secondsSince(start) > Settings.ofEnvironment().maxWait().toSeconds()) {
           throw e;
         }
         Waits.sleep(Duration.ofMillis(200));

@@ -6,22 +6,22 @@ import static java.util.Objects.requireNonNullElse;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.samskivert.mustache.Mustache;
 import io.ashlar.examples.launcher.Console;
+import io.ashlar.examples.launcher.State;
 import io.ashlar.examples.microblog.node.Instance;
 import io.ashlar.examples.microblog.node.Operations;
 import io.ashlar.examples.microblog.platform.Events;
 import io.ashlar.examples.microblog.platform.RequestException;
 import io.ashlar.examples.microblog.platform.Resources;
 import io.ashlar.examples.microblog.platform.Servers;
-import io.ashlar.examples.microblog.web.Site;
 import io.javalin.Javalin;
 import io.javalin.http.Context;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,15 +32,16 @@ final class ControlRoom implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Deployment deployment;
-  private final Faults faults;
+  private final ExperimentRunner experiments;
   private final Traffic traffic;
   private final Checker checker;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Javalin server;
 
-  ControlRoom(Deployment deployment, Faults faults, Traffic traffic, Checker checker) {
+  ControlRoom(
+      Deployment deployment, ExperimentRunner experiments, Traffic traffic, Checker checker) {
     this.deployment = deployment;
-    this.faults = faults;
+    this.experiments = experiments;
     this.traffic = traffic;
     this.checker = checker;
     String page = page();
@@ -54,7 +55,7 @@ final class ControlRoom implements AutoCloseable {
                           http.contentType("text/html; charset=utf-8")
                               .result(page.getBytes(UTF_8)));
                   Servers.addFiles(config, ControlRoom.class, "room.css", "room.js");
-                  Servers.addFiles(config, Site.class, "site.css", "icon.svg");
+
                   config.routes.get(
                       "/state",
                       http ->
@@ -121,14 +122,14 @@ final class ControlRoom implements AutoCloseable {
   }
 
   private void start(Context http) {
-    Callable<String> task =
-        faults.prepare(
+    Supplier<String> task =
+        experiments.prepare(
             Experiment.parse(http.pathParam("id")),
             requireNonNullElse(http.queryParam("target"), ""));
     threads.execute(() -> {
       try {
-        LOG.info("{}", task.call());
-      } catch (Exception e) {
+        LOG.info("{}", task.get());
+      } catch (RuntimeException e) {
         LOG.warn("an experiment failed", e); // The page shows it, too.
       }
     });
@@ -136,39 +137,47 @@ final class ControlRoom implements AutoCloseable {
   }
 
   private Map<String, Object> state() {
-    Faults.Running running = faults.running();
     Map<String, String> processes = new LinkedHashMap<>();
     Map<String, Operations.Status> statuses = new TreeMap<>();
-    for (String name : deployment.instances()) {
-      String effect = running.effects().get(name);
-      if (effect == null) {
+    for (String name : deployment.launcher.names()) {
+      State state = deployment.launcher.probe(name);
+      if (state == State.UP && deployment.instances().contains(name)) {
         deployment.statusOf(name).ifPresent(status -> statuses.put(name, status));
-        effect = statuses.containsKey(name) ? "up" : deployment.isAlive(name) ? "silent" : "killed";
+        state = statuses.containsKey(name) ? State.UP : State.SILENT;
       }
-      processes.put(name, effect);
+      processes.put(name, state.toString());
     }
-    Stream.concat(Deployment.DATABASES.stream(), Stream.of(Deployment.KAFKA))
-        .forEach(name -> processes.put(name, running.effects().getOrDefault(name, "up")));
     List<Events.Lag> lags =
         statuses.keySet().stream()
             .limit(1)
             .flatMap(name ->
-                Deployment.DATABASES.stream()
-                    .filter(shard -> !running.effects().containsKey(shard))
+                deployment.databases().stream()
+                    .filter(shard -> State.UP.toString().equals(processes.get(shard)))
                     .flatMap(
                         shard -> deployment.ask(name, instance -> instance.lag(shard)).stream()))
             .toList();
     Ledger.Verdict verdict = checker.verdict();
     return Map.of(
-        "processes", processes,
-        "statuses", statuses,
-        "lags", lags,
-        "traffic", traffic.history(),
-        "totals", traffic.totals(),
-        "verdict", verdict,
-        "verdictText", verdict.toString(),
-        "running", running.experiment(),
-        "log", faults.log());
+        "processes",
+        processes,
+        "statuses",
+        statuses,
+        "lags",
+        lags,
+        "traffic",
+        traffic.history(),
+        "totals",
+        traffic.totals(),
+        "verdict",
+        verdict,
+        "verdictText",
+        verdict.toString(),
+        "verdictAge",
+        checker.ageSeconds(),
+        "running",
+        experiments.running(),
+        "log",
+        experiments.log());
   }
 
   @Override

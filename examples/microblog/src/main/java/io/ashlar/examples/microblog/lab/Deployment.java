@@ -4,12 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.launcher.State;
 import io.ashlar.examples.launcher.Waits;
 import io.ashlar.examples.microblog.node.Firewall;
 import io.ashlar.examples.microblog.node.Gateway;
 import io.ashlar.examples.microblog.node.Instance;
 import io.ashlar.examples.microblog.node.Operations;
-import io.ashlar.examples.microblog.platform.Events;
+import io.ashlar.examples.microblog.platform.Shards;
 import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.kv.KvClient;
 import io.ashlar.network.Cluster;
@@ -20,79 +21,78 @@ import io.ashlar.rpc.RpcClient;
 import io.ashlar.testkit.kafka.KafkaServer;
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** All processes on this machine. The gateway runs in this one. One thread at a time changes it. */
+/**
+ * All processes on this machine. The gateway runs in this one. An operation and a fault may change
+ * different processes concurrently.
+ */
 final class Deployment implements AutoCloseable {
   /** The control room, four for the gateway, and three for each instance. */
   static final int PORTS = 20;
 
   static final String KAFKA = "kafka";
-  static final List<String> DATABASES = List.of("db1", "db2");
+  static final String SPARE_DATABASE = "db3";
+  static final int FOUNDERS = 3;
+  static final int MAX_INSTANCES = 5;
 
-  private static final int FOUNDERS = 3;
-  private static final int MAX_INSTANCES = 5;
+  final Launcher launcher;
+  final KvClient store;
+  final RaftClient group;
+  final Timeouts timeouts;
 
-  private final Launcher launcher;
+  private final boolean keepsData;
   private final int port;
-  private final Map<String, PostgresServer> databases = new LinkedHashMap<>();
+  private final Map<String, PostgresServer> databases = new ConcurrentSkipListMap<>();
   private final KafkaServer kafka;
   private final Settings settings;
   private final List<String> instances = new CopyOnWriteArrayList<>();
   private final Map<String, RpcClient> clients = new ConcurrentHashMap<>();
   private final Map<String, Operations> operations = new ConcurrentHashMap<>();
   private final Gateway gateway;
+  private volatile Shards shards;
 
   Deployment(Launcher launcher, Settings given, Consumer<String> progress) throws IOException {
     this.launcher = launcher;
     port = given.freePorts(8200, PORTS);
     // A wrong setting should fail before the servers start.
-    Object unused =
-        List.of(
-            new Timeouts(given.timeout()),
-            Instance.parseThreshold(given.text("PULL_THRESHOLD", "0")));
+    timeouts = new Timeouts(given.timeout());
+    int unused = Instance.parseThreshold(given.text("PULL_THRESHOLD", "0"));
+    PostgresServer.missing()
+        .ifPresent(reason -> {
+          throw new IllegalStateException(reason);
+        });
 
     progress.accept("Starting Kafka and two PostgreSQL servers.");
-    boolean keepsData = !given.text("DIRECTORY", "").isEmpty();
+    keepsData = !given.text("DIRECTORY", "").isEmpty();
     Path home = launcher.directory();
     CompletableFuture<KafkaServer> broker =
         CompletableFuture.supplyAsync(
             () -> keepsData ? KafkaServer.startIn(home.resolve(KAFKA)) : KafkaServer.start());
-    for (String name : DATABASES) {
-      String memory = "shared_buffers=48MB";
-      databases.put(
-          name,
-          keepsData
-              ? PostgresServer.startIn(home.resolve(name), memory)
-              : PostgresServer.start(memory));
+    List.of("db1", "db2").forEach(this::startDatabase);
+    if (Files.exists(home.resolve(SPARE_DATABASE))) {
+      startDatabase(SPARE_DATABASE);
     }
     kafka = broker.join();
+    launcher.adopt(
+        KAFKA, URI.create("//" + kafka.bootstrapServers()).getPort(), kafka::kill, kafka::restart);
     settings =
         given
-            .with(
-                "DATABASES",
-                databases.values().stream()
-                    .map(PostgresServer::jdbcUrl)
-                    .collect(Collectors.joining(" ")))
             .with("KAFKA", kafka.bootstrapServers())
             .with("FOUNDERS", "n1,n2,n3")
             .with("FAULTS", "on");
@@ -102,27 +102,65 @@ final class Deployment implements AutoCloseable {
     }
     progress.accept("Starting the instances " + instances + ".");
     instances.forEach(this::start);
-    launcher.awaitReady();
+    launcher.awaitReady(instances().subList(0, FOUNDERS));
+    Cluster cluster = Cluster.ofClient(settings().text("MEMBERS"));
+    store = KvClient.builder(cluster).timeout(timeouts.read()).build();
+    group = RaftClient.connect(cluster);
+    shards = new Shards(settings());
     gateway = new Gateway(settings().with("NODE", "gateway").with("PORT", port + 1));
+  }
+
+  private void startDatabase(String name) {
+    // Moves need logical replication, and migrations use two-phase commit.
+    String[] options = {"shared_buffers=48MB", "wal_level=logical", "max_prepared_transactions=4"};
+    PostgresServer server =
+        keepsData
+            ? PostgresServer.startIn(launcher.directory().resolve(name), options)
+            : PostgresServer.start(options);
+    launcher.adopt(name, server.port(), server::kill, server::restart);
+    databases.put(name, server);
+  }
+
+  /** Starts an empty database, which each instance learns of at its next start. */
+  void addSpareDatabase() {
+    startDatabase(SPARE_DATABASE);
+    shards.close();
+    shards = new Shards(settings());
   }
 
   private void start(String name) {
     launcher.start(name, Instance.class, settings().with("PORT", portOf(name)));
     RpcClient client =
-        RpcClient.builder()
-            .name(name)
-            .address("127.0.0.1", portOf(name) + 1)
-            .timeout(settings.timeout())
-            .failFast()
-            .build();
-    clients.put(name, client);
+        clients.computeIfAbsent(
+            name,
+            absent ->
+                RpcClient.builder()
+                    .name(name)
+                    .address("127.0.0.1", portOf(name) + 1)
+                    .timeout(settings.timeout())
+                    .failFast()
+                    .build());
     operations.put(name, client.service(Operations.class));
   }
 
   /** Returns the settings that all processes share. */
   Settings settings() {
-    return settings.with(
-        "MEMBERS", instances.stream().map(this::memberOf).collect(Collectors.joining(",")));
+    return settings
+        .with("MEMBERS", instances.stream().map(this::memberOf).collect(Collectors.joining(",")))
+        .with(
+            "DATABASES", databases().stream().map(this::jdbcUrl).collect(Collectors.joining(" ")));
+  }
+
+  List<String> databases() {
+    return List.copyOf(databases.keySet());
+  }
+
+  String jdbcUrl(String database) {
+    return requireNonNull(databases.get(database)).jdbcUrl();
+  }
+
+  Shards shards() {
+    return shards;
   }
 
   int controlPort() {
@@ -138,7 +176,7 @@ final class Deployment implements AutoCloseable {
     return port + 2 + 3 * Integer.parseInt(instance.substring(1));
   }
 
-  private String memberOf(String instance) {
+  String memberOf(String instance) {
     return instance + "=127.0.0.1:" + (portOf(instance) + 2);
   }
 
@@ -154,9 +192,7 @@ final class Deployment implements AutoCloseable {
   <T> Optional<T> ask(String instance, Function<Operations, T> question) {
     try {
       return Optional.ofNullable(operations.get(instance))
-          .map(remote ->
-              Deadline.after(new Timeouts(settings.timeout()).step())
-                  .call(() -> question.apply(remote)));
+          .map(remote -> Deadline.after(timeouts.step()).call(() -> question.apply(remote)));
     } catch (ResilienceException e) {
       return Optional.empty();
     }
@@ -190,68 +226,22 @@ final class Deployment implements AutoCloseable {
           Waits.sleep(Duration.ofMillis(200));
           return instances.stream()
               .allMatch(name ->
-                  statusOf(name)
-                      .filter(status -> status.isSettled() && !status.leader().isEmpty())
-                      .isPresent());
+                  launcher.probe(name) == State.UP
+                      && statusOf(name)
+                          .filter(status -> status.isSettled() && !status.leader().isEmpty())
+                          .isPresent());
         });
   }
 
   /**
-   * Waits until the events that an outage has held up are handled. Consumers need some seconds to
-   * reconnect, and a further fault within those would prolong the same outage.
+   * Starts a process that is down, and waits for it. An instance gets the present configuration.
    */
-  void awaitDelivery() {
-    String instance = leader();
-    for (String shard : DATABASES) {
-      Waits.until(
-          "the events of " + shard + " are handled",
-          () -> {
-            Waits.sleep(Duration.ofMillis(200));
-            return ask(instance, remote -> remote.lag(shard))
-                .filter(new Events.Lag(shard, 0, 0, 0)::equals)
-                .isPresent();
-          });
-    }
-  }
-
-  boolean isAlive(String instance) {
-    return launcher.isAlive(instance);
-  }
-
-  void kill(String process) {
-    if (process.equals(KAFKA)) {
-      kafka.kill();
-    } else if (databases.containsKey(process)) {
-      databases.get(process).kill();
-    } else {
-      launcher.kill(process);
-    }
-  }
-
   void restart(String process) {
-    if (process.equals(KAFKA)) {
-      kafka.restart();
-    } else if (databases.containsKey(process)) {
-      databases.get(process).restart();
+    if (instances.contains(process)) {
+      start(process);
+      launcher.awaitReady(List.of(process));
     } else {
       launcher.restart(process);
-    }
-  }
-
-  void suspend(String instance) {
-    launcher.suspend(instance);
-  }
-
-  void resume(String instance) {
-    launcher.resume(instance);
-  }
-
-  /** Deletes the directory of an instance that is down. */
-  void wipe(String instance) throws IOException {
-    try (Stream<Path> files = Files.walk(launcher.directory().resolve(instance))) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 
@@ -261,60 +251,35 @@ final class Deployment implements AutoCloseable {
   }
 
   void unblock(String instance) {
-    rulesOf(instance).block(Set.of());
+    Waits.retry(instance + " has its links back", () -> rulesOf(instance).block(Set.of()));
   }
 
   private Firewall.Rules rulesOf(String instance) {
     return requireNonNull(clients.get(instance)).service(Firewall.Rules.class);
   }
 
-  /** Returns the name that the next instance gets, or throws if there is no port for it. */
-  String nextInstance() {
-    if (instances.size() == MAX_INSTANCES) {
-      throw new IllegalStateException("this machine runs at most " + MAX_INSTANCES + " instances");
-    }
-    return "n" + (instances.size() + 1);
-  }
-
-  /** Starts an instance, and waits until it votes and its partitions have moved. */
-  void add(String name) {
-    Cluster cluster = Cluster.ofClient(settings().text("MEMBERS"));
+  /** Starts an instance that is not a member yet, and returns its name. */
+  String addInstance() {
+    String name = "n" + (instances.size() + 1);
     instances.add(name);
     start(name);
-    // On a busy machine, the start alone can exceed the time limit of the changes.
-    Waits.until(name + " listens for its peers", () -> accepts(portOf(name) + 2));
-    try (RaftClient group = RaftClient.connect(cluster);
-        KvClient store = KvClient.connect(cluster)) {
-      group.add(memberOf(name));
-      Waits.until(name + " has joined the store", () -> tryToJoin(store, name));
-    }
-    launcher.awaitReady();
+    // On a busy machine, the start alone can exceed the time limit of a membership change.
+    Waits.untilListening(name, portOf(name) + 2);
+    return name;
   }
 
-  /** A call that has timed out may have taken effect, so the members are read first. */
-  private boolean tryToJoin(KvClient store, String name) {
-    try {
-      if (store.status().nodes().stream().noneMatch(node -> node.name().equals(name))) {
-        store.join(memberOf(name));
-      }
-      return true;
-    } catch (ResilienceException busy) {
-      return false;
-    }
-  }
-
-  private static boolean accepts(int port) {
-    try {
-      new Socket(InetAddress.getLoopbackAddress(), port).close();
-      return true;
-    } catch (IOException notYet) {
-      return false;
-    }
+  /** Deletes an instance that is no longer a member. */
+  void removeInstance(String name) {
+    instances.remove(name);
+    launcher.remove(name);
   }
 
   @Override
   public void close() {
     gateway.close();
+    store.close();
+    group.close();
+    shards.close();
     clients.values().forEach(RpcClient::close);
     launcher.close();
     kafka.close();

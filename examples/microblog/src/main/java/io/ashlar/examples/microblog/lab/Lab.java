@@ -6,13 +6,11 @@ import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.launcher.Waits;
 import io.ashlar.examples.microblog.node.Instance;
-import io.ashlar.examples.microblog.platform.Timeouts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -24,16 +22,13 @@ public final class Lab implements Node {
   /** The consecutive ports that it needs, from {@code PORT} on. */
   public static final int PORTS = Deployment.PORTS;
 
-  /** The time in which a post must reach all feeds, whichever single fault occurs. */
-  private static final Duration GRACE = Duration.ofSeconds(60);
-
-  final Deployment deployment;
+  private final Deployment deployment;
 
   private final Consumer<String> out;
   private final Population population;
   private final Traffic traffic;
   private final Checker checker;
-  private final Faults faults;
+  private final ExperimentRunner experiments;
   private final ControlRoom room;
   private final Duration faultDuration;
   private final int seed;
@@ -49,21 +44,26 @@ public final class Lab implements Node {
     random = new Random(seed);
 
     deployment = new Deployment(launcher, settings, out);
+    new Maintenance(deployment).resume();
     out.accept("Loading the sample users.");
     Client patient = new Client(deployment.site(), settings.timeout());
-    population = new Population(deployment.settings(), fans);
+    population = new Population(deployment::shards, deployment.store, fans);
     population.load(patient);
-    traffic =
-        new Traffic(
-            new Client(deployment.site(), new Timeouts(settings.timeout()).lease()), population);
+    traffic = new Traffic(new Client(deployment.site(), deployment.timeouts.lease()), population);
     checker =
-        new Checker(patient, Population.CHECKED, Population.CHECKING, population::tokenOf, GRACE);
+        new Checker(
+            patient,
+            Population.CHECKED,
+            Population.CHECKING,
+            population::tokenOf,
+            deployment.timeouts.delivery());
     if (load > 0) {
       traffic.start(load);
       checker.start();
     }
-    faults = new Faults(deployment, population, patient, traffic, faultDuration);
-    room = new ControlRoom(deployment, faults, traffic, checker);
+    experiments =
+        new ExperimentRunner(deployment, population, patient, traffic, checker, faultDuration);
+    room = new ControlRoom(deployment, experiments, traffic, checker);
   }
 
   /** Starts the lab, and adds its commands to a prompt. */
@@ -75,10 +75,15 @@ public final class Lab implements Node {
         "presses a button, such as try kill or try database db2",
         args -> lab.run(args.get(0), args.size() > 1 ? args.get(1) : ""));
     console.add(
-        "break MINUTES [instances]",
+        "chaos [OPERATIONS] [FAULTS]",
+        "overlaps them, such as chaos add kill,wipe or chaos all all",
+        lab::chaos);
+    console.add(
+        "break [MINUTES] [instances]",
         "injects random faults, perhaps only into instances",
         lab::breakAtRandom);
-    console.add("check", "reads the checker's feeds to their end", args -> lab.audit().toString());
+    console.add(
+        "check", "reads the checker's feeds to their end, and the old data", args -> lab.audit());
     console.add(
         "threshold FOLLOWERS",
         "sets from where posts are pulled: 0 to infinity",
@@ -108,8 +113,23 @@ public final class Lab implements Node {
   }
 
   /** Runs an experiment, and returns its report. The target may be empty. */
-  public String run(String experiment, String target) throws Exception {
-    return faults.prepare(Experiment.parse(experiment), target).call();
+  public String run(String experiment, String target) {
+    return experiments.prepare(Experiment.parse(experiment), target).get();
+  }
+
+  /** Runs each of some operations with each of some faults, or a random pair without arguments. */
+  public String chaos(List<String> arguments) {
+    if (arguments.isEmpty()) {
+      return run(Experiment.CHAOS.id(), "");
+    }
+    List<Experiment> operations = Experiment.parseSeveral(arguments.get(0), Experiment.OPERATIONS);
+    List<Experiment> faults =
+        Experiment.parseSeveral(arguments.size() > 1 ? arguments.get(1) : "all", Experiment.FAULTS);
+    // In this order, each removal undoes the addition before it.
+    for (Experiment fault : faults) {
+      operations.forEach(operation -> out.accept(experiments.runPair(operation, fault)));
+    }
+    return "pairs without a loss: " + operations.size() * faults.size();
   }
 
   private String setThreshold(String followers) {
@@ -118,39 +138,33 @@ public final class Lab implements Node {
   }
 
   /** Injects random faults, one at a time. The arguments are those of the command {@code break}. */
-  public String breakAtRandom(List<String> arguments) throws Exception {
+  public String breakAtRandom(List<String> arguments) {
+    String minutes = arguments.isEmpty() ? "0" : arguments.get(0);
     boolean onlyInstances = arguments.size() > 1;
-    if (!arguments.get(0).matches("[0-9]{1,4}(\\.[0-9]+)?")
+    if (!minutes.matches("[0-9]{1,4}(\\.[0-9]+)?")
         || (onlyInstances && !arguments.get(1).equals("instances"))) {
-      throw new IllegalArgumentException("use break MINUTES [instances]");
+      throw new IllegalArgumentException("use break [MINUTES] [instances]");
     }
-    out.accept("SEED=" + seed);
+    out.accept("EXAMPLE_SEED=" + seed);
+    experiments.writeOldData();
     long start = System.nanoTime();
     Traffic.Totals before = traffic.totals();
     Map<String, Integer> counts = new TreeMap<>();
     do {
-      List<Experiment> choices =
-          new ArrayList<>(onlyInstances ? Experiment.OF_INSTANCES : List.of(Experiment.values()));
-      if (deployment.instances().size() > 3) {
-        choices.remove(Experiment.ADD);
-      }
+      List<Experiment> choices = onlyInstances ? Experiment.OF_INSTANCES : Experiment.FAULTS;
       Experiment experiment = choices.get(random.nextInt(choices.size()));
       List<String> targets =
-          experiment == Experiment.DATABASE ? Deployment.DATABASES : deployment.instances();
+          experiment == Experiment.DATABASE ? deployment.databases() : deployment.instances();
       out.accept(run(experiment.id(), targets.get(random.nextInt(targets.size()))));
       counts.merge(experiment.id(), 1, Integer::sum);
       Waits.sleep(faultDuration.multipliedBy(50 + random.nextInt(100)).dividedBy(100));
-    } while (Waits.secondsSince(start) < 60 * Double.parseDouble(arguments.get(0)));
+    } while (Waits.secondsSince(start) < 60 * Double.parseDouble(minutes));
     return "faults: " + counts + "\n" + traffic.totals().since(before) + "\n" + audit();
   }
 
-  /** Returns the checker's final verdict, or throws if a post is lost or duplicated. */
-  public Ledger.Verdict audit() {
-    Ledger.Verdict verdict = checker.audit();
-    if (verdict.lost() + verdict.duplicated() > 0) {
-      throw new IllegalStateException(verdict.toString());
-    }
-    return verdict;
+  /** Returns the verdict on new and old data, or throws if anything is lost or duplicated. */
+  public String audit() {
+    return experiments.audit();
   }
 
   @Override
@@ -158,7 +172,7 @@ public final class Lab implements Node {
     room.close();
     checker.close();
     traffic.close();
-    population.close();
+
     deployment.close();
   }
 }

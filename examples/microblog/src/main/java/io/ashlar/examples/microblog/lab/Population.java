@@ -1,14 +1,11 @@
 package io.ashlar.examples.microblog.lab;
 
-import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.microblog.platform.Resources;
 import io.ashlar.examples.microblog.platform.Shards;
 import io.ashlar.examples.microblog.platform.Startup;
-import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.examples.microblog.social.Accounts;
 import io.ashlar.examples.microblog.social.Sessions;
-import io.ashlar.kv.KvClient;
-import io.ashlar.network.Cluster;
+import io.ashlar.kv.KvStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,7 +22,7 @@ import java.util.stream.Stream;
  * The sample users. Accounts and follows are loaded in bulk, and posts go through the site. Loading
  * again changes nothing.
  */
-final class Population implements AutoCloseable {
+final class Population {
   static final String PASSWORD = "ashlar-demo";
   static final String CELEBRITY = "celebrity";
   static final List<String> PEOPLE =
@@ -40,25 +38,20 @@ final class Population implements AutoCloseable {
   static final List<String> SAYINGS =
       Resources.text(Population.class, "sayings.txt").lines().toList();
 
-  private record Edge(String follower, String followee) {}
+  record Edge(String follower, String followee) {}
 
-  private final Shards shards;
-  private final KvClient store;
+  private final Supplier<Shards> shards;
   private final Sessions sessions;
   private final Map<String, String> tokens = new ConcurrentHashMap<>();
   private final int fans;
 
-  Population(Settings settings, int fans) {
+  Population(Supplier<Shards> shards, KvStore store, int fans) {
     this.fans = fans;
-    shards = new Shards(settings);
-    store =
-        KvClient.builder(Cluster.ofClient(settings.text("MEMBERS")))
-            .timeout(new Timeouts(settings.timeout()).read())
-            .build();
+    this.shards = shards;
     sessions = new Sessions(store, notice -> {});
   }
 
-  private static List<String> numbered(String prefix, int count) {
+  static List<String> numbered(String prefix, int count) {
     return IntStream.rangeClosed(1, count).mapToObj(n -> prefix + n).toList();
   }
 
@@ -138,11 +131,11 @@ final class Population implements AutoCloseable {
             followees.stream().filter(to -> !to.equals(from)).map(to -> new Edge(from, to)));
   }
 
-  private void addUsers(List<String> names, String password) {
+  void addUsers(List<String> names, String password) {
     insert("users (name, password)", names, name -> name, name -> password);
   }
 
-  private void follow(List<Edge> edges) {
+  void follow(List<Edge> edges) {
     insert("following", edges, Edge::follower, Edge::followee);
     insert("followers", edges, Edge::followee, Edge::follower);
     String count =
@@ -159,7 +152,7 @@ final class Population implements AutoCloseable {
       String table, List<T> rows, Function<T, String> first, Function<T, String> second) {
     String insert = "INSERT INTO " + table + " SELECT * FROM unnest(?, ?) ON CONFLICT DO NOTHING";
     Function<T, String> shardOf =
-        row -> Startup.await("the shards", () -> shards.shardOf(first.apply(row)));
+        row -> Startup.await("the shards", () -> shards.get().shardOf(first.apply(row)));
     for (List<T> ofShard : rows.stream().collect(Collectors.groupingBy(shardOf)).values()) {
       List<String> keys = ofShard.stream().map(first).toList();
       update(keys.get(0), insert, keys, ofShard.stream().map(second).toList());
@@ -170,12 +163,9 @@ final class Population implements AutoCloseable {
   private void update(String user, String sql, Object... parameters) {
     Startup.await(
         "the shard of " + user,
-        () -> shards.inTransaction(user, transaction -> transaction.sql().update(sql, parameters)));
-  }
-
-  @Override
-  public void close() {
-    store.close();
-    shards.close();
+        () ->
+            shards
+                .get()
+                .inTransaction(user, transaction -> transaction.sql().update(sql, parameters)));
   }
 }

@@ -8,6 +8,7 @@ import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.microblog.image.Edge;
 import io.ashlar.examples.microblog.image.Origin;
+import io.ashlar.examples.microblog.platform.Certificates;
 import io.ashlar.examples.microblog.platform.Notice;
 import io.ashlar.examples.microblog.platform.Resources;
 import io.ashlar.examples.microblog.platform.Servers;
@@ -17,6 +18,7 @@ import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.proxy.ProxyConfig;
 import io.ashlar.loadbalancer.proxy.ReverseProxy;
 import io.ashlar.network.Cluster;
+import io.ashlar.network.Transport;
 import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.rpc.RpcMetrics;
@@ -35,6 +37,7 @@ public final class Gateway implements Node {
   private final Telemetry telemetry;
   private final ReplicatedMap map;
   private final Coordinator coordinator;
+  private final Transport transport;
   private final RpcClient origin;
   private final RpcServer purges;
   private final Javalin images;
@@ -47,7 +50,8 @@ public final class Gateway implements Node {
     String host = settings.text("HOST", "127.0.0.1");
     String sampling = settings.text("TRACE_SAMPLING", "0.1");
     if (!sampling.matches("0(\\.[0-9]+)?|1(\\.0+)?")) {
-      throw new IllegalArgumentException("TRACE_SAMPLING=" + sampling + " must be from 0 to 1");
+      throw new IllegalArgumentException(
+          "EXAMPLE_TRACE_SAMPLING=" + sampling + " must be from 0 to 1");
     }
     String yaml =
         Resources.text(Gateway.class, "proxy.yaml")
@@ -58,14 +62,17 @@ public final class Gateway implements Node {
             .replace("$STEP", timeouts.step().toMillis() + "ms")
             .replace("$READ", timeouts.read().toMillis() + "ms")
             .replace("$TOTAL", timeouts.total().toMillis() + "ms");
-    ProxyConfig routes = ProxyConfig.parse("proxy.yaml", yaml);
+    Certificates certificates = new Certificates(settings);
+    ProxyConfig routes = ProxyConfig.parse("proxy.yaml", certificates.fillIn(yaml));
     telemetry = new Telemetry(settings);
-    map = ReplicatedMap.connect(Cluster.ofClient(settings.text("MEMBERS")));
+    map = ReplicatedMap.connect(certificates.secure(Cluster.ofClient(settings.text("MEMBERS"))));
     coordinator = RaftCoordinator.of(map, Membership.options(timeouts));
     ServiceRegistry registry = coordinator.registry();
 
+    transport = certificates.transport("rpc");
     origin =
         RpcClient.builder()
+            .transport(transport)
             .name("origin")
             .source(registry.source(Instance.RPC))
             .interceptor(telemetry.rpc())
@@ -74,17 +81,16 @@ public final class Gateway implements Node {
     Edge edge = new Edge(origin.service(Origin.class));
     telemetry.bind(edge, new RpcMetrics(origin));
     images =
-        Servers.create(
-                config -> {
-                  config.routes.get("/metrics", http -> http.result(telemetry.scrape()));
-                  config.routes.head("/images/*", edge::serve);
-                  config.routes.get(
-                      "/images/*",
-                      http -> telemetry.inSpan("GET /images", http, () -> edge.serve(http)));
-                })
-            .start(host, port + 1);
+        Servers.create(config -> {
+          config.routes.get("/metrics", http -> http.result(telemetry.scrape()));
+          config.routes.head("/images/*", edge::serve);
+          config.routes.get(
+              "/images/*", http -> telemetry.inSpan("GET /images", http, () -> edge.serve(http)));
+        });
+    certificates.start(images, host, port + 1);
     purges =
         RpcServer.builder()
+            .transport(transport)
             .listenAddress(new InetSocketAddress(host, port + 2))
             .service(
                 Notice.Receiver.class,
@@ -105,6 +111,7 @@ public final class Gateway implements Node {
     images.stop();
     purges.close();
     origin.close();
+    transport.close();
     Membership.briefly(timeouts, coordinator::close);
     map.close();
     telemetry.close();

@@ -18,6 +18,7 @@ import io.ashlar.examples.microblog.feed.Timelines;
 import io.ashlar.examples.microblog.image.Images;
 import io.ashlar.examples.microblog.image.Origin;
 import io.ashlar.examples.microblog.platform.Broadcast;
+import io.ashlar.examples.microblog.platform.Certificates;
 import io.ashlar.examples.microblog.platform.Events;
 import io.ashlar.examples.microblog.platform.Mirror;
 import io.ashlar.examples.microblog.platform.Notice;
@@ -38,9 +39,9 @@ import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.kafka.KafkaBus;
+import io.ashlar.messaging.kafka.KafkaBusBuilder;
 import io.ashlar.messaging.log.LogBus;
 import io.ashlar.network.Cluster;
-import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Transport;
 import io.ashlar.raft.RaftMetrics;
 import io.ashlar.resilience.breaker.CircuitBreaker;
@@ -50,10 +51,12 @@ import io.ashlar.rpc.RpcMetrics;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.rpc.RpcServerBuilder;
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Properties;
 import java.util.stream.Stream;
 
 /**
@@ -113,7 +116,8 @@ public final class Instance implements Node {
         Startup.await(
             "the Raft group",
             () -> membership.coordinator.config("microblog", ConfigOptions.of(pullThreshold)));
-    rpcTransport = firewall.guard(TcpTransport.builder().name("rpc").build());
+    Certificates certificates = new Certificates(settings);
+    rpcTransport = firewall.guard(certificates.transport("rpc"));
     closers.push(rpcTransport::close);
     instances = broadcastTo(RPC);
     edges = broadcastTo(Gateway.EDGE);
@@ -139,9 +143,9 @@ public final class Instance implements Node {
     telemetry.bind(new RpcMetrics(server));
     register(RPC, host, port + 1);
 
-    Site site = new Site(services, instances, telemetry, timeouts, membership::isHealthy);
+    Site site = new Site(services, instances, telemetry, timeouts, membership.probes());
     closers.push(site::close);
-    site.start(host, port);
+    site.start(certificates, host, port);
     register(WEB, host, port);
     membership.raft.leadership().lead(new PeriodicJobs(services, shards, events));
   }
@@ -156,17 +160,21 @@ public final class Instance implements Node {
   }
 
   /** A single instance needs no broker. */
-  private Bus openBus(Settings settings, Cluster cluster) {
+  private Bus openBus(Settings settings, Cluster cluster) throws IOException {
     if (cluster.members().size() == 1 && settings.text("KAFKA", "").isEmpty()) {
       return LogBus.open(settings.directory().resolve("bus"));
     }
-    return KafkaBus.builder(settings.text("KAFKA"))
-        // A dead consumer keeps its partitions for this time. Brokers accept no less than 6 s.
-        .property("session.timeout.ms", (int) Math.max(6_000, timeouts.lease().toMillis()))
-        .property("heartbeat.interval.ms", 2_000)
-        // A fetch returns as soon as there is a message, so this only spares idle requests.
-        .property("fetch.max.wait.ms", 2_000)
-        .build();
+    KafkaBusBuilder kafka =
+        KafkaBus.builder(settings.text("KAFKA"))
+            // A dead consumer keeps its partitions for this time. Brokers accept no less than 6 s.
+            .property("session.timeout.ms", (int) Math.max(6_000, timeouts.lease().toMillis()))
+            .property("heartbeat.interval.ms", 2_000)
+            // A fetch returns as soon as there is a message, so this only spares idle requests.
+            .property("fetch.max.wait.ms", 2_000);
+    Properties given = new Properties();
+    given.load(new StringReader(settings.text("KAFKA_PROPERTIES", "")));
+    given.forEach((key, value) -> kafka.property(key.toString(), value));
+    return kafka.build();
   }
 
   private Broadcast broadcastTo(String service) {

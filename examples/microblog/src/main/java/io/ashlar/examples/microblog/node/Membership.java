@@ -4,13 +4,12 @@ import io.ashlar.coordination.CoordinationOptions;
 import io.ashlar.coordination.Coordinator;
 import io.ashlar.coordination.raft.RaftCoordinator;
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.microblog.platform.Certificates;
 import io.ashlar.examples.microblog.platform.Startup;
 import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvNode;
-import io.ashlar.kv.NodeState;
 import io.ashlar.network.Cluster;
-import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.PeerStatus;
 import io.ashlar.network.peer.Peers;
@@ -21,6 +20,8 @@ import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /** An instance's node of the store and its member of the Raft group, which share one port. */
@@ -36,7 +37,7 @@ final class Membership implements AutoCloseable {
 
   /** Waits until the group has a leader. */
   Membership(Cluster cluster, Settings settings, Firewall firewall) {
-    transport = firewall.guard(TcpTransport.builder().name("peers").build());
+    transport = firewall.guard(new Certificates(settings).transport("peers"));
     peers = Peers.builder(cluster).transport(transport).build();
     MapStateMachine state = new MapStateMachine();
     timeouts = new Timeouts(settings.timeout());
@@ -66,9 +67,19 @@ final class Membership implements AutoCloseable {
         .withTimeToLive(timeouts.lease());
   }
 
-  /** Without a leader or with a full disk, the proxy should prefer the other instances. */
-  boolean isHealthy() {
-    return raft.leadership().leader().isPresent() && store.state() != NodeState.FAILED;
+  /** Returns the health checks by their paths. */
+  Map<String, BooleanSupplier> probes() {
+    return Map.of(
+        "/alive",
+        () -> health().isAlive(),
+        "/health",
+        () -> health().canServe(),
+        "/ready",
+        () -> health().isReady());
+  }
+
+  private Health health() {
+    return new Health(raft.status(), raft.failure().isPresent(), store.state(), store.isReady());
   }
 
   Operations.Status status(List<CircuitBreaker> breakers, int pullThreshold) {

@@ -2,6 +2,7 @@ package io.ashlar.examples.microblog.platform;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.examples.launcher.Assets;
 import io.javalin.Javalin;
 import io.javalin.compression.CompressionStrategy;
 import io.javalin.config.JavalinConfig;
@@ -11,7 +12,7 @@ import java.util.function.Consumer;
 /** The options that all HTTP servers of this application share. */
 public final class Servers {
   private static final Map<String, String> TYPES =
-      Map.of("css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
+      Map.of("css", "text/css", "js", "text/javascript");
 
   private Servers() {}
 
@@ -26,8 +27,15 @@ public final class Servers {
     });
   }
 
-  /** Serves some files in the package of a class below {@code /assets}. */
+  /** Serves the shared assets, and some files in the package of a class, below {@code /assets}. */
   public static void addFiles(JavalinConfig config, Class<?> owner, String... names) {
+    Assets.TYPES.forEach((name, type) ->
+        config.routes.get(
+            "/assets/" + name,
+            http ->
+                http.contentType(type)
+                    .header("Cache-Control", "max-age=60")
+                    .result(Assets.open(name))));
     for (String name : names) {
       byte[] content = Resources.text(owner, name).getBytes(UTF_8);
       String type = TYPES.get(name.substring(name.indexOf('.') + 1)) + "; charset=utf-8";

@@ -50,7 +50,7 @@ public final class Shards implements MeterBinder, AutoCloseable {
     for (String url : settings.text("DATABASES").split("\\s+", -1)) {
       if (!url.startsWith("jdbc:postgresql:")) {
         throw new IllegalArgumentException(
-            "DATABASES must be URLs that begin with jdbc:postgresql:, separated by spaces");
+            "EXAMPLE_DATABASES must be URLs that begin with jdbc:postgresql:, separated by spaces");
       }
       String name = "db" + (pools.size() + 1);
       GuardedPool pool = new GuardedPool(name, url, new Timeouts(settings.timeout()));
@@ -108,7 +108,15 @@ public final class Shards implements MeterBinder, AutoCloseable {
     return List.copyOf(pools.keySet());
   }
 
-  DataSource pool(String shard) {
+  /** {@return the data source, for migrations and moves} */
+  public ShardedDataSource dataSource() {
+    return sharded;
+  }
+
+  /**
+   * {@return the pool of one shard, for its outbox and its inboxes, whose tables are not sharded}
+   */
+  public DataSource pool(String shard) {
     return requireNonNull(pools.get(shard));
   }
 

@@ -26,7 +26,7 @@ public final class Startup {
         if (e instanceof SQLException failure
             && String.valueOf(failure.getSQLState()).matches("28...|F0000")) {
           throw new IllegalArgumentException(
-              "DATABASES must list db1, db2 and so on as at the first start, with valid credentials",
+              "EXAMPLE_DATABASES must list db1, db2 and so on as at the first start, with valid credentials",
               e);
         }
         LOG.warn("waiting for {}: {}", server, Console.explain(e));

@@ -23,11 +23,18 @@ public record Timeouts(Duration total) {
     return total.dividedBy(2);
   }
 
+  /** {@return the time in which a post must reach all feeds, or the checker reports it as lost} */
+  public Duration delivery() {
+    return total.multipliedBy(6);
+  }
+
   /** Rejects limits that no server could meet. */
   public Timeouts {
     if (total.toMillis() < 3_000 || total.toMinutes() >= 10) {
       throw new IllegalArgumentException(
-          "TIMEOUT_SECONDS=" + total.toMillis() / 1e3 + " must be at least 3 and below 600");
+          "EXAMPLE_TIMEOUT_SECONDS="
+              + total.toMillis() / 1e3
+              + " must be at least 3 and below 600");
     }
   }
 }

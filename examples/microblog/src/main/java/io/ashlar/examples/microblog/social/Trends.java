@@ -17,9 +17,17 @@ public final class Trends {
   /** Thai needs the combining marks, and Persian the non-joiner. */
   private static final String TAG = "(?<![\\w&])#[\\p{L}\\p{M}\\p{N}_\\x{200c}]{1,40}";
 
+  private static final String URL_CHARACTER = "[^\\s<>\"()\\[\\]]";
+
+  /**
+   * Balanced brackets belong to a URL. A single one, like final punctuation, belongs to the
+   * sentence.
+   */
+  private static final String URL =
+      "https?://(?:%1$s|\\(%1$s*\\)|\\[%1$s*])+(?<![.,;:!?'])".formatted(URL_CHARACTER);
+
   /** A URL, a hashtag or a mention. A URL consumes its own {@code #} and {@code @}. */
-  public static final Pattern LINK =
-      Pattern.compile("https?://[^\\s<>\"]*[^\\s<>\".,;:!?)']|" + TAG + "|(?<!\\w)@\\w{3,20}\\b");
+  public static final Pattern LINK = Pattern.compile(URL + "|" + TAG + "|(?<!\\w)@\\w{3,20}\\b");
 
   private static final String KEY = "tags";
 

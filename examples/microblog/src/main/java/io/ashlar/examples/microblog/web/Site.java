@@ -6,6 +6,7 @@ import io.ashlar.cache.CacheLoadException;
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.image.Images;
 import io.ashlar.examples.microblog.platform.Broadcast;
+import io.ashlar.examples.microblog.platform.Certificates;
 import io.ashlar.examples.microblog.platform.RequestException;
 import io.ashlar.examples.microblog.platform.Servers;
 import io.ashlar.examples.microblog.platform.Telemetry;
@@ -25,9 +26,6 @@ import io.javalin.config.SizeUnit;
 import io.javalin.http.Context;
 import io.micrometer.core.instrument.Timer;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.eclipse.jetty.server.LocalConnector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,7 +75,7 @@ public final class Site implements AutoCloseable {
       Broadcast notices,
       Telemetry telemetry,
       Timeouts timeouts,
-      BooleanSupplier isHealthy) {
+      Map<String, BooleanSupplier> probes) {
     this.services = services;
     this.telemetry = telemetry;
     views = new Views(services.trends());
@@ -94,11 +93,12 @@ public final class Site implements AutoCloseable {
         Servers.create(config -> {
           config.http.maxRequestSize = 100_000;
           config.jetty.multipartConfig.maxTotalRequestSize(MAX_BODY_BYTES, SizeUnit.BYTES);
-          config.routes.get("/health", http -> http.status(isHealthy.getAsBoolean() ? 200 : 503));
+          probes.forEach((path, probe) ->
+              config.routes.get(path, http -> http.status(probe.getAsBoolean() ? 200 : 503)));
           config.routes.get(
               "/metrics",
               http -> http.contentType("text/plain; version=0.0.4").result(telemetry.scrape()));
-          Servers.addFiles(config, Site.class, "site.css", "site.js", "icon.svg");
+          Servers.addFiles(config, Site.class, "site.css", "site.js");
           addRoutes(config);
         });
   }
@@ -224,17 +224,17 @@ public final class Site implements AutoCloseable {
   }
 
   /** Listens, and sends itself some requests, so that no user waits while classes are loaded. */
-  public void start(String host, int port) throws IOException {
-    server.start(host, port);
-    for (String type : List.of("text/html", "application/json")) {
-      HttpURLConnection request =
-          (HttpURLConnection)
-              URI.create("http://" + host + ":" + port + "/search")
-                  .toURL()
-                  .openConnection(Proxy.NO_PROXY);
-      request.setRequestProperty("Accept", type);
-      LOG.debug("warm-up: {}", request.getResponseCode());
-      request.disconnect();
+  public void start(Certificates certificates, String host, int port) throws IOException {
+    certificates.start(server, host, port);
+    LocalConnector self = new LocalConnector(server.jettyServer().server());
+    try {
+      self.start();
+      for (String type : List.of("text/html", "application/json")) {
+        self.getResponse("GET /search HTTP/1.0\r\nHost: localhost\r\nAccept: " + type + "\r\n\r\n");
+      }
+      self.stop();
+    } catch (Exception e) {
+      throw new IOException("the site cannot serve its first requests", e);
     }
   }
 

@@ -3,6 +3,8 @@ const one = id => document.getElementById(id);
 const buttons = [...document.querySelectorAll('[data-experiment]')];
 const escaped = text => String(text).replace(/[&<>"]/g, character => `&#${character.charCodeAt(0)};`);
 const number = value => Math.round(value).toLocaleString('en');
+const age = seconds => seconds < 120 ? `${number(seconds)} s` : `${number(seconds / 60)} min`;
+const STALE_SECONDS = 10;
 const INFINITY = 2 ** 31 - 1;
 
 async function command(path) {
@@ -22,7 +24,7 @@ function showTraffic({traffic, totals}) {
   const recent = traffic.slice(-3), top = Math.max(1, ...traffic.map(second => second.requests));
   const worst = Math.max(1, ...traffic.map(second => second.p99));
   one('rate').textContent = number(recent.reduce((sum, second) => sum + second.requests, 0) / Math.max(1, recent.length));
-  one('failed').textContent = `${number(totals.failed)} of ${number(totals.requests)} failed`;
+  one('failed').textContent = `failed so far: ${number(totals.failed)} of ${number(totals.requests)}`;
   one('rates').innerHTML = bars(traffic.map(second => second.requests), top) + bars(traffic.map(second => second.failed), top, 'bad');
   one('p99').textContent = `${number(traffic.at(-1)?.p99 ?? 0)} ms`;
   one('worst').textContent = `at worst ${number(worst)} ms`;
@@ -30,7 +32,7 @@ function showTraffic({traffic, totals}) {
 }
 
 function tile(name, state, badge, lines) {
-  const style = state === 'up' ? 'good' : state === 'killed' ? 'bad' : 'warn';
+  const style = state === 'up' ? 'good' : state === 'down' ? 'bad' : 'warn';
   return `<div class="process ${style}"><b>${name}</b>${badge ? `<mark>${badge}</mark>` : state}${lines.join('')}</div>`;
 }
 
@@ -55,14 +57,15 @@ function showInstances({processes, statuses}) {
   }).join('');
   one('cuts').textContent = pairs.filter(pair => statuses[pair.a] && statuses[pair.b] && isDown(pair))
     .map(({a, b}) => `${a} and ${b} do not reach each other.`).join(' ');
+  one('target').length = Math.min(one('target').length, names.length + 1);
   names.slice(one('target').length - 1).forEach(name => one('target').add(new Option(name, name)));
 }
 
 function showServers({processes, lags}) {
   const count = value => value < 0 ? 'unknown' : number(value);
-  const shards = ['db1', 'db2'].map(name => tile(name, processes[name], '', ['<p>PostgreSQL</p>',
+  const shards = Object.keys(processes).filter(name => name.startsWith('db')).map(name => tile(name, processes[name], '', ['<p>PostgreSQL</p>',
     ...lags.filter(lag => lag.shard === name).map(lag => `<p>${count(lag.outbox)} in the outbox</p><p>${count(lag.retrying)} to retry</p>`)]));
-  const queued = lags.map(lag => `<p>${count(lag.broker)} events of ${lag.shard} wait</p>`);
+  const queued = lags.map(lag => `<p>queued for ${lag.shard}: ${count(lag.broker)}</p>`);
   one('servers').innerHTML = shards.join('') + tile('kafka', processes.kafka, '', queued);
 }
 
@@ -75,15 +78,20 @@ function showThreshold({statuses}) {
 }
 
 function show(state) {
-  const {verdict, running, log} = state;
-  Object.assign(one('verdict'), {textContent: state.verdictText, className: verdict.lost + verdict.duplicated ? 'bad' : 'good'});
-  one('pending').textContent = `A checker posts and reads its followers' feeds all the time. Not yet seen in all feeds: ${verdict.pending}.`;
+  const {verdict, verdictAge, running, log} = state, isStale = verdictAge > STALE_SECONDS;
+  const style = verdict.lost + verdict.duplicated ? 'bad' : isStale ? 'warn' : 'good';
+  Object.assign(one('verdict'), {textContent: state.verdictText, className: style});
+  one('pending').textContent = isStale
+    ? `This verdict is ${age(verdictAge)} old, because the checker is not posting or cannot read its feeds.`
+    : `Checked ${age(verdictAge)} ago. Posts that the checker has not yet seen in all feeds: ${verdict.pending}.`;
   [showTraffic, showInstances, showServers, showThreshold].forEach(part => part(state));
   for (const button of buttons) {
-    button.disabled = running !== '';
-    button.classList.toggle('running', button.dataset.experiment === running);
+    button.disabled = running.experiment !== '';
+    button.classList.toggle('running', button.dataset.experiment === running.experiment);
   }
-  const lines = (log.length ? log : ['Press a button. Each fault ends by itself.']).map(line => `<li>${escaped(line)}</li>`).join('');
+  const step = running.step || 'Press a button. Each fault ends by itself.';
+  if (step !== one('step').textContent) Object.assign(one('step'), {textContent: step, className: running.step ? 'warn' : ''});
+  const lines = log.map(({text, time}) => `<li><b>${age((Date.now() - time) / 1000)} ago</b> ${escaped(text)}</li>`).join('');
   if (lines !== show.lines) one('log').innerHTML = show.lines = lines;
 }
 
@@ -92,6 +100,7 @@ async function poll() {
     if (!document.hidden) show(await (await fetch('/state')).json());
   } catch (error) {
     Object.assign(one('verdict'), {textContent: 'The launcher does not respond.', className: 'warn'});
+    ['pending', 'links', 'instances', 'servers'].forEach(id => one(id).replaceChildren());
   }
   setTimeout(poll, 1000);
 }

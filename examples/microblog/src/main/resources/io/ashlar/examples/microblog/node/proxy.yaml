@@ -1,5 +1,5 @@
 # Gateway replaces the words with a dollar sign.
-listen: "$LISTEN"
+listen: [{address: "$LISTEN", certificates: $CERTIFICATES}]
 admin: none
 metrics: "$METRICS"
 warmUp: 0s
@@ -11,6 +11,7 @@ maxBodySize: 64MiB
 clusters:
   web:
     source: registry
+    tls: $TLS
     connectTimeout: $STEP
     # After this time, a read is sent to another instance.
     responseTimeout: $READ
@@ -18,6 +19,7 @@ clusters:
     ejection: {duration: 3s}
   edge:
     endpoints: ["$EDGE"]
+    tls: $TLS
 routes:
   - {path: /metrics, respond: 404}
   - {path: /images/, cluster: edge}

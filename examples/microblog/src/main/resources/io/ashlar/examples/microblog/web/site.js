@@ -121,3 +121,13 @@ document.addEventListener('click', event => {
     one('#more').replaceWith(one('#more', page));
   }).catch(error => toast(error.message));
 });
+
+// Counts code points, as the server does. The attribute maxlength would count an emoji twice.
+function showRemaining(text) {
+  const left = 280 - [...text.trim().normalize()].length, counter = document.getElementById('remaining');
+  counter.textContent = left < 0 ? `${-left} too many` : `${left} left`;
+  counter.classList.toggle('bad', left < 0);
+}
+
+document.querySelector('.compose textarea')?.addEventListener('input', event => showRemaining(event.target.value));
+document.querySelector('.compose')?.addEventListener('reset', () => showRemaining(''));

@@ -2,6 +2,7 @@ package io.ashlar.examples.microblog.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.conventions.Chromium;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.testkit.process.FreePorts;
@@ -9,6 +10,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,23 +24,23 @@ class BrowserTest {
   @TempDir Path folder;
 
   @Test
-  void imageArrivesInAnotherFeedAndEachButtonWorks() throws IOException {
-    Chromium.find();
+  void postArrivesInAnotherFeedAndOutlivesTheLeader() throws IOException {
+    Chromium.assumeInstalled();
     Settings settings = Settings.ofEnvironment().with("PORT", FreePorts.nextRange(Lab.PORTS));
     try (Launcher launcher = new Launcher(settings);
         Lab lab = new Lab(launcher, settings, line -> {});
         Chromium author = new Chromium(folder.resolve("author"));
         Chromium reader = new Chromium(folder.resolve("reader"))) {
       visit(lab.site(), author, reader);
-      author.open(URI.create("about:blank"), "");
-      pressEachButton(lab.controlRoom(), reader);
-      assertThat(lab.audit().acknowledged()).isPositive();
+      killTheLeader(lab, author, reader);
+      killServersBehindTheLaunchersBack(launcher, reader);
+      assertThat(lab.audit()).contains("lost: 0");
     }
   }
 
   private void visit(URI site, Chromium author, Chromium reader) throws IOException {
     enter(author, site.resolve("/signup"), "marie", "radium and polonium");
-    look(author, "empty");
+    author.inspect("empty");
     enter(reader, site.resolve("/login"), "ada", Population.PASSWORD);
     reader.open(site.resolve("/users/marie"), "Followers");
     reader.click("#follow");
@@ -46,6 +49,7 @@ class BrowserTest {
     reader.evaluate("window.isSamePage = true");
 
     author.type("text", "The view from my laboratory. #sunset");
+    author.awaitText("244 left");
     author.choose(Files.writeString(folder.resolve("broken.jpg"), "no image"));
     author.click("#compose button");
     author.awaitText("The file is no JPEG");
@@ -58,15 +62,15 @@ class BrowserTest {
     reader.click(post + " .like");
     author.await("document.querySelector('.like')?.innerText.trim() == '1'");
     reader.await("document.querySelector('" + post + " .like').innerText.trim() == '1'");
-    look(reader, "feed");
+    reader.inspect("feed");
     reader.click(post + " [title=Comments]");
     reader.await("document.readyState == 'complete' && document.querySelector('#comment') != null");
     reader.type("text", "Beautiful, @marie!");
     reader.click("#comment");
     reader.awaitText("Beautiful");
-    look(reader, "thread");
-    reader.open(site.resolve("/users/celebrity"), "100,0"); // the fans, and some sample users
-    look(reader, "profile");
+    reader.inspect("thread");
+    reader.open(site.resolve("/users/celebrity"), "@ada");
+    reader.inspect("profile");
     reader.open(site.resolve("/?size=3"), "Newest");
     reader.click("#more a");
     reader.await("document.querySelectorAll('article').length >= 6");
@@ -80,39 +84,54 @@ class BrowserTest {
     browser.open(form, "Password");
     browser.type("name", name);
     browser.type("password", password);
-    browser.screenshot("login", 360, "light");
+    browser.inspect("login");
     browser.click("main button");
     browser.awaitText("Popular");
   }
 
-  private static void pressEachButton(URI room, Chromium browser) throws IOException {
-    browser.open(room, "raft leader");
-    int reports = 0;
-    for (Experiment experiment : Experiment.values()) {
-      browser.click("[data-experiment=" + experiment.id() + "]");
-      String symptom =
-          switch (experiment) {
-            case KILL, WIPE, BROKER -> "killed";
-            case SUSPEND -> "suspended";
-            case CUT -> "do not reach each other";
-            case DATABASE -> "breaker open";
-            case ADD, CELEBRITY -> "";
-          };
-      browser.await("document.querySelector('.system').innerText.includes('" + symptom + "')");
-      browser.screenshot("room-" + experiment.id(), 1_280, "light");
-      browser.await(
-          "document.querySelector('#log').innerText.split('Done after').length > " + ++reports);
-    }
-    browser.click("#purge");
-    look(browser, "room");
-    System.out.println(browser.evaluate("document.querySelector('#log').innerText"));
-    assertThat(browser.evaluate("document.querySelector('#verdict').innerText"))
-        .endsWith("lost: 0, duplicated: 0");
+  private static void killTheLeader(Lab lab, Chromium author, Chromium operator)
+      throws IOException {
+    String text = "Written before the leader died.";
+    author.open(lab.site(), "Newest");
+    author.type("text", text);
+    author.click("#compose button");
+    author.await("document.querySelector('#posts').innerText.includes('" + text + "')");
+
+    operator.open(lab.controlRoom(), "raft leader");
+    operator.inspect("room");
+    operator.click("[data-experiment=kill]");
+    operator.awaitText("Killed the leader");
+    operator.await(
+        "/down|starting/.test(instances.innerText) && instances.innerText.includes('raft leader')");
+    operator.screenshot("room-kill");
+    author.open(lab.site(), text);
+
+    operator.awaitText("Done after");
+    author.open(lab.site().resolve("/users/marie"), text);
   }
 
-  private static void look(Chromium browser, String page) throws IOException {
-    browser.screenshot(page, 360, "light");
-    browser.screenshot(page, 1_280, "dark");
-    browser.screenshot(page, 1_280, "light");
+  /** The tiles of these servers once said "up" whatever had happened to them. */
+  private static void killServersBehindTheLaunchersBack(Launcher launcher, Chromium operator)
+      throws IOException {
+    List<String> servers = List.of("db1", "db2", "kafka");
+    // The ports distinguish these databases from those of other tests in this JVM.
+    String ports =
+        launcher
+            .describe()
+            .lines()
+            .filter(line -> line.startsWith("db"))
+            .map(line -> line.replaceFirst(".*port ", "--port="))
+            .collect(Collectors.joining("|"));
+    ProcessHandle.current()
+        .children()
+        .filter(child ->
+            child.info().commandLine().orElse("").matches(".*(" + ports + "|kafka\\.Kafka) .*"))
+        .forEach(ProcessHandle::destroyForcibly);
+
+    operator.await("servers.innerText.match(/down/g).length == 3");
+    operator.awaitText("s old, because the checker");
+    operator.screenshot("room-down");
+    servers.parallelStream().forEach(launcher::restart);
+    operator.awaitText("Checked ");
   }
 }

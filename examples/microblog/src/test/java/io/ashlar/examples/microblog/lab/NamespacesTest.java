@@ -4,19 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ashlar.examples.microblog.Demo;
+import io.ashlar.examples.launcher.Waits;
 import io.ashlar.testkit.kafka.KafkaServer;
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,19 +30,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
- * Runs each service of {@code compose.yaml} in a network namespace of its own, with the command and
- * the environment variables from that file. It needs Linux, root and {@code ip}.
+ * Runs each container of the deployment files in a network namespace of its own, with the entry
+ * point, the variables and the host name from those files. It needs Linux, root, {@code ip} and
+ * OpenSSL 3.
  */
 @Tag("soak")
 class NamespacesTest {
-  private static final List<String> HOSTS =
-      List.of("db1", "db2", "kafka", "n1", "n2", "n3", "gateway", "visitor");
+  private final List<String> hosts = new ArrayList<>();
 
   private final String prefix = "microblog" + ProcessHandle.current().pid() + "-";
   private final Map<String, Process> processes = new HashMap<>();
@@ -46,31 +51,49 @@ class NamespacesTest {
   @TempDir Path folder;
 
   @Test
-  void siteWorksOnSeparateHostsAlsoAfterOneIsUnplugged() throws Exception {
+  void servicesOfComposeWorkAlsoAfterOneIsUnplugged() throws Exception {
+    deploy(Container.ofCompose(), List.of("db1", "db2", "kafka"), "http://gateway:8080", "n1");
+  }
+
+  @Test
+  void podsOfKubernetesWorkOverTlsAlsoAfterOneIsUnplugged() throws Exception {
+    List<String> servers = List.of("db1.example.com", "db2.example.com", "kafka.example.com");
+    Path tls = folder.resolve("tls");
+    assertThat(shell("./certificates " + tls + " " + String.join(" ", servers))).isZero();
+    Files.copy(tls.resolve("ca.crt"), tls.resolve("servers.crt"));
+
+    deploy(
+        Container.ofKubernetes(tls),
+        servers,
+        "https://gateway-0.gateway:8080",
+        "microblog-0.microblog");
+  }
+
+  private void deploy(List<Container> containers, List<String> servers, String site, String victim)
+      throws Exception {
+    hosts.addAll(servers);
+    containers.forEach(container -> hosts.add(container.host()));
+    hosts.add("visitor");
     assumeTrue(
         shell("ip netns add " + prefix + "switch") == 0, "needs root and the package iproute2");
     try {
       connectHosts();
-      for (String server : HOSTS.subList(0, 3)) {
-        start(server, Map.of(), Server.class, server);
+      for (String server : servers) {
+        startHelper(server, Server.class, List.of(server));
       }
-      Map<?, ?> services =
-          at(
-              new org.snakeyaml.engine.v2.api.Load(LoadSettings.builder().build())
-                  .loadFromString(Files.readString(Path.of("compose.yaml"))),
-              "services");
-      for (String name : HOSTS.subList(3, 7)) {
-        Map<String, String> environment = new HashMap<>();
-        at(services.get(name), "environment")
-            .forEach((key, value) -> environment.put(key.toString(), value.toString()));
-        environment.put("DIRECTORY", folder.resolve(name).toString()); // its volume
-        start(
-            name,
-            environment,
-            Demo.class,
-            ((Map<?, ?>) services.get(name)).get("command").toString());
+      List<String> visit =
+          new ArrayList<>(
+              List.of(
+                  site,
+                  "ip -n " + prefix + "switch link set port" + hosts.indexOf(victim) + " down"));
+      for (Container container : containers) {
+        Map<String, String> environment = new HashMap<>(container.environment());
+        environment.put(
+            "EXAMPLE_DIRECTORY", folder.resolve(container.host()).toString()); // its volume
+        start(container.host(), environment, container.javaArguments());
+        visit.addAll(container.probes());
       }
-      Process visitor = start("visitor", Map.of(), Visitor.class, prefix + "switch");
+      Process visitor = startHelper("visitor", Visitor.class, visit);
 
       assertThat(visitor.waitFor(8, TimeUnit.MINUTES)).isTrue();
       assertThat(folder.resolve("visitor.log"))
@@ -80,13 +103,9 @@ class NamespacesTest {
       for (Process process : processes.values()) {
         process.destroyForcibly().waitFor();
       }
-      Stream.concat(HOSTS.stream(), Stream.of("switch"))
+      Stream.concat(hosts.stream(), Stream.of("switch"))
           .forEach(host -> shell("ip netns delete " + prefix + host));
     }
-  }
-
-  private static Map<?, ?> at(Object map, String key) {
-    return (Map<?, ?>) ((Map<?, ?>) map).get(key);
   }
 
   /** Plugs all hosts into a bridge, which is in a namespace, too. */
@@ -94,15 +113,15 @@ class NamespacesTest {
     String inSwitch = "ip -n " + prefix + "switch link ";
     StringBuilder names = new StringBuilder("127.0.0.1 localhost\n");
     List<String> commands = new ArrayList<>(List.of(inSwitch + "add bridge0 up type bridge"));
-    for (String host : HOSTS) {
-      String address = "10.77.0." + (HOSTS.indexOf(host) + 1);
+    for (String host : hosts) {
+      String address = "10.77.0." + (hosts.indexOf(host) + 1);
       String inHost = "ip -n " + prefix + host;
       names.append(address).append(' ').append(host).append('\n');
       commands.add("ip netns add " + prefix + host);
       commands.add(
           inSwitch
-              + "add "
-              + host
+              + "add port"
+              + hosts.indexOf(host)
               + " up master bridge0 type veth peer name eth0 netns "
               + prefix
               + host);
@@ -113,8 +132,20 @@ class NamespacesTest {
     Files.writeString(folder.resolve("hosts"), names);
   }
 
-  private Process start(
-      String host, Map<String, String> environment, Class<?> main, String argument)
+  private Process startHelper(String host, Class<?> main, List<String> arguments)
+      throws IOException {
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                "-Dtls=" + folder.resolve("tls"),
+                "-cp",
+                System.getProperty("java.class.path"),
+                main.getName()));
+    all.addAll(arguments);
+    return start(host, Map.of("EXAMPLE_TIMEOUT_SECONDS", "30"), all);
+  }
+
+  private Process start(String host, Map<String, String> environment, List<String> arguments)
       throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(
@@ -122,15 +153,16 @@ class NamespacesTest {
             "netns",
             "exec",
             prefix + host,
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx512m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
-            "-cp",
-            System.getProperty("java.class.path"),
-            main.getName(),
-            argument);
+            Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    builder.command().addAll(arguments);
+    // The hosts file stands in for the cluster's DNS. The other options suit a machine that all
+    // hosts share.
+    builder
+        .environment()
+        .put(
+            "JAVA_TOOL_OPTIONS",
+            "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file="
+                + folder.resolve("hosts"));
     builder.environment().putAll(environment);
     processes.put(
         host,
@@ -154,18 +186,19 @@ class NamespacesTest {
     }
   }
 
-  /** Stands in for a container image: testkit's server on loopback, behind the usual port. */
+  /** Returns a file of the TLS secret, in a helper process. It does not exist for Compose. */
+  private static Path secret(String name) {
+    return Path.of(System.getProperty("tls"), name);
+  }
+
+  /**
+   * Stands in for an image or a managed server: testkit's server on loopback, behind the usual
+   * port.
+   */
   static final class Server {
     public static void main(String[] host) throws IOException, SQLException {
-      boolean isKafka = host[0].equals("kafka");
-      int port =
-          isKafka
-              ? URI.create(
-                      "//"
-                          + KafkaServer.start("advertised.listeners=PLAINTEXT://kafka:9092")
-                              .bootstrapServers())
-                  .getPort()
-              : startPostgres();
+      boolean isKafka = host[0].startsWith("kafka");
+      int port = isKafka ? startKafka(host[0]) : startPostgres();
       try (ServerSocket listener = new ServerSocket(isKafka ? 9092 : 5432)) {
         while (true) {
           Socket outside = listener.accept();
@@ -176,11 +209,39 @@ class NamespacesTest {
       }
     }
 
-    /** Starts a server with the password that the Compose file sets, and returns its port. */
+    private static int startKafka(String host) throws IOException {
+      String settings = "advertised.listeners=PLAINTEXT://" + host + ":9092\n";
+      if (Files.exists(secret("tls.key"))) {
+        Files.writeString(
+            secret("kafka.pem"),
+            Files.readString(secret("tls.key")) + Files.readString(secret("tls.crt")));
+        // PLAINTEXT is only the name of testkit's listener here.
+        settings +=
+            """
+            listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT
+            inter.broker.listener.name=PLAINTEXT
+            ssl.keystore.type=PEM
+            ssl.keystore.location=%s
+            ssl.truststore.type=PEM
+            ssl.truststore.location=%s
+            """
+                .formatted(secret("kafka.pem"), secret("ca.crt"));
+      }
+      return URI.create("//" + KafkaServer.start(settings).bootstrapServers()).getPort();
+    }
+
+    /** Starts a server with the logins of both deployment files, and returns its port. */
     private static int startPostgres() throws SQLException {
-      PostgresServer server = PostgresServer.start();
-      try (Connection connection = DriverManager.getConnection(server.jdbcUrl())) {
-        connection.createStatement().execute("ALTER USER postgres PASSWORD 'microblog'");
+      PostgresServer server =
+          PostgresServer.start(
+              "ssl=" + Files.exists(secret("tls.key")),
+              "ssl_cert_file=" + secret("tls.crt"),
+              "ssl_key_file=" + secret("tls.key"));
+      try (Connection connection = DriverManager.getConnection(server.jdbcUrl());
+          Statement sql = connection.createStatement()) {
+        sql.execute("ALTER USER postgres PASSWORD 'microblog'");
+        sql.execute("CREATE USER microblog PASSWORD 'change-me'");
+        sql.execute("CREATE DATABASE microblog OWNER microblog");
       }
       return server.port();
     }
@@ -198,8 +259,15 @@ class NamespacesTest {
 
   /** Uses the site from a further host, and pulls the cable of an instance halfway. */
   static final class Visitor {
-    public static void main(String[] switchName) throws IOException {
-      URI site = URI.create("http://gateway:8080");
+    /** The arguments are the site, the command that pulls the cable, and the URLs of the probes. */
+    public static void main(String[] arguments) throws Exception {
+      if (Files.exists(secret("ca.crt"))) {
+        trust(secret("ca.crt"));
+      }
+      for (String probe : List.of(arguments).subList(2, arguments.length)) {
+        Waits.retry(probe + " succeeds", () -> URI.create(probe).toURL().openStream().close());
+      }
+      URI site = URI.create(arguments[0]);
       Client client = new Client(site, Duration.ofSeconds(15));
       Client.insist(() -> client.get("", "/search"));
       Map<String, String> tokens = new HashMap<>();
@@ -228,10 +296,24 @@ class NamespacesTest {
               tokens::get,
               Duration.ofSeconds(100))) {
         IntStream.range(0, 10).forEach(post -> checker.post());
-        assertThat(shell("ip -n " + switchName[0] + " link set n1 down")).isZero();
+        assertThat(shell(arguments[1])).isZero();
         IntStream.range(0, 10).forEach(post -> checker.post());
         System.out.println(checker.audit());
       }
+    }
+
+    private static void trust(Path authority) throws Exception {
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      store.load(null, null);
+      try (InputStream file = Files.newInputStream(authority)) {
+        store.setCertificateEntry(
+            "authority", CertificateFactory.getInstance("X.509").generateCertificate(file));
+      }
+      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      SSLContext.setDefault(context);
     }
   }
 }

@@ -47,13 +47,14 @@ class ProcessesTest {
       assertThat(press(lab, "/experiments/explode")).isEqualTo(400);
       assertThat(press(lab, "/experiments/kill?target=n9")).isEqualTo(400);
 
-      lab.deployment.kill("db1");
+      launcher.kill("db1");
+      assertThat(room.get("", "/state").join().at("/processes/db1").asText()).isEqualTo("down");
       eventually(() ->
           assertThat(Client.insist(() -> site.get("", "/search")).get("degraded").asBoolean())
               .isTrue());
       eventually(
           () -> assertThat(room.get("", "/state").join().findValuesAsText("db1")).contains("OPEN"));
-      lab.deployment.restart("db1");
+      launcher.restart("db1");
 
       assertThat(lab.run("cut", "")).contains("Cut the link between the leader");
       assertThat(lab.run("suspend", "n3")).contains("Suspended");
@@ -61,12 +62,11 @@ class ProcessesTest {
       Awaitility.await()
           .atMost(Duration.ofMinutes(5))
           .pollInterval(Duration.ofMillis(500))
-          .until(() -> room.get("", "/state").join().get("running").asText().isEmpty());
+          .until(() -> room.get("", "/state").join().at("/running/experiment").asText().isEmpty());
 
-      assertThat(room.get("", "/state").join().at("/log/0").asText())
+      assertThat(room.get("", "/state").join().at("/log/0/text").asText())
           .startsWith("Killed the leader");
-      assertThat(lab.audit().toString())
-          .matches("acknowledged posts: [1-9]\\d*, lost: 0, duplicated: 0");
+      assertThat(lab.audit()).matches("acknowledged posts: [1-9]\\d*, lost: 0, duplicated: 0; .*");
       assertThat(launcher.directory().resolve("n1.log"))
           .content(UTF_8)
           .contains("\"service.name\":\"n1\"");

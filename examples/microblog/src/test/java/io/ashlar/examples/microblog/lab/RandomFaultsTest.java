@@ -20,9 +20,8 @@ class RandomFaultsTest {
       System.out.println(lab.breakAtRandom(List.of("20")));
       System.out.println(lab.breakAtRandom(List.of("10", "instances")));
 
-      Ledger.Verdict verdict = lab.audit();
-      assertThat(verdict.acknowledged()).isGreaterThan(1_000);
-      assertThat(verdict.lost() + verdict.duplicated()).isZero();
+      assertThat(lab.audit())
+          .containsPattern("posts: \\d,\\d{3}, lost: 0, duplicated: 0; old data is intact");
     }
   }
 }

@@ -9,7 +9,9 @@ import java.security.Principal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.validation.BindingResult;
@@ -66,6 +68,12 @@ class AccountPages {
     }
     return new ModelAndView(
         "register", Map.of("form", form, "errors", errors), HttpStatus.BAD_REQUEST);
+  }
+
+  /** The header of each page asks for this, because the public pages are the same for everyone. */
+  @GetMapping("/session")
+  ResponseEntity<Map<String, String>> session(@Nullable Principal user) {
+    return ResponseEntity.ok(Map.of("user", user == null ? "" : user.getName()));
   }
 
   @GetMapping("/account")

@@ -20,7 +20,7 @@ public final class AttackScript {
     Path certificate =
         arguments.length > 1
             ? Path.of(arguments[1])
-            : Path.of(System.getProperty("shop.home", "."), "data/split/localhost.crt");
+            : Path.of(System.getProperty("example.home", "."), "data/split/localhost.crt");
     Visitor visitor = new Visitor(shop, Certificate.client(certificate), reply -> {});
     try {
       visitor.get("/");

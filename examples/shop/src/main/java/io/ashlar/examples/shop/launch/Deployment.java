@@ -1,8 +1,11 @@
 package io.ashlar.examples.shop.launch;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.stream.Collectors.joining;
 
+import io.ashlar.examples.launcher.Launcher;
+import io.ashlar.examples.launcher.Node;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.launcher.Waits;
 import io.ashlar.examples.shop.standin.StandIns;
 import io.ashlar.testkit.kafka.KafkaServer;
 import io.ashlar.testkit.postgres.PostgresServer;
@@ -11,6 +14,8 @@ import io.ashlar.testkit.redis.RedisServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +29,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -33,6 +37,9 @@ import org.springframework.util.FileSystemUtils;
 
 /** The processes of one shop, whose data lies in one directory. Not thread-safe. */
 public final class Deployment implements AutoCloseable {
+  /** The launcher waits twelve times as long for a start. Many JVMs may share two cores here. */
+  public static final int TIMEOUT_SECONDS = 50;
+
   static final List<String> PARTS =
       List.of("accounts", "catalog", "notifications", "orders", "payments");
   static final String SOCKET_TIMEOUT = "&socketTimeout=60";
@@ -41,40 +48,73 @@ public final class Deployment implements AutoCloseable {
   private static final String REDIS = "spring.data.redis.url";
   private static final String KAFKA = "ashlar.messaging.kafka.bootstrap-servers";
 
-  /** A process that the console can kill and start. */
-  private record Member(Runnable kill, Runnable restart, BooleanSupplier isRunning) {}
+  /** How the parts are distributed over processes. */
+  public enum Layout {
+    /** All parts in one process. */
+    ONE,
+    /** Each part as a service with its own database. Only orders runs twice. */
+    SPLIT,
+    /** Every service twice. */
+    REPLICATED
+  }
 
+  private final Launcher launcher;
+  private final Settings settings;
   private final Path data;
   private final int port;
   private final Map<String, String> chosen;
   private final Consumer<String> progress;
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
-  private final Map<String, Member> members = new TreeMap<>();
+
   private final Map<String, String> common = new LinkedHashMap<>();
   private final Map<String, String> databases = new HashMap<>();
   private final Map<String, Integer> rpcPorts = new HashMap<>();
   private final Map<String, URI> metrics = new TreeMap<>();
-  private final List<Service> jvms = new ArrayList<>();
+  private final List<String> jvms = new ArrayList<>();
+  private final List<String> services = new ArrayList<>();
   private @Nullable StandIns standIns;
   private @Nullable OrdersDatabase orders;
   private URI url;
 
   /**
-   * Creates a deployment without processes.
+   * Creates a deployment without processes, which takes over a launcher.
    *
-   * @param port of the shop, or 0 for any
    * @param chosen properties of Spring, which override those of the launcher
    */
-  public Deployment(Path data, int port, Map<String, String> chosen, Consumer<String> progress) {
-    this.data = data.toAbsolutePath().normalize();
-    this.port = port == 0 ? FreePorts.next() : port;
+  public Deployment(
+      Launcher launcher, Settings settings, Map<String, String> chosen, Consumer<String> progress) {
+    if (launcher.mode() != Launcher.Mode.PROCESSES) {
+      throw settings.invalid("MODE", "processes for the shop");
+    }
+    this.launcher = launcher;
+    this.settings = settings;
+    data = launcher.directory().normalize();
+    port = settings.freePorts(8080, 1);
     this.chosen = Map.copyOf(chosen);
     this.progress = progress;
     url = URI.create("http://localhost:" + this.port);
   }
 
-  /** Starts all parts in one process. */
-  public void startOne() throws IOException {
+  /** {@return a deployment with its own launcher, which prints its progress} */
+  public static Deployment in(Path data, int port, Map<String, String> chosen) {
+    Settings settings =
+        Settings.none()
+            .with("DIRECTORY", data)
+            .with("PORT", port)
+            .with("TIMEOUT_SECONDS", TIMEOUT_SECONDS);
+    return new Deployment(new Launcher(settings), settings, chosen, System.out::println);
+  }
+
+  /** Starts the servers and the shop, and waits until it responds. */
+  public void start(Layout layout) throws IOException {
+    if (layout == Layout.ONE) {
+      startOne();
+    } else {
+      startSplit(layout);
+    }
+  }
+
+  private void startOne() throws IOException {
     prepare();
     String database = chosen.get(DATABASE);
     if (database == null) {
@@ -84,39 +124,29 @@ public final class Deployment implements AutoCloseable {
       databases.put(part, database);
     }
     progress.accept("starting the shop");
-    spring("shop", "all", port, Map.of(DATABASE, database)).awaitReady();
+    spring("shop", "all", port, Map.of(DATABASE, database));
+    launcher.awaitReady();
   }
 
-  /** Starts each part as a service with a database of its own. */
-  public void startSplit() throws IOException {
+  private void startSplit(Layout layout) throws IOException {
     if (chosen.containsKey(DATABASE)) {
       throw new IllegalStateException(
           "each service needs a database of its own: omit --" + DATABASE);
     }
     url = URI.create("https://localhost:" + port);
     prepare();
-    int registryPort = FreePorts.next();
-    String registry = "registry=127.0.0.1:" + registryPort;
+
+    String registry = "registry=127.0.0.1:" + FreePorts.next();
     // The services register again, so the registry needs no data of an earlier run.
     FileSystemUtils.deleteRecursively(data.resolve("registry"));
-    List<Service> services = new ArrayList<>();
-    services.add(
-        add(
-            "registry",
-            Service.plain(
-                "registry",
-                Registry.class,
-                registryPort,
-                logs(),
-                registry,
-                data.resolve("registry").toString())));
-    services.add(proxy(registry));
+    startPlain("registry", Registry.class, settings.with("REGISTRY", registry));
+    startProxy(registry);
     common.put("ashlar.coordination.raft.members", registry);
     startDatabases();
     if (!chosen.containsKey(KAFKA)) {
       progress.accept("starting Kafka");
       KafkaServer kafka = own(KafkaServer.startIn(data.resolve("kafka")));
-      addServer(
+      launcher.adopt(
           "kafka",
           URI.create("//" + kafka.bootstrapServers()).getPort(),
           kafka::kill,
@@ -126,21 +156,31 @@ public final class Deployment implements AutoCloseable {
     // A killed consumer keeps its partitions for this time.
     common.put("ashlar.messaging.kafka.properties.session.timeout.ms", "10000");
 
-    progress.accept("starting six services");
-    int accountsPort = FreePorts.next();
-    common.put("shop.accounts.url", "http://127.0.0.1:" + accountsPort);
-    services.add(service("accounts", accountsPort));
-    for (String name : List.of("catalog", "payments", "notifications", "orders-1", "orders-2")) {
-      services.add(service(name, FreePorts.next()));
+    for (String part : PARTS) {
+      boolean runsTwice = layout == Layout.REPLICATED || part.equals("orders");
+      (runsTwice ? List.of(part + "-1", part + "-2") : List.of(part))
+          .forEach(name -> startService(name, part));
     }
-    services.forEach(Service::awaitReady);
+    progress.accept("starting " + String.join(", ", services));
+    launcher.awaitReady();
     HttpClient client = client();
     for (String path : List.of("/login", "/", "/orders", "/preferences", "/webhooks/payments")) {
-      Service.await("the route " + path, () -> Service.responds(client, url.resolve(path)));
+      HttpRequest request =
+          HttpRequest.newBuilder(url.resolve(path)).timeout(settings.timeout()).build();
+      Waits.retry(
+          "the proxy serves " + path,
+          () -> {
+            int status = client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+            if (status >= 500) {
+              throw new IOException("status " + status);
+            }
+          });
     }
   }
 
-  private Service proxy(String registry) {
+  private void startProxy(String registry) {
+    int internalPort = FreePorts.next();
+    common.put("shop.accounts.url", "http://127.0.0.1:" + internalPort);
     int metricsPort = FreePorts.next();
     metrics.put("proxy", URI.create("http://127.0.0.1:" + metricsPort + "/metrics"));
     boolean isTraced = chosen.getOrDefault("spring.profiles.include", "").contains("observe");
@@ -148,19 +188,28 @@ public final class Deployment implements AutoCloseable {
         isTraced ? chosen.getOrDefault("management.tracing.sampling.probability", "0.1") : "none";
     boolean isLogged = !"false".equals(chosen.get("server.tomcat.accesslog.enabled"));
     String accessLog = isLogged ? logs().resolve("requests-proxy.log").toString() : "none";
-    return add(
+    startPlain(
         "proxy",
-        Service.plain(
-            "proxy",
-            Gateway.class,
-            port,
-            logs(),
-            registry,
-            "" + port,
-            data.toString(),
-            "" + metricsPort,
-            sampling,
-            accessLog));
+        Gateway.class,
+        settings
+            .with("REGISTRY", registry)
+            .with("PORT", port)
+            .with("INTERNAL_PORT", internalPort)
+            .with("METRICS_PORT", metricsPort)
+            .with("DATA", data)
+            .with("SAMPLING", sampling)
+            .with("ACCESS_LOG", accessLog));
+  }
+
+  private void startPlain(String name, Class<? extends Node> type, Settings own) {
+    String options =
+        own.text("JAVA_OPTIONS", SpringNode.SMALL_JVM)
+            + " -Dlogback.configurationFile=logback-file.xml";
+    jvms.add(name);
+    launcher.start(
+        name,
+        type,
+        own.with("JAVA_OPTIONS", options).with("LOG_FILE", logs().resolve(name + ".log")));
   }
 
   private void prepare() throws IOException {
@@ -169,17 +218,16 @@ public final class Deployment implements AutoCloseable {
                 data.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE))
             .tryLock()
         == null) {
-      throw new IllegalStateException("another shop uses " + data + ": stop it, or set --data");
+      throw new IllegalStateException(
+          "another shop uses " + data + ": stop it, or set EXAMPLE_DIRECTORY");
     }
-    if (Service.isListening(port)) {
-      throw new IllegalStateException("port " + port + " is in use: set another with --port");
-    }
+
     if (url.getScheme().equals("https")) {
       Certificate.createIn(data);
     }
     // The links of unpaid orders survive a restart if the provider keeps its port.
     standIns =
-        own(new StandIns(Service.isListening(port + 1000) ? 0 : port + 1000, data, url, client()));
+        own(new StandIns(FreePorts.isFree(port + 1000) ? port + 1000 : 0, data, url, client()));
     common.putAll(standIns.properties());
     common.put("shop.url", url.toString());
     common.put("shop.data", data.toString());
@@ -197,7 +245,7 @@ public final class Deployment implements AutoCloseable {
                   "always",
                   "--notify-keyspace-events",
                   "Egx"));
-      addServer("redis", redis.port(), redis::kill, redis::restart);
+      launcher.adopt("redis", redis.port(), redis::kill, redis::restart);
       common.put(REDIS, redis.uri());
     }
   }
@@ -206,7 +254,7 @@ public final class Deployment implements AutoCloseable {
     progress.accept("starting PostgreSQL");
     PostgresServer postgres =
         own(PostgresServer.startIn(data.resolve("postgres"), "shared_buffers=64MB"));
-    addServer("postgres", postgres.port(), postgres::kill, postgres::restart);
+    launcher.adopt("postgres", postgres.port(), postgres::kill, postgres::restart);
     return postgres;
   }
 
@@ -227,11 +275,11 @@ public final class Deployment implements AutoCloseable {
     orders = own(new OrdersDatabase(data));
     orders
         .byName()
-        .forEach((name, server) -> addServer(name, server.port(), server::kill, server::restart));
+        .forEach(
+            (name, server) -> launcher.adopt(name, server.port(), server::kill, server::restart));
   }
 
-  private Service service(String name, int webPort) {
-    String part = name.replaceAll("-\\d", "");
+  private void startService(String name, String part) {
     rpcPorts.put(name, FreePorts.next());
     Map<String, String> properties = new HashMap<>();
     properties.put("ashlar.rpc.server.port", String.valueOf(rpcPorts.get(name)));
@@ -241,32 +289,19 @@ public final class Deployment implements AutoCloseable {
     } else {
       properties.put(DATABASE, jdbcUrl(part));
     }
-    return spring(name, "split," + part, webPort, properties);
+    spring(name, "split," + part, FreePorts.next(), properties);
   }
 
-  private Service spring(String name, String profiles, int webPort, Map<String, String> own) {
+  private void spring(String name, String profiles, int webPort, Map<String, String> own) {
     Map<String, String> properties = new LinkedHashMap<>(common);
     properties.put("spring.profiles.active", profiles + ",demo");
     properties.putAll(own);
     properties.putAll(chosen);
     properties.put("server.port", Integer.toString(webPort));
     metrics.put(name, URI.create("http://127.0.0.1:" + webPort + "/actuator/prometheus"));
-    return add(name, Service.spring(name, properties, logs()));
-  }
-
-  private Service add(String name, Service service) {
-    jvms.add(service);
-    members.put(name, new Member(service::close, service::restart, service::isRunning));
-    return own(service);
-  }
-
-  private void addServer(String name, int serverPort, Runnable kill, Runnable restart) {
-    Runnable start =
-        () -> {
-          kill.run(); // It may have ended by itself.
-          restart.run();
-        };
-    members.put(name, new Member(kill, start, () -> Service.isListening(serverPort)));
+    jvms.add(name);
+    services.add(name);
+    SpringNode.start(launcher, name, settings, properties);
   }
 
   private <T extends AutoCloseable> T own(T resource) {
@@ -274,16 +309,13 @@ public final class Deployment implements AutoCloseable {
     return resource;
   }
 
-  /** Kills a process, as {@code kill -9} does. */
-  public void kill(String name) {
-    member(name).kill().run();
+  public Launcher launcher() {
+    return launcher;
   }
 
-  /** Starts a killed process, and waits until it is ready. */
-  public void restart(String name) {
-    if (!member(name).isRunning().getAsBoolean()) {
-      member(name).restart().run();
-    }
+  /** {@return the names of the processes that run parts of the shop} */
+  public List<String> services() {
+    return List.copyOf(services);
   }
 
   /** Replaces the primary of the orders' database by its replica. */
@@ -294,28 +326,9 @@ public final class Deployment implements AutoCloseable {
     orders.promote();
   }
 
-  private Member member(String name) {
-    Member member = members.get(name);
-    if (member == null) {
-      throw new IllegalArgumentException("there is no " + name + ", only " + names());
-    }
-    return member;
-  }
-
-  public List<String> names() {
-    return List.copyOf(members.keySet());
-  }
-
-  String status() {
-    String primary = orders == null ? "" : orders.primaryName();
-    return names().stream()
-        .map(name ->
-            "%-14s %s%s"
-                .formatted(
-                    name,
-                    member(name).isRunning().getAsBoolean() ? "running" : "stopped",
-                    name.equals(primary) ? ", primary" : ""))
-        .collect(joining("\n"));
+  /** {@return the name of the server that the orders of the split shop are written to} */
+  public String ordersPrimary() {
+    return requireNonNull(orders).primaryName();
   }
 
   public URI url() {
@@ -329,7 +342,10 @@ public final class Deployment implements AutoCloseable {
 
   /** Returns the time that the services, the proxy and the registry have used so far. */
   Duration cpuTime() {
-    return jvms.stream().map(Service::cpuTime).reduce(Duration.ZERO, Duration::plus);
+    return jvms.stream()
+        .flatMap(name -> ProcessHandle.of(launcher.pid(name)).stream())
+        .flatMap(process -> process.info().totalCpuDuration().stream())
+        .reduce(Duration.ZERO, Duration::plus);
   }
 
   public Path logs() {
@@ -369,6 +385,8 @@ public final class Deployment implements AutoCloseable {
   /** Kills all processes. They are built to survive that, so there is no other way to stop. */
   @Override
   public void close() {
+    launcher.kill(jvms.toArray(String[]::new));
+    launcher.close();
     while (!resources.isEmpty()) {
       try {
         resources.pop().close();

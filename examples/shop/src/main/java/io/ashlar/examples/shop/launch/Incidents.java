@@ -22,8 +22,6 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  * services contain no switch for it. Not thread-safe.
  */
 public final class Incidents implements AutoCloseable {
-  static final String HELP =
-      "           load ORDERS_PER_SECOND, incident pool|retries|poison, resolve";
 
   private static final int DEFAULT_RATE = 4;
   private static final String POISON = "REFUNDED_IN_PART";
@@ -39,21 +37,6 @@ public final class Incidents implements AutoCloseable {
     this.collectors = collectors;
   }
 
-  /** Runs a line of the console, and returns the response. */
-  public String run(String line) {
-    String[] words = line.strip().split("\\s+", -1);
-    try {
-      return switch (words[0] + "/" + (words.length - 1)) {
-        case "load/1" -> load(Integer.parseInt(words[1]));
-        case "incident/1" -> begin(words[1]);
-        case "resolve/0" -> resolve();
-        default -> Commands.run(shop, line).replace(Commands.HELP, Commands.HELP + "\n" + HELP);
-      };
-    } catch (RuntimeException | IOException | SQLException e) {
-      return "failed: " + e.getMessage();
-    }
-  }
-
   private Traffic traffic() throws IOException {
     if (traffic == null) {
       traffic = new Traffic(shop);
@@ -61,12 +44,14 @@ public final class Incidents implements AutoCloseable {
     return traffic;
   }
 
-  private String load(int perSecond) throws IOException {
+  /** Sets the number of orders per second, and returns a message. */
+  public String load(int perSecond) throws IOException {
     traffic().setRate(perSecond);
     return perSecond + " orders per second";
   }
 
-  private String begin(String name) throws IOException, SQLException {
+  /** Begins an incident, and returns the alert to expect. */
+  public String begin(String name) throws IOException, SQLException {
     if (!name.matches("pool|retries|poison")) {
       throw new IllegalArgumentException(
           "there is no incident " + name + ", only pool, retries and poison");
@@ -134,7 +119,8 @@ public final class Incidents implements AutoCloseable {
     return "A message has an unknown state. Expect the alert MessagingDeadLetters.";
   }
 
-  private String resolve() throws SQLException {
+  /** Ends all incidents, and returns a message. */
+  public String resolve() throws SQLException {
     unlockProducts();
     shop.standIns().setChargesFail(false);
     // An application would call Inbox.discard.

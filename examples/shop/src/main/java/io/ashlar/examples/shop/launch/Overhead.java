@@ -1,5 +1,6 @@
 package io.ashlar.examples.shop.launch;
 
+import io.ashlar.examples.launcher.Waits;
 import io.ashlar.examples.shop.observe.Http;
 import io.ashlar.examples.shop.observe.Observatory;
 import io.ashlar.testkit.process.FreePorts;
@@ -60,8 +61,8 @@ public final class Overhead implements AutoCloseable {
       servers.startCollector(System.out::println);
       try (Deployment observed = deployment(data.resolve("observed"), servers.properties());
           Deployment bare = deployment(data.resolve("bare"), NOTHING)) {
-        observed.startSplit();
-        bare.startSplit();
+        observed.start(Deployment.Layout.SPLIT);
+        bare.start(Deployment.Layout.SPLIT);
         try (Overhead with = new Overhead(observed, true);
             Overhead without = new Overhead(bare, false)) {
           compare(with, without);
@@ -75,7 +76,7 @@ public final class Overhead implements AutoCloseable {
   private static Deployment deployment(Path data, Map<String, String> own) {
     Map<String, String> properties = new HashMap<>(UNLIMITED);
     properties.putAll(own);
-    return new Deployment(data, 0, properties, System.out::println);
+    return Deployment.in(data, FreePorts.next(), properties);
   }
 
   private static void compare(Overhead with, Overhead without) throws IOException {
@@ -118,7 +119,7 @@ public final class Overhead implements AutoCloseable {
     CompletableFuture.allOf(
             Stream.generate(() -> orderUpTo(goal)).limit(CLIENTS).toArray(CompletableFuture[]::new))
         .join();
-    Service.await("the last mail", () -> shop.standIns().mails().size() >= goal);
+    Waits.until("the last mail is sent", () -> shop.standIns().mails().size() >= goal);
     if (isScraped) {
       scrape();
     }

@@ -8,12 +8,16 @@ import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.ashlar.examples.shop.platform.Tokens;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Signs tokens with the key in the shop's database, for load tests: 10,000 real logins would spend
@@ -55,6 +59,12 @@ public final class TestTokens {
         .parallel()
         .mapToObj(i -> customer(prefix + i + "@shop.example"))
         .toList();
+  }
+
+  /** Writes the token of an administrator and those of some customers, and returns the file. */
+  public Path write(int customers, Path file) throws IOException {
+    return Files.write(
+        file, Stream.concat(Stream.of(admin()), customers("buyer", customers).stream()).toList());
   }
 
   private String sign(String email, List<String> roles) {

@@ -6,7 +6,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -22,6 +21,8 @@ import tools.jackson.databind.json.JsonMapper;
  * orders, one has a declined card and one is a transfer that its customer abandons. Thread-safe.
  */
 final class Traffic implements AutoCloseable {
+  static final int STOCK = 1_000_000;
+
   /** So many that the limits for each customer stay out of reach. */
   private static final int CUSTOMERS = 500;
 
@@ -30,7 +31,7 @@ final class Traffic implements AutoCloseable {
   private final Deployment shop;
   private final HttpClient client;
   private final TestTokens signer;
-  private final long product;
+  final long product;
   private final Map<Long, String> tokens = new ConcurrentHashMap<>();
   private final AtomicLong visits = new AtomicLong();
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -52,8 +53,9 @@ final class Traffic implements AutoCloseable {
             "priceCents",
             1_000,
             "stock",
-            1_000_000);
-    HttpResponse<String> created = post("/api/v1/products", signer.admin(), brick).join();
+            STOCK);
+    HttpResponse<String> created =
+        post("/api/v1/products", signer.admin(), "product", brick).join();
     if (created.statusCode() != 201) {
       throw new IOException("cannot add a product: " + created.body());
     }
@@ -95,15 +97,17 @@ final class Traffic implements AutoCloseable {
               post(
                   response.headers().firstValue("Location").orElseThrow() + "/cancellation",
                   token(number),
+                  "cancellation",
                   Map.of()));
     }
   }
 
-  /** Places the order of a customer. */
+  /** Places the order of a customer. Another call with the same number is a retry of that order. */
   CompletableFuture<HttpResponse<String>> order(long customer, String method) {
     return post(
         "/api/v1/orders",
         token(customer),
+        product + "-" + customer,
         Map.of(
             "productId",
             product,
@@ -120,7 +124,8 @@ final class Traffic implements AutoCloseable {
         customer % CUSTOMERS, number -> signer.customer("visitor" + number + "@shop.example"));
   }
 
-  private CompletableFuture<HttpResponse<String>> post(String path, String token, Object body) {
+  private CompletableFuture<HttpResponse<String>> post(
+      String path, String token, String key, Object body) {
     HttpRequest request =
         request(path)
             .headers(
@@ -129,7 +134,7 @@ final class Traffic implements AutoCloseable {
                 "Content-Type",
                 "application/json",
                 "Idempotency-Key",
-                UUID.randomUUID().toString())
+                key)
             .POST(HttpRequest.BodyPublishers.ofString(JsonMapper.shared().writeValueAsString(body)))
             .build();
     return client.sendAsync(request, HttpResponse.BodyHandlers.ofString());

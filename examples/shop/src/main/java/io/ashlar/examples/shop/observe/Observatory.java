@@ -30,7 +30,7 @@ public final class Observatory implements AutoCloseable {
   public static final String LOG_SEARCH = "Log search";
 
   private final Path home =
-      Path.of(System.getProperty("shop.home", ".")).toAbsolutePath().normalize();
+      Path.of(System.getProperty("example.home", ".")).toAbsolutePath().normalize();
   private final Path jars = home.resolve("target/servers");
   private final Path data;
   private final IntSupplier ports;

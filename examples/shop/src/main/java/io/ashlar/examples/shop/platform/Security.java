@@ -96,7 +96,11 @@ class Security {
     return withHeaders(http)
         .csrf(withDefaults())
         .authorizeHttpRequests(rules ->
-            rules.requestMatchers("/login", "/register").permitAll().anyRequest().authenticated())
+            rules
+                .requestMatchers("/login", "/register", "/session")
+                .permitAll()
+                .anyRequest()
+                .authenticated())
         .formLogin(login -> login.loginPage("/login").failureHandler(Security::onFailedLogin))
         .exceptionHandling(errors -> errors.accessDeniedHandler(Security::onInvalidForm))
         .sessionManagement(sessions ->

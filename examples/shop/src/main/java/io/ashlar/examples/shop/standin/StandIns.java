@@ -7,8 +7,10 @@ import static java.util.stream.Collectors.joining;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.ashlar.examples.launcher.Assets;
+import io.ashlar.examples.shop.platform.Money;
 import java.io.IOException;
-import java.math.BigDecimal;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -54,9 +56,9 @@ public final class StandIns implements AutoCloseable {
     static Reply page(String title, String html) {
       String page =
           """
-          <!doctype html><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-          <title>Stand-in</title><body style="font: 16px/1.6 system-ui; max-width: 40rem; margin: 2rem auto; padding: 1rem">
-          <meta name="color-scheme" content="light dark"><h1>%s</h1>%s
+          <!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+          <title>Stand-in</title><link rel="stylesheet" href="/ashlar.css">
+          <main class="card" style="display: grid; gap: 1rem; max-width: 34rem; margin: 12vh auto"><h1>%s</h1>%s</main>
           """
               .formatted(title, html);
       return new Reply(200, "text/html; charset=utf-8", page);
@@ -168,6 +170,7 @@ public final class StandIns implements AutoCloseable {
       // For the attack script, which plays an eavesdropper.
       case "GET /wiretap" -> wiretap.containsKey(key) ? Reply.json(wiretap.get(key)) : missing;
       case "POST /mails" -> mail(key, JSON.readValue(body, Mail.class));
+      case "GET /ashlar.css" -> stylesheet();
       case "GET /" -> mailbox();
       default -> missing;
     };
@@ -229,10 +232,16 @@ public final class StandIns implements AutoCloseable {
 
   private static Reply paymentPage(Charge charge) {
     String form =
-        "<form method=\"post\"><button>Transfer $"
-            + BigDecimal.valueOf(charge.cents(), 2)
+        "<form method=\"post\"><button>Transfer "
+            + Money.format(charge.cents())
             + "</button></form>";
     return Reply.page("The payment provider", form);
+  }
+
+  private static Reply stylesheet() throws IOException {
+    try (InputStream file = Assets.open("ashlar.css")) {
+      return new Reply(200, "text/css", new String(file.readAllBytes(), UTF_8));
+    }
   }
 
   private Reply mailbox() {

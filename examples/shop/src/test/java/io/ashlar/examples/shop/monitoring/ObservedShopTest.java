@@ -3,7 +3,7 @@ package io.ashlar.examples.shop.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ashlar.examples.shop.Chromium;
+import io.ashlar.conventions.Chromium;
 import io.ashlar.examples.shop.launch.Deployment;
 import io.ashlar.examples.shop.launch.Incidents;
 import io.ashlar.examples.shop.observe.Http;
@@ -11,10 +11,9 @@ import io.ashlar.examples.shop.observe.Observatory;
 import io.ashlar.examples.shop.observe.Server;
 import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.redis.RedisServer;
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -48,7 +47,7 @@ import tools.jackson.databind.JsonNode;
 @Timeout(1_800)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ObservedShopTest {
-  private static final Path SCREENSHOTS = Path.of("target/screenshots");
+
   private static final Deque<AutoCloseable> RESOURCES = new ArrayDeque<>();
   private static final List<Picture> PICTURES = new ArrayList<>();
 
@@ -69,14 +68,14 @@ class ObservedShopTest {
     servers.start(System.out::println);
     Map<String, String> properties = new HashMap<>(servers.properties());
     properties.put("ashlar.coordination.timeout", "60s");
-    Deployment shop = own(new Deployment(data.resolve("shop"), 0, properties, System.out::println));
-    shop.startSplit();
+    Deployment shop = own(Deployment.in(data.resolve("shop"), FreePorts.next(), properties));
+    shop.start(Deployment.Layout.SPLIT);
     incidents = own(new Incidents(shop, servers.collectors()));
     Map<String, URI> targets = shop.metrics();
     targets.put("modules", own(new ModuleWorkload(data)).url());
-    assertThat(incidents.run("load 1")).doesNotContain("failed");
+    incidents.load(1);
     await(() -> shop.standIns().mails().size(), mails -> mails >= 10); // New JVMs are slow.
-    incidents.run("load 4");
+    incidents.load(4);
     servers.watch(shop.logs(), targets);
     System.out.println(servers.describe());
     prometheus = new Prometheus(address(Observatory.PROMETHEUS));
@@ -89,8 +88,8 @@ class ObservedShopTest {
   }
 
   @AfterEach
-  void resolve() {
-    assertThat(incidents.run("resolve")).doesNotContain("failed");
+  void resolve() throws SQLException {
+    incidents.resolve();
   }
 
   @AfterAll
@@ -113,7 +112,7 @@ class ObservedShopTest {
   }
 
   /** Returns the spans in Zipkin as "service: name", with " failed" after an error. */
-  private static List<String> spans(String traceId) throws IOException {
+  private static List<String> spans(String traceId) throws Exception {
     return Http.get(
             address(Observatory.ZIPKIN)
                 .resolve("/api/v2/traceMany?traceIds=" + traceId + "," + "1".repeat(32)))
@@ -143,7 +142,7 @@ class ObservedShopTest {
     return await(search, Optional::isPresent).orElseThrow();
   }
 
-  private static List<String> failedTraces(String service) throws IOException {
+  private static List<String> failedTraces(String service) throws Exception {
     return Http.get(
             address(Observatory.ZIPKIN)
                 .resolve("/api/v2/traces?annotationQuery=error&serviceName=" + service))
@@ -174,10 +173,10 @@ class ObservedShopTest {
   }
 
   /** Starts an incident, and waits for its alert. */
-  private static void provoke(String incident, String alert, String signal) throws IOException {
+  private static void provoke(String incident, String alert, String signal) throws Exception {
     assertThat(prometheus.firing()).doesNotContain(alert);
     long begin = System.nanoTime();
-    assertThat(incidents.run("incident " + incident)).contains(alert);
+    assertThat(incidents.begin(incident)).contains(alert);
     List<String> firing = await(prometheus::firing, alerts -> alerts.contains(alert));
     System.out.printf(
         "%s: %s after %.0f s; firing: %s%n",
@@ -194,7 +193,7 @@ class ObservedShopTest {
 
   @Test
   @Order(1)
-  void oneTraceRunsFromTheProxyToTheMailAndHasItsLogLines() throws IOException {
+  void oneTraceRunsFromTheProxyToTheMailAndHasItsLogLines() throws Exception {
     String trace =
         traceWith(
             () ->
@@ -223,7 +222,7 @@ class ObservedShopTest {
 
   @Test
   @Order(2)
-  void quietRunRaisesNoAlertAndEveryQueryHasData() throws IOException {
+  void quietRunRaisesNoAlertAndEveryQueryHasData() throws Exception {
     await(
         () -> prometheus.query("min(count_over_time(up[10m])) >= 18"), result -> !result.isEmpty());
 
@@ -260,7 +259,7 @@ class ObservedShopTest {
 
   @Test
   @Order(3)
-  void poisonousMessage() throws IOException {
+  void poisonousMessage() throws Exception {
     provoke(
         "poison", "MessagingDeadLetters", "max by (name) (ashlar_messaging_inbox_dead_messages)");
 
@@ -276,7 +275,7 @@ class ObservedShopTest {
 
   @Test
   @Order(4)
-  void retryStorm() throws IOException {
+  void retryStorm() throws Exception {
     provoke(
         "retries",
         "ShopRetryStorm",
@@ -293,7 +292,7 @@ class ObservedShopTest {
 
   @Test
   @Order(5)
-  void exhaustedPool() throws IOException {
+  void exhaustedPool() throws Exception {
     Instant begin = Instant.now();
     provoke("pool", "ShopPoolExhausted", "sum by (job) (hikaricp_connections_pending)");
 
@@ -308,17 +307,15 @@ class ObservedShopTest {
   /** The pages of Prometheus are those of Debian's package. */
   @Test
   @Order(6)
-  void pagesShowTheAlertsTracesAndLines() throws IOException {
-    incidents.run("load 0");
-    Files.createDirectories(SCREENSHOTS);
+  void pagesShowTheAlertsTracesAndLines() throws Exception {
+    incidents.load(0);
+
     try (Chromium browser = new Chromium(data.resolve("browser"))) {
       browser.resize(1_200, 2_200);
       for (Picture picture : PICTURES) {
-        browser.open(URI.create("about:blank"));
-        browser.open(picture.page());
-        browser.awaitText(picture.text());
+        browser.open(picture.page(), picture.text());
         await(() -> browser.evaluate("String(window.jQuery?.active ?? 0)"), "0"::equals);
-        browser.screenshot(SCREENSHOTS.resolve(picture.name() + ".png"));
+        browser.screenshot(picture.name());
       }
     }
   }

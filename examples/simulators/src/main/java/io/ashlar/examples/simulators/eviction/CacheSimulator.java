@@ -128,7 +128,7 @@ public final class CacheSimulator implements Callable<Integer> {
         err.println(
             trace.label()
                 + ": out of memory; choose fewer or smaller --sizes, --policies without optimal,"
-                + " or a larger heap with JAVA_OPTIONS=-Xmx8g");
+                + " or a larger heap with EXAMPLE_JAVA_OPTIONS=-Xmx8g");
       }
     }
 

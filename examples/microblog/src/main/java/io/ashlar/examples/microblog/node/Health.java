@@ -1,0 +1,28 @@
+package io.ashlar.examples.microblog.node;
+
+import io.ashlar.kv.NodeState;
+import io.ashlar.raft.NodeStatus;
+
+/**
+ * The state of an instance's Raft member and store, and the three questions that probes ask about
+ * it.
+ */
+record Health(NodeStatus member, boolean hasMemberFailed, NodeState store, boolean isStoreReady) {
+  /** Returns false if only a restart can help. A missing leader is no reason for one. */
+  boolean isAlive() {
+    return !hasMemberFailed && store != NodeState.FAILED;
+  }
+
+  /**
+   * Returns whether the proxy should send requests. Other replicas can serve while this one catches
+   * up.
+   */
+  boolean canServe() {
+    return isAlive() && member.leader().isPresent();
+  }
+
+  /** Returns whether a rolling update may stop the next instance. */
+  boolean isReady() {
+    return canServe() && member.isVoter() && isStoreReady;
+  }
+}
