@@ -126,8 +126,13 @@ public abstract class Workload implements Counting, Conformance {
 
   /** Returns the operations a second in one phase, after some phases of warm-up. */
   final double rate(int threads, int warmUpPhases, Runnable operation) {
+    return rate(threads, warmUpPhases, 1, operation);
+  }
+
+  /** Returns the operations a second over several phases, after some phases of warm-up. */
+  final double rate(int threads, int warmUpPhases, int phases, Runnable operation) {
     double unused = rate(threads, warmUpPhases * phaseNanos, operation);
-    return rate(threads, phaseNanos, operation);
+    return rate(threads, phases * phaseNanos, operation);
   }
 
   private static double rate(int threads, long nanos, Runnable operation) {

@@ -139,7 +139,10 @@ public final class Workloads {
     }
   }
 
-  /** YCSB C (reads), A (half updates) and E (scans of 1 to 100; 5 % inserts), without fsync. */
+  /**
+   * YCSB C (reads), A (half updates) and E (scans of 1 to 100; 5 % inserts), with the default
+   * memory and without fsync. A is measured for longer, so that it spans several checkpoints.
+   */
   public static final class Ycsb extends Workload {
     @Override
     Map<String, Double> measure(String adapter, Path folder) throws IOException {
@@ -148,7 +151,7 @@ public final class Workloads {
       int[] popular =
           IntStream.generate(() -> (int) zipf.next(seeded)).limit(entries / 4).toArray();
       AtomicInteger inserted = new AtomicInteger(entries);
-      try (Store store = filled(adapter, folder, false, Store.AMPLE_BYTES)) {
+      try (Store store = filled(adapter, folder, false, Store.DEFAULT_BYTES)) {
         Runnable read =
             () -> {
               try (Store.Reader reader = store.reader()) {
@@ -168,9 +171,9 @@ public final class Workloads {
         Runnable insert = () -> put(store, inserted.getAndIncrement(), 1);
         // A comes last: its many versions of hot keys would slow down the LSM store's scans.
         return Map.of(
-            "c", rate(2, 2, read),
+            "c", rate(2, 4, read),
             "e", rate(2, 3, () -> (random(20) == 0 ? insert : scan).run()),
-            "a", rate(2, 6, () -> (random(2) == 0 ? update : read).run()));
+            "a", rate(2, 6, 8, () -> (random(2) == 0 ? update : read).run()));
       }
     }
   }

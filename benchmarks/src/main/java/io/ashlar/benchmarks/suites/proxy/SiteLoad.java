@@ -45,6 +45,12 @@ public final class SiteLoad implements Counting {
   /** The 99th percentile of the small requests. A closed loop understates the effect of stalls. */
   public static final String P99 = "closed-loop-p99";
 
+  /**
+   * wrk begins each run with 64 handshakes on the slow curve P-384. They would take an eighth of
+   * our processor time in a run of two seconds, although this load is about open connections.
+   */
+  private static final int TLS_SECONDS = 8;
+
   private static final Pattern PERCENTILE = Pattern.compile(" 99%\\s+([\\d.]+)(us|ms|s)");
   private static final Pattern RATE =
       Pattern.compile("Requests/sec:\\s+([\\d.]+)|, ([\\d.]+) req/s");
@@ -86,7 +92,7 @@ public final class SiteLoad implements Counting {
       }
       Map<String, Double> results = new LinkedHashMap<>();
       for (Map.Entry<String, List<String>> load : loads.entrySet()) {
-        String output = run(load.getValue(), 2);
+        String output = run(load.getValue(), load.getKey().equals(TLS) ? TLS_SECONDS : 2);
         MatchResult rate = find(RATE, output);
         results.put(load.getKey(), Double.parseDouble(rate.group(rate.group(1) == null ? 2 : 1)));
         if (load.getKey().equals(SMALL)) {
