@@ -11,10 +11,13 @@ import io.ashlar.benchmarks.harness.Suite;
 import io.ashlar.benchmarks.harness.goals.GoalsException;
 import io.ashlar.benchmarks.harness.report.FewRounds;
 import io.ashlar.benchmarks.harness.report.OtherWork;
+import io.ashlar.benchmarks.harness.report.PublishedResults;
 import io.ashlar.benchmarks.harness.report.Results;
 import io.ashlar.benchmarks.harness.report.Row;
 import io.ashlar.benchmarks.harness.report.TwinWidth;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -76,6 +79,11 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Option(names = "--list", description = "list suites, cases and subjects")
   private boolean list;
+
+  @Option(
+      names = "--publish",
+      description = "put the results of the last run into the documentation")
+  private boolean publish;
 
   @Option(
       names = "--resume",
@@ -141,7 +149,7 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws InterruptedException, IOException {
     if (rounds != null && rounds < 1) {
       throw new ParameterException(commandLine(), "--rounds=" + rounds + ", must be >= 1");
     }
@@ -153,13 +161,26 @@ public final class BenchCommand implements Callable<Integer> {
     try {
       RunLock lock = RunLock.in(installation.results());
       try {
-        return run(out);
+        return publish ? publish(out) : run(out);
       } finally {
         lock.close();
       }
     } catch (IllegalArgumentException | GoalsException e) {
       return reject(e);
     }
+  }
+
+  private int publish(PrintWriter out) throws IOException {
+    Path results = installation.results().resolve("results.json");
+    if (!selection.isEmpty() || !Files.exists(results)) {
+      throw new IllegalArgumentException(
+          "--publish measures nothing: run the cases first, and then ./bench --publish");
+    }
+    Path repository = installation.target().resolve("../..").normalize();
+    new PublishedResults(repository)
+        .publish(results)
+        .forEach(page -> out.println("updated " + page));
+    return CommandLine.ExitCode.OK;
   }
 
   private int run(PrintWriter out) throws InterruptedException {

@@ -68,7 +68,7 @@ public record Results(
 
   private boolean isExact(Row row) {
     return cases.stream()
-        .filter(c -> c.suite().equals(row.suite()) && c.caseName().equals(row.caseName()))
+        .filter(c -> c.has(row))
         .flatMap(c -> c.metrics().stream())
         .anyMatch(metric -> metric.name().equals(row.metric()) && metric.exact());
   }
@@ -102,7 +102,13 @@ public record Results(
       List<MeasuredSubject> subjects,
       List<NoiseSample> noise,
       @Nullable String failure,
-      @Nullable String skipped) {}
+      @Nullable String skipped) {
+
+    /** Returns whether a row is a result of this case. */
+    boolean has(Row row) {
+      return suite.equals(row.suite()) && caseName.equals(row.caseName());
+    }
+  }
 
   /**
    * A metric of a case.

@@ -55,6 +55,18 @@ class BenchCommandTest {
   }
 
   @Test
+  void publishesTheLastRun() throws IOException {
+    Path page = Files.createDirectories(folder.resolve("docs/benchmarks")).resolve("fake.md");
+    Files.writeString(page, "<!-- results: fake -->\n<!-- end of results -->\n");
+    assertThat(bench("--publish")).isEqualTo(2);
+    bench();
+
+    assertThat(bench("--publish")).isZero();
+
+    assertThat(Files.readString(page)).contains("fake/first");
+  }
+
+  @Test
   void looksAtASuiteInThreeRounds() {
     assertThat(bench("fake")).isZero();
 
