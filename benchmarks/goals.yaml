@@ -580,7 +580,7 @@ messaging:
       - {kind: ratio, peer: spring-kafka, floor: 1.0, target: 2.0}
   latency:
     p50:
-      - {kind: absolute, floor: 20, target: 5}
+      - {kind: absolute, floor: 12, target: 5}
     p99:
       - {kind: absolute, floor: 100, target: 25}
   bus:

@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
  * The committed benchmark results, from which the tables in the documentation are generated.
  *
  * <p>A page asks for a table with a pair of comments, each on a line of its own: {@code <!--
- * results: rpc cache/get-hit -->} and {@code <!-- end of results -->}. {@link ResultTable} describes
- * the selectors. Not thread-safe.
+ * results: rpc cache/get-hit -->} and {@code <!-- end of results -->}. {@link ResultTable}
+ * describes the selectors. Not thread-safe.
  */
 public final class PublishedResults {
   private static final ObjectMapper JSON = new ObjectMapper();

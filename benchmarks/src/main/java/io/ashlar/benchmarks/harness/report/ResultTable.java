@@ -28,7 +28,8 @@ final class ResultTable {
     boolean comparesWithAnotherLibrary() {
       return row.ratio() != null
           && measured.subjects().stream()
-              .anyMatch(subject -> subject.name().equals(row.peerName()) && subject.role().equalsIgnoreCase("peer") && !subject.name().startsWith("ashlar"));
+              .anyMatch(subject ->
+                  subject.name().equals(row.peerName()) && subject.role().equalsIgnoreCase("peer"));
     }
 
     String render() {
@@ -73,13 +74,18 @@ final class ResultTable {
     List<Line> lines = new ArrayList<>();
     for (Results run : runs) {
       for (MeasuredCase measured : run.cases()) {
-        run.rows().stream().filter(measured::has).forEach(row -> lines.add(new Line(run, measured, row)));
+        run.rows().stream()
+            .filter(measured::has)
+            .forEach(row -> lines.add(new Line(run, measured, row)));
       }
     }
     boolean isWeakest = selector.startsWith(WEAKEST);
-    lines.removeIf(line -> !line.matches(selector.replace(WEAKEST, "")) || (isWeakest && !line.comparesWithAnotherLibrary()));
+    lines.removeIf(line ->
+        !line.matches(selector.replace(WEAKEST, ""))
+            || (isWeakest && !line.comparesWithAnotherLibrary()));
     if (lines.isEmpty()) {
-      throw new IllegalArgumentException("no published result matches " + selector + "; measure that case, or correct the page");
+      throw new IllegalArgumentException(
+          "no published result matches " + selector + "; measure that case, or correct the page");
     }
     if (isWeakest) {
       lines.sort(Comparator.comparingDouble(line -> Objects.requireNonNull(line.row().ratio())));
@@ -96,6 +102,8 @@ final class ResultTable {
             environment.jdk(),
             environment.cores(),
             environment.processor(),
-            OtherWork.signs(run).isPresent() ? ", on a machine that showed signs of other work" : "");
+            OtherWork.signs(run).isPresent()
+                ? ", on a machine that showed signs of other work"
+                : "");
   }
 }

@@ -22,7 +22,7 @@ import org.HdrHistogram.Histogram;
  * transaction should begin until the handler's transaction has committed.
  */
 public final class CommitToHandled implements Workload {
-  private static final int WARM_UP = 1_500;
+  private static final int WARM_UP = 12_000;
   private static final int WARM_UP_RATE = 500;
   private static final int MEASURED = 1_000;
   private static final int RATE_PER_SECOND = 200;

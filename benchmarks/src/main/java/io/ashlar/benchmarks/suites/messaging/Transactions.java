@@ -57,7 +57,7 @@ public abstract class Transactions implements Workload {
                   committed.add(1);
                   return true;
                 });
-        Map<String, Double> rate = committed.rateIn(Duration.ofSeconds(3), Duration.ofSeconds(2));
+        Map<String, Double> rate = committed.rateIn(Duration.ofSeconds(10), Duration.ofSeconds(3));
         writers.stop();
         if (Tables.count(pool, "ashlar_outbox") + Tables.count(pool, "messages")
             != Tables.count(pool, "orders")) {

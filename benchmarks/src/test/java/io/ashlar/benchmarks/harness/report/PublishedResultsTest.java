@@ -31,7 +31,11 @@ class PublishedResultsTest {
     Path page = page("fake/case/time/peer");
 
     publish(new Played().time("peer", 20, 20, 20, 20, 20, 20, 20));
-    assertThat(page).content(UTF_8).startsWith("Before\n").contains("2.00 to 2.00").endsWith("After\n");
+    assertThat(page)
+        .content(UTF_8)
+        .startsWith("Before\n")
+        .contains("2.00 to 2.00")
+        .endsWith("After\n");
 
     publish(new Played().time("peer", 30, 30, 30, 30, 30, 30, 30));
     assertThat(page).content(UTF_8).contains("3.00 to 3.00").doesNotContain("2.00");
