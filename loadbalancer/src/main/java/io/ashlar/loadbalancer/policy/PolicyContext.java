@@ -35,7 +35,8 @@ public record PolicyContext(
     Objects.requireNonNull(random, "random");
     Objects.requireNonNull(zone, "zone");
     if (caller < 0 || caller >= Math.max(1, callers)) {
-      throw new IllegalArgumentException("caller=" + caller + ", must be from 0 to " + callers);
+      throw new IllegalArgumentException(
+          "caller=" + caller + ", must be from 0 to " + Math.max(0, callers - 1));
     }
   }
 }
