@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.harness;
 
+import io.ashlar.benchmarks.harness.fork.SharedFolder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,6 +33,7 @@ public record Session(
 
   /** Returns a session of the same run whose forks use other code. */
   Session with(Path otherLibraries, List<Path> otherAdapters) {
-    return new Session(effort, otherLibraries, otherAdapters, scratch, jdk, jvmFlags, notes);
+    List<String> flags = jvmFlags.stream().map(SharedFolder::forEarlierBuild).toList();
+    return new Session(effort, otherLibraries, otherAdapters, scratch, jdk, flags, notes);
   }
 }

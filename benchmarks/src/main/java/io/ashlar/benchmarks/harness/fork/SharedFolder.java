@@ -1,5 +1,8 @@
 package io.ashlar.benchmarks.harness.fork;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +15,22 @@ public final class SharedFolder {
   /** Returns the flag that passes the folder to a child JVM. */
   public static String flag(Path folder) {
     return "-D" + PROPERTY + "=" + folder;
+  }
+
+  /**
+   * Redirects this folder's flag to a subfolder, because an earlier build may have other file
+   * formats. Any other flag is returned unchanged.
+   */
+  public static String forEarlierBuild(String flag) {
+    String prefix = flag(Path.of(""));
+    if (!flag.startsWith(prefix)) {
+      return flag;
+    }
+    try {
+      return flag(Files.createDirectories(Path.of(flag.substring(prefix.length()), "before")));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns the folder, or null if this JVM does not belong to a run. */
