@@ -309,6 +309,12 @@ public final class TimeLimiter implements Guard {
     }
     Attempt attempt = attempt(budget);
     CompletionStage<T> stage = Calls.begin(() -> bound(call, budget, attempt));
+    // A timer could otherwise report a timeout before a failure that is already known is delivered.
+    boolean isDone =
+        stage.getClass() == CompletableFuture.class && stage.toCompletableFuture().isDone();
+    if (isDone && !Calls.hasSucceeded(stage)) {
+      return new LimitedFuture<T>(attempt, unclaimed).follow(stage);
+    }
     return Calls.hasSucceeded(stage)
         ? stage.toCompletableFuture()
         : new LimitedFuture<T>(attempt, unclaimed)

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -265,6 +266,18 @@ class TimeLimiterTest {
     CompletionStage<Object> dependent = CompletableFuture.failedFuture(failure).thenApply(x -> x);
     assertThatThrownBy(() -> limiter.callAsync(() -> dependent).join())
         .isInstanceOf(CompletionException.class)
+        .hasCause(failure);
+  }
+
+  @Test
+  void startsNoTimerForAFutureThatHasAlreadyFailed() {
+    var rejectsTimers = new ScheduledThreadPoolExecutor(1);
+    TimeLimiter limiter = TimeLimiter.builder(LONG).scheduler(rejectsTimers).build();
+    rejectsTimers.shutdown();
+    IOException failure = new IOException("down");
+
+    assertThatThrownBy(
+            () -> limiter.callAsync(() -> CompletableFuture.failedFuture(failure)).join())
         .hasCause(failure);
   }
 
