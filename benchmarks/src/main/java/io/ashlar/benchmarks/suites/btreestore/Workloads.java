@@ -169,11 +169,12 @@ public final class Workloads {
             };
         Runnable update = () -> put(store, popular[random(popular.length)], 1);
         Runnable insert = () -> put(store, inserted.getAndIncrement(), 1);
+        // The warm-ups are long, because the JIT compiler competes with both threads for a core.
         // A comes last: its many versions of hot keys would slow down the LSM store's scans.
         return Map.of(
-            "c", rate(2, 4, read),
-            "e", rate(2, 3, () -> (random(20) == 0 ? insert : scan).run()),
-            "a", rate(2, 6, 8, () -> (random(2) == 0 ? update : read).run()));
+            "c", rate(2, 10, 3, read),
+            "e", rate(2, 10, 3, () -> (random(20) == 0 ? insert : scan).run()),
+            "a", rate(2, 12, 8, () -> (random(2) == 0 ? update : read).run()));
       }
     }
   }
