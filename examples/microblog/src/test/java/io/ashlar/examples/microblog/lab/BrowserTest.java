@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +34,7 @@ class BrowserTest {
         Chromium reader = new Chromium(folder.resolve("reader"))) {
       visit(lab.site(), author, reader);
       killTheLeader(lab, author, reader);
+      pressTheOtherButtons(reader);
       killServersBehindTheLaunchersBack(launcher, reader);
       assertThat(lab.audit()).contains("lost: 0");
     }
@@ -108,6 +110,30 @@ class BrowserTest {
 
     operator.awaitText("Done after");
     author.open(lab.site().resolve("/users/marie"), text);
+  }
+
+  private static void pressTheOtherButtons(Chromium operator) {
+    int reports = 1;
+    // ChaosTest runs the other maintenance operations.
+    var experiments = EnumSet.range(Experiment.SUSPEND, Experiment.ADD);
+    experiments.add(Experiment.CELEBRITY);
+    for (Experiment experiment : experiments) {
+      operator.click("[data-experiment=" + experiment.id() + "]");
+      String symptom =
+          switch (experiment) {
+            case WIPE, BROKER -> "down";
+            case SUSPEND -> "silent";
+            case CUT -> "do not reach each other";
+            case DATABASE -> "breaker open";
+            default -> "";
+          };
+      operator.await("document.querySelector('.system').innerText.includes('" + symptom + "')");
+      operator.await(
+          "document.querySelector('#log').innerText.split('Done after').length > " + ++reports);
+    }
+    operator.click("#purge");
+    assertThat(operator.evaluate("document.querySelector('#verdict').innerText"))
+        .endsWith("lost: 0, duplicated: 0");
   }
 
   /** The tiles of these servers once said "up" whatever had happened to them. */
