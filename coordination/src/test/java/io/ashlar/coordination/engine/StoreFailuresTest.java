@@ -209,11 +209,14 @@ class StoreFailuresTest implements Store {
     ConfigStore lagging = open();
     assertThat(lagging.get(RATE)).isEqualTo(1);
 
-    open().update(values -> values.with(RATE, 2));
+    // The other process must stop watching, or it could take all of the events below.
+    try (ConfigStore other = open()) {
+      other.update(values -> values.with(RATE, 2));
+    }
     edit("rate=oops again");
     watchEvents.release(10);
 
-    await().forever().until(() -> lagging.get(RATE) == 2);
+    await().atMost(Duration.ofMinutes(1)).until(() -> lagging.get(RATE) == 2);
   }
 
   @Test
