@@ -4,7 +4,6 @@ import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.spring.HealthCheck;
 import io.ashlar.spring.config.Endpoints;
 import io.ashlar.spring.config.Section;
@@ -34,7 +33,11 @@ import org.springframework.http.client.ClientHttpRequestFactory;
  */
 public final class HttpServices implements HealthCheck, AutoCloseable {
   private final ExecutorService bodyReaders =
-      Executors.newCachedThreadPool(Threads.daemonFactory("ashlar-http-body"));
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "ashlar-http-body");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   /** Each one watches the registry, and names may come from outside. */
   private static final int MAX_DISCOVERED = 256;
