@@ -89,8 +89,8 @@ class RedisStoreTest {
   }
 
   /**
-   * Red when no thread watches over the lease: the load would be shared with a caller that comes
-   * after.
+   * If the lease were not tracked, the outdated load would be shared with a caller that comes after
+   * the change.
    */
   @Test
   void receivesAnInvalidationDuringALoad() {
@@ -99,7 +99,9 @@ class RedisStoreTest {
             "a",
             key -> {
               others.set("words:a", "new");
+              // Another thread that asked before the invalidation would wait for this very load.
               await()
+                  .pollInSameThread()
                   .atMost(RedisServer.TIME_LIMIT)
                   .ignoreExceptionsInstanceOf(CacheLoadException.class) // still the same load
                   .until(() -> "new".equals(cache.get("a", again -> "loaded")));
