@@ -228,4 +228,31 @@ class BoundConnectionTest extends AccountsFixture {
     }
     assertThat(value(account(1), "select scratch()")).isEqualTo("1");
   }
+
+  @Test
+  void triggerOrPolicyThatContainsDdlIsRejected() throws SQLException {
+    try (ShardedDataSource trusting =
+        builder(shards).trustedFunction("on_write").trustedFunction("on_read").build()) {
+      update(
+          trusting,
+          """
+          create function on_write() returns trigger language plpgsql as $$
+            begin create table archive(); return new; end $$;
+          create table triggered(id int primary key);
+          create trigger on_write before insert on triggered for each row execute function on_write();
+          create function on_read() returns boolean language plpgsql as $$
+            begin create table visits(); return true; end $$;
+          create table secured(id int primary key);
+          create policy on_read on secured using (on_read())
+          """);
+      DataSource bound = trusting.forKey("account", 0);
+
+      for (String sql : List.of("insert into public.triggered values (1)", "table secured")) {
+        assertRejected(() -> update(bound, sql), "contains DDL");
+      }
+      assertThat(value(bound, "select count(*) from triggered")).isEqualTo("0");
+      // The other tests share these shards, and do not trust the functions.
+      update(trusting, "drop table triggered, secured");
+    }
+  }
 }

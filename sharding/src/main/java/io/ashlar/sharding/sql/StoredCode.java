@@ -10,52 +10,79 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Searches the source of a database's functions, procedures and views for operations that a
- * statement does not show. It cannot see code in C, or SQL that a function receives as data.
+ * Searches the source of a database's functions, procedures, views, triggers and policies for
+ * operations that a statement does not show. It cannot see code in C, or SQL that a function
+ * receives as data.
  */
 public final class StoredCode {
   private static final String SOURCES =
       """
-      SELECT proname, true, coalesce(pg_get_function_sqlbody(p.oid), prosrc)
+      SELECT proname, 'CALL', coalesce(pg_get_function_sqlbody(p.oid), prosrc)
       FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace
       WHERE p.oid >= 16384 AND nspname <> 'ashlar_sharding'
       UNION ALL
-      -- Unlike pg_get_viewdef, this does not wait for the locks of a migration.
-      SELECT v.relname, false, concat_ws(' ',
+      SELECT relname, 'WRITE', tgfoid::regproc || '()'
+      FROM pg_trigger JOIN pg_class t ON t.oid = tgrelid WHERE NOT tgisinternal
+      UNION ALL
+      -- Unlike pg_get_viewdef and pg_get_expr, this does not wait for the locks of a migration.
+      SELECT v.relname, 'ACCESS', concat_ws(' ',
         (SELECT string_agg(id[1]::oid::regproc || '()', ' ')
-         FROM regexp_matches(ev_action::text, ':funcid ([0-9]+)', 'g') id),
+         FROM regexp_matches(tree, ':funcid ([0-9]+)', 'g') id),
         (SELECT string_agg(refobjid::regclass::text, ' ') FROM pg_depend
-         WHERE classid = r.tableoid AND objid = r.oid AND refclassid = v.tableoid))
-      FROM pg_rewrite r JOIN pg_class v ON v.oid = ev_class WHERE r.oid >= 16384 AND relkind = 'v'
+         WHERE classid = r.class AND objid = r.id AND refclassid = v.tableoid))
+      FROM (
+        SELECT tableoid, oid, ev_class, ev_action::text FROM pg_rewrite WHERE oid >= 16384
+        UNION ALL
+        SELECT tableoid, oid, polrelid, concat(polqual, polwithcheck) FROM pg_policy
+      ) r(class, id, relation, tree) JOIN pg_class v ON v.oid = relation WHERE relkind <> 'm'
       """;
 
   private static final String FINGERPRINT =
       """
       SELECT concat((SELECT sum(xmin::text::bigint) FROM pg_proc WHERE oid >= 16384), ' ',
-        (SELECT sum(xmin::text::bigint) FROM pg_rewrite WHERE oid >= 16384))
+        (SELECT sum(xmin::text::bigint) FROM pg_rewrite WHERE oid >= 16384), ' ',
+        (SELECT sum(oid::bigint) FROM pg_trigger), ' ',
+        (SELECT sum(xmin::text::bigint) FROM pg_policy))
       """;
 
-  private record Definition(String name, boolean isFunction, String source) {
+  /** What a statement must do with a name so that the code behind the name runs. */
+  private enum Usage {
+    CALL,
+    WRITE,
+    ACCESS
+  }
+
+  private record Definition(String name, Usage usage, String source) {
     String usageRegex() {
-      return Pattern.quote(name) + (isFunction ? "\"?\\s*\\(" : "\\b");
+      String quoted = Pattern.quote(name);
+      return switch (usage) {
+        case CALL -> quoted + "\"?\\s*\\(";
+        case WRITE ->
+            "(into|update|delete\\s+from|copy|truncate)\\s+((table|only)\\s+)*(\\S+\\.)?\"?"
+                + quoted
+                + "\\b";
+        case ACCESS -> quoted + "\\b";
+      };
     }
   }
 
   private StoredCode() {}
 
-  /** Returns a string that changes whenever a function or a view changes. */
+  /** Returns a string that changes whenever stored code changes. */
   public static String fingerprint(Connection connection) throws SQLException {
     return Jdbc.string(connection, FINGERPRINT);
   }
 
-  /** Returns a test for SQL that reaches an operation through any depth of functions and views. */
+  /** Returns a test for SQL that reaches an operation through any depth of stored code. */
   public static Predicate<String> usersOf(Pattern operation, Connection connection)
       throws SQLException {
     List<Definition> definitions =
         Jdbc.list(
             connection,
             SOURCES,
-            row -> new Definition(row.getString(1), row.getBoolean(2), row.getString(3)));
+            row ->
+                new Definition(
+                    row.getString(1), Usage.valueOf(row.getString(2)), row.getString(3)));
     Set<String> usages = new HashSet<>();
     Predicate<String> usesOperation = sql -> false;
     while (true) {
