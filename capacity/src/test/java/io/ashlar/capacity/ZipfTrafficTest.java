@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +52,7 @@ class ZipfTrafficTest {
   /** One request arrives each second. A capacity for all objects leaves only the expiry. */
   @ParameterizedTest
   @CsvSource({"20000, 1000", "20000, 20000", "2000, 1000", "2000, 5000", "2000, 20000", "200, 500"})
+  @Tag("ci")
   void expiryIsWithinOnePercentagePointOfASimulation(int capacity, int ttl) {
     int[] trace = trace(0.9);
     PolicySimulator cache = new PolicySimulator(PolicyFactory.LRU, capacity);

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@link SimulatedCluster} with many seeds. */
+@Tag("ci")
 class KvSimulationTest {
   static final long FIRST = SeededRandom.of(0).fork("kv").seed();
 
@@ -19,7 +20,7 @@ class KvSimulationTest {
 
   @Test
   void guaranteesHoldUnderFaultsAndMoves() {
-    // The quick tier has one seed, which must reach every situation by itself.
+    // When selected by name, this runs one seed, which must reach every situation by itself.
     SweepResult result =
         SimulatedCluster.check()
             .demanding("read", "write", "siblings", "join", "leave")
@@ -36,14 +37,12 @@ class KvSimulationTest {
   }
 
   @Test
-  @Tag("ci")
   void guaranteesHoldOnSlowDisksThatOftenLosePower() {
     System.out.println(
         SimulatedCluster.checkOnSlowDisks().sweep(FIRST + 2_000, Tier.select(1, 3, 200)));
   }
 
   @Test
-  @Tag("ci")
   void sameSeedGivesTheSameTrace() {
     System.out.println(SimulatedCluster.check().checkReproducible(FIRST));
   }

@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ class OperationsTest {
   }
 
   @Test
+  @Tag("ci")
   void clientOutlivesTheReplacementOfAllMembers() {
     startAll();
     try (RaftClient client = connect("a")) {

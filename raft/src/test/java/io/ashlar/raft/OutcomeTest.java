@@ -23,12 +23,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whole members in virtual time, with their threads, disks and connections, while processes die and
  * connections break. Each caller must get the truth about its command.
  */
+@Tag("ci")
 class OutcomeTest {
   private static final int SEEDS =
       Integer.getInteger("ashlar.raft.seeds", Tier.select(2, 5, 1_000));

@@ -37,6 +37,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -216,6 +217,7 @@ class ScriptedLeaderTest {
 
   /** The leader does not wait for it, so the entries would fill its memory. */
   @Test
+  @Tag("ci")
   void followerWithASlowStateMachineAppliesBackpressure() throws Exception {
     CompletableFuture<Void> busy = new CompletableFuture<>();
     threads.get("state").execute(busy::join);

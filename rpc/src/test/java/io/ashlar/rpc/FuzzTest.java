@@ -6,8 +6,10 @@ import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.random.Seeds;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
 /** Damaged messages crash nothing, hang nothing and fill no memory. */
+@Tag("ci")
 class FuzzTest {
   private static final int SESSIONS =
       Integer.getInteger("ashlar.rpc.fuzz", Tier.select(500, 20_000, 20_000));

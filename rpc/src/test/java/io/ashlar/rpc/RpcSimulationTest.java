@@ -28,6 +28,7 @@ class RpcSimulationTest {
   /** The same on each JDK. A change of what is sent, or when, changes the number. */
   @Test
   @Tag("jdk")
+  @Tag("ci")
   void sameSeedGivesTheSameTrace() {
     SimulationResult result = check.checkReproducible(FIRST);
 

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +59,7 @@ class EquivalenceTest {
   }
 
   @Test
+  @Tag("ci")
   void randomQueriesAreEqualOrRejected() throws SQLException {
     long seed = Long.getLong("seed", 54);
     int count = Integer.getInteger("queries", Tier.select(150, 2_000, 100_000));

@@ -123,6 +123,7 @@ class RaceScheduleTest {
 
   @ParameterizedTest
   @MethodSource("scenarios")
+  @Tag("ci")
   void leavesNoStaleCopyInAnyOrderOfTheseEvents(Map<Race.Event, Integer> events) {
     ScheduleEnumerator orders = new ScheduleEnumerator();
 

@@ -213,6 +213,7 @@ class ScalabilityTest {
         "1 2 4 8 16 32            | 0.1  | 0       | 0.03 | 0",
         "1 2 3 4 5 6              | 0.01 | 0.00005 | 0.02 | 0"
       })
+  @Tag("ci")
   void intervalsHoldInAtLeastNinetyPercentOfSimulatedTests(
       String loads, double alpha, double beta, double relativeNoise, double absoluteNoise) {
     ScalabilityFit truth = new ScalabilityFit(ScalabilityLaw.USL, alpha, beta, 1_000, 0, 0);

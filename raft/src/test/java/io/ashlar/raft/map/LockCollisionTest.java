@@ -2,9 +2,11 @@ package io.ashlar.raft.map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("ci")
 class LockCollisionTest {
   /** This takes many minutes if colliding requests are compared one by one. */
   @Test

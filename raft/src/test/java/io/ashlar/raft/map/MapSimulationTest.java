@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The map, its leases and its locks in groups whose members crash and restore snapshots. */
+@Tag("ci")
 class MapSimulationTest {
   private static RaftSimulation simulation() {
     return RaftSimulation.of(MapStateMachine::new, MapSimulationTest::command);
@@ -42,7 +43,6 @@ class MapSimulationTest {
   }
 
   @Test
-  @Tag("ci")
   void membersAgreeOnAllResults() {
     System.out.println(simulation().sweep(11, 20));
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.testkit.Tier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Outside clients of the map in groups whose members fail and change. */
@@ -18,6 +19,7 @@ class MapHistoryTest {
   }
 
   @Test
+  @Tag("ci")
   void firstSeeds() {
     for (long seed = 1; seed <= 5; seed++) {
       assertThat(MutantsTest.Trial.failureOf(simulation(), seed)).isEmpty();

@@ -102,6 +102,7 @@ class RaftSimulationTest {
   /** A change of the algorithm changes the hash. A change of the JDK must not. */
   @Test
   @Tag("jdk")
+  @Tag("ci")
   void sameSeedGivesTheSameRunOnEveryJvm() {
     SimulationResult result =
         ChecksumStateMachine.simulation()

@@ -163,6 +163,7 @@ class KeyedFloodTest {
   @Tag("behaviour")
   @ParameterizedTest
   @EnumSource
+  @Tag("ci")
   void servesExistingKeysDuringAFloodOfNewOnes(Kind kind) {
     Shares shares = print(kind, 64, FULL_CAPACITY);
 

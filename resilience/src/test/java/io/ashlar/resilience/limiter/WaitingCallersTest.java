@@ -108,6 +108,7 @@ class WaitingCallersTest {
   /** Leaving is logarithmic: 20,000 callers leave in random order. Red when it is linear. */
   @ParameterizedTest
   @MethodSource("companies")
+  @Tag("ci")
   void letsManyAsynchronousCallersLeaveInAnyOrder(Function<Limit, List<Limit>> company) {
     VirtualTime time = new VirtualTime();
     Limit bucket = Limit.tokenBucket(Rate.perSecond(1_000), 1);

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * through it with a debugger passes as many. They are counted in another JVM, with the interface
  * that debuggers use.
  */
+@Tag("ci")
 class EnteredMethodsTest {
   /** The program that is observed. */
   static final class Program {

@@ -259,6 +259,7 @@ class OverloadTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
+  @Tag("ci")
   void starvesNoClassWhileTheCriticalOneFits(long seed) {
     Run run = shedding(seed, 1, 3, 0.5);
 
@@ -269,6 +270,7 @@ class OverloadTest {
   /** Red when a critical queue that has got too long is served in the order of arrival. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
+  @Tag("ci")
   void keepsFullGoodputWhenCriticalRequestsAloneExceedCapacity(long seed) {
     Run run = shedding(seed, 1, 1, 3);
 

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -48,6 +49,7 @@ class StoreFaultTest {
 
   @ParameterizedTest
   @MethodSource("faults")
+  @Tag("ci")
   void losesNothingAcknowledgedWhicheverOperationFails(FileFault fault) {
     CrashFileSystem counted = CrashFileSystem.create();
     run(counted);

@@ -2,9 +2,11 @@ package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the height of a tree that is too large for {@link BPlusTreeMap#shape}. */
+@Tag("ci")
 class TreeHeightTest {
   /** 200 children, 200 grandchildren each, 199 entries in each of those. */
   @Test

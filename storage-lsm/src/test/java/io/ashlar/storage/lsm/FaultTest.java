@@ -12,6 +12,7 @@ import io.ashlar.testkit.random.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Each operation on the file system fails once, in each way it can. Whatever the store does then,
@@ -31,6 +32,7 @@ class FaultTest {
       List.of(FileFault.shortTransfer(3), FileFault.interrupt());
 
   @Seeds(1)
+  @Tag("ci")
   void neverLosesWhatItSynced(SeededRandom random) {
     int cases = 0;
     for (int at = 1 + random.nextInt(STEP); ; at += STEP) {

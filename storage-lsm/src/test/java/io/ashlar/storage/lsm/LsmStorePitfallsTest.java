@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -507,6 +508,7 @@ class LsmStorePitfallsTest {
 
   /** Red when a range is merged from top to bottom at once: nearly all files overlap some other. */
   @Test
+  @Tag("ci")
   void aSmallRangeIsCompactedWithoutTheRestOfTheStore() {
     store.close();
     store =

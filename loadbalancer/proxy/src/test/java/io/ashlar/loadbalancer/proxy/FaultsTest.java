@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +79,7 @@ class FaultsTest {
 
   /** Red if a server that accepts a request and never responds fails the request. */
   @Test
+  @Tag("ci")
   void suspensionOfOneOfThreeServers() throws Exception {
     try (ReverseProxy proxy = proxyOfProcesses("    responseTimeout: 1s\n");
         Clients clients = new Clients(CLIENTS, proxy.address())) {

@@ -28,11 +28,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** gRPC-Java on both sides of the proxy. */
 @ExtendWith(NettyLeaks.class)
+@Tag("ci")
 class GrpcTest {
   private static final Metadata.Key<String> REASON =
       Metadata.Key.of("reason", Metadata.ASCII_STRING_MARSHALLER);

@@ -58,6 +58,7 @@ class RetriesTest {
   }
 
   @Seeds(2)
+  @Tag("ci")
   void randomFramesNeverCauseUnsafeOrUnlimitedRetries(SeededRandom random) throws IOException {
     int retries = random.nextInt(3);
     AtomicInteger sent = new AtomicInteger();

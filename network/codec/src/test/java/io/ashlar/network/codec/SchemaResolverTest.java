@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Values that one version of a type writes and another one reads. */
@@ -219,6 +220,7 @@ class SchemaResolverTest {
   }
 
   @Test
+  @Tag("ci")
   void mutatedDescriptionsAndValuesFailOnlyWithACodecException() {
     Format<Rich> writer = CODEC.format(Rich.class);
     byte[] value =

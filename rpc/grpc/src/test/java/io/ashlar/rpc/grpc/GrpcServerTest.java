@@ -284,6 +284,7 @@ class GrpcServerTest {
   }
 
   @Test
+  @Tag("ci")
   void oversizedHealthCheckIsReset() {
     start();
 

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ManifestTest {
@@ -118,6 +119,7 @@ class ManifestTest {
    * was replaced.
    */
   @Seeds(3)
+  @Tag("ci")
   void manifestNeverNamesATableBeforeItAndItsNameAreDurable(SeededRandom random) {
     record Crash(long acknowledged, Set<Long> numbers, CrashFileSystem image) {}
     List<Crash> crashes = new ArrayList<>();

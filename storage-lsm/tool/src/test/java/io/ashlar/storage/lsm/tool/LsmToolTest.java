@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -97,6 +98,7 @@ class LsmToolTest {
   }
 
   @Test
+  @Tag("ci")
   void drawsLargeAndEmptyStores() throws IOException {
     Path picture = temporary.resolve("levels.svg");
     Path large = temporary.resolve("large");
