@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * meters report the one that was bound last. Replacing the meters of an open object logs one
  * warning, and closing an object removes only its own meters.
  */
+@Isolated("SLF4J hands out a substitute logger while another thread initializes it")
 public abstract class MeterBinderContract {
   private final MeterRegistry registry = new SimpleMeterRegistry();
   private final List<AutoCloseable> owners = new ArrayList<>();
