@@ -169,6 +169,9 @@ public final class Instance implements Node {
             // A dead consumer keeps its partitions for this time. Brokers accept no less than 6 s.
             .property("session.timeout.ms", (int) Math.max(6_000, timeouts.lease().toMillis()))
             .property("heartbeat.interval.ms", 2_000)
+            // A restarted broker can miss that a member has left while it was down. The group then
+            // stands still until its rebalance times out, which takes five minutes by default.
+            .property("max.poll.interval.ms", (int) timeouts.delivery().dividedBy(3).toMillis())
             // A fetch returns as soon as there is a message, so this only spares idle requests.
             .property("fetch.max.wait.ms", 2_000);
     Properties given = new Properties();
