@@ -77,6 +77,8 @@ class BrowserTest {
     reader.click("#more a");
     reader.await("document.querySelectorAll('article').length >= 6");
 
+    // Only the first page is live, and the load may have pushed the post off a page of three.
+    reader.open(site, "The view from my laboratory");
     author.click(".actions .last button");
     reader.await("document.querySelector('" + post + "') == null");
   }
