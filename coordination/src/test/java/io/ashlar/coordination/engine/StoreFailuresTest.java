@@ -83,7 +83,7 @@ class StoreFailuresTest implements Store {
         };
     ConfigStore running = open();
 
-    await().forever().until(() -> !running.history().isEmpty());
+    await().until(() -> !running.history().isEmpty());
 
     assertThat(open().get(RATE)).isEqualTo(2);
   }
@@ -116,7 +116,7 @@ class StoreFailuresTest implements Store {
 
     response.complete(true);
 
-    await().forever().until(() -> !entries.isEmpty() && reserve());
+    await().until(() -> !entries.isEmpty() && reserve());
   }
 
   @Test

@@ -352,7 +352,7 @@ class NonBlockingAppenderTest {
         });
 
     log.info("a");
-    await().forever().until(() -> !written.isEmpty());
+    await().until(() -> !written.isEmpty());
     drain();
 
     assertThat(written).containsExactly("a");

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  *
  * <p>A selector has the form {@code suite/case/metric/peer}, or is a prefix of that. {@code
  * weakest:} before a selector keeps only the comparison in which Ashlar does worst against another
- * library, so that nobody has to choose it by hand.
+ * library.
  */
 final class ResultTable {
   private static final String WEAKEST = "weakest:";
