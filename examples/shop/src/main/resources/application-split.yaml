@@ -3,6 +3,7 @@ spring.application.name: ${shop.part}
 server.forward-headers-strategy: framework
 springdoc.api-docs.path: /openapi/${shop.part}
 ashlar.coordination.registration.service: ${shop.part}-web
+ashlar.messaging.outbox.linger: 100ms # No request waits for a message, so they can travel in batches.
 
 ---
 spring.config.activate.on-profile: accounts

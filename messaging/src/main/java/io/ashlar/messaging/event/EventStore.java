@@ -219,6 +219,12 @@ public final class EventStore<E> {
         connection, READ_ALL, StoredEvent::new, name, afterPosition, limit, MAX_READ_BYTES);
   }
 
+  /** Returns whether a read may have stopped after these events because of their size. */
+  static boolean mayHaveReachedByteLimit(List<StoredEvent> events) {
+    long bytes = events.stream().mapToLong(event -> event.payload.length).sum();
+    return bytes + MAX_EVENT_BYTES >= MAX_READ_BYTES;
+  }
+
   /** Assigns positions to committed events, and returns to how many. */
   long number(int limit) {
     return database.call(

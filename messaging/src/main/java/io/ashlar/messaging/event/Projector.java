@@ -171,7 +171,8 @@ final class Projector<E> implements Loop.Step {
     if (own.state() == State.BUILDING && isNearTheEnd && status(connection).lag() < BATCH) {
       takeOver(connection, position);
     }
-    return !events.isEmpty();
+    // A projection that has caught up waits, so that steady traffic reaches it in batches.
+    return !isNearTheEnd || EventStore.mayHaveReachedByteLimit(events);
   }
 
   /** Applies events for at most a second, and returns the new position. */

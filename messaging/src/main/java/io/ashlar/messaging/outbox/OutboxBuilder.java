@@ -21,6 +21,7 @@ public final class OutboxBuilder {
   private Tracing tracing = Tracing.none();
   private InstantSource clock = InstantSource.system();
   private Duration pollInterval = Duration.ofMillis(100);
+  private Duration linger = Duration.ofMillis(2);
   private Duration lease = Duration.ofSeconds(5);
   private Duration retention = Duration.ofDays(7);
   private boolean hasRelay = true;
@@ -78,14 +79,27 @@ public final class OutboxBuilder {
 
   /**
    * Sets how often an idle relay looks for messages. After a {@code send} in its own instance it
-   * looks every few milliseconds. A message waits up to this interval if another instance holds its
-   * topic's lease.
+   * looks again as soon as {@link #linger} allows. A message waits up to this interval if another
+   * instance holds its topic's lease.
    *
    * @param interval at least 1 ms; 100 ms by default
    * @return this builder
    */
   public OutboxBuilder pollInterval(Duration interval) {
     this.pollInterval = Checks.time("pollInterval", interval);
+    return this;
+  }
+
+  /**
+   * Sets how long the relay waits before each look for messages. A longer wait delays each message,
+   * but a busy outbox then needs fewer queries and fewer transactions at the broker.
+   *
+   * @param duration at least 1 ms; 2 ms by default. Keep it well below the {@link #lease}, or the
+   *     relays of several instances keep taking topics from each other
+   * @return this builder
+   */
+  public OutboxBuilder linger(Duration duration) {
+    this.linger = Checks.time("linger", duration);
     return this;
   }
 
@@ -133,7 +147,8 @@ public final class OutboxBuilder {
    */
   public Outbox build() {
     var settings =
-        new OutboxSettings(name, serializer, tracing, clock, pollInterval, lease, retention);
+        new OutboxSettings(
+            name, serializer, tracing, clock, pollInterval, linger, lease, retention);
     Outbox outbox = new Outbox(database, sender, settings);
     if (hasRelay) {
       outbox.startRelay();

@@ -12,5 +12,6 @@ record OutboxSettings(
     Tracing tracing,
     InstantSource clock,
     Duration pollInterval,
+    Duration linger,
     Duration lease,
     Duration retention) {}

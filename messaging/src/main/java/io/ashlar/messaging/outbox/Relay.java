@@ -16,7 +16,6 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -39,15 +38,13 @@ final class Relay {
   /** A session on Kafka has a thread and connections, which an unused topic should not keep. */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
-  /** Gives the writer time to commit, and lets batches form under load. */
-  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-
   private final String name;
   private final OutboxTables tables;
   private final Routes routes;
   private final Duration lease;
   private final Duration retention;
   private final long pollNanos;
+  private final long lingerNanos;
   private final Loop poller;
   private final List<Loop> senders = new ArrayList<>();
   private final Map<String, Topic> topics = new ConcurrentHashMap<>();
@@ -87,6 +84,7 @@ final class Relay {
     lease = settings.lease();
     retention = settings.retention();
     pollNanos = settings.pollInterval().toNanos();
+    lingerNanos = settings.linger().toNanos();
     poller = new Loop(name, this::poll);
     for (int i = 0; i < SENDERS; i++) {
       senders.add(new Loop(name + " " + i, this::sendWaiting));
@@ -108,8 +106,8 @@ final class Relay {
   }
 
   private long poll() {
-    poller.pause(MIN_PAUSE_NANOS);
-    pauseNanos = isBusy ? 0 : Math.min(pollNanos, Math.max(MIN_PAUSE_NANOS, 2 * pauseNanos));
+    poller.pause(lingerNanos); // Gives the writer time to commit, and lets batches form under load.
+    pauseNanos = isBusy ? 0 : Math.min(pollNanos, Math.max(lingerNanos, 2 * pauseNanos));
     isBusy = false;
     List<String> withWork = new ArrayList<>(tables.topicsWithWork());
     Collections.shuffle(withWork);

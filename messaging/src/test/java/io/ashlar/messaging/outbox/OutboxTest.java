@@ -301,6 +301,16 @@ class OutboxTest {
   }
 
   @Test
+  void lingeringRelayLeavesMessagesInTheOutbox() {
+    Outbox outbox = test.own(builder(collector).linger(Duration.ofHours(1)).build());
+
+    test.send(outbox, "a1");
+
+    assertThat(outbox.drain(Duration.ofMillis(200))).isFalse();
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
   void rejectsMisuse() throws SQLException {
     Outbox outbox = test.own(builder(collector).name("shop").build());
     Connection autoCommitting = test.own(test.database().getConnection());

@@ -128,6 +128,7 @@ class AshlarMessagingAutoConfiguration {
       tracing.ifAvailable(builder::tracing);
       Section section = SECTION.child("outbox");
       section.set("poll-interval", properties.outbox().pollInterval(), builder::pollInterval);
+      section.set("linger", properties.outbox().linger(), builder::linger);
       section.set("retention", properties.outbox().retention(), builder::retention);
       try {
         return builder.build();

@@ -38,9 +38,11 @@ record MessagingProperties(
    * The properties of the outbox.
    *
    * @param pollInterval How often an idle relay looks for messages. Default: 100 ms.
+   * @param linger How long the relay lets messages gather before it sends them. Default: 2 ms.
    * @param retention How long sent messages are kept. Default: 7 days.
    */
-  record Relay(@Nullable Duration pollInterval, @Nullable Duration retention) {}
+  record Relay(
+      @Nullable Duration pollInterval, @Nullable Duration linger, @Nullable Duration retention) {}
 
   /**
    * The properties of one consumer group.
