@@ -163,7 +163,7 @@ class ProductsTest {
   void slowUploadHoldsNoPermitOfTheShedder() throws IOException {
     try (Socket slow = new Socket("127.0.0.1", shop.url.getPort())) {
       String head =
-          "POST /oauth2/token HTTP/1.1\r\nHost: a\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: 9\r\n\r\na=";
+          "POST /oauth2/token HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: 9\r\n\r\na=";
       slow.getOutputStream().write(head.getBytes(UTF_8));
 
       eventually(() -> {
