@@ -369,7 +369,7 @@
     <!-- The nested groups are possessive or occur at most once. -->
     <Bug pattern="REDOS"/>
     <Or>
-      <Class name="~io\.ashlar\.examples\.(filesystem\.Client|redis\.Text)\b.*"/>
+      <Class name="~io\.ashlar\.examples\.(filesystem\.Client|redis\.Text|shop\.platform\.LocalHostsOnly)\b.*"/>
       <Class name="~io\.ashlar\.examples\.microblog\.(lab\.ControlRoom|lab\.Lab|node\.Gateway)\b.*"/>
     </Or>
   </Match>
@@ -400,6 +400,16 @@
     <!-- The detector takes "shard" for the name of a SHA hash. -->
     <Bug pattern="UNSAFE_HASH_EQUALS"/>
     <Class name="~io\.ashlar\.examples\.microblog\.platform\.Events\b.*"/>
+  </Match>
+  <Match>
+    <!-- The hash of an image is public, because it is the image's address. -->
+    <Bug pattern="UNSAFE_HASH_EQUALS"/>
+    <Class name="io.ashlar.examples.microblog.image.Images"/>
+  </Match>
+  <Match>
+    <!-- The main class exits with status 2 after an unknown option, before it has started anything. -->
+    <Bug pattern="DM_EXIT"/>
+    <Class name="io.ashlar.examples.shop.Demo"/>
   </Match>
   <Match>
     <!-- The field belongs to the server's event loop. -->
