@@ -26,6 +26,11 @@ public class Telemetry {
     return new LoggingMetrics();
   }
 
+  @Bean
+  ExemplarSource exemplarSource() {
+    return new ExemplarSource();
+  }
+
   /** Scrapes and probes would outnumber the requests of customers. */
   @Bean
   ObservationPredicate ignoreActuator() {
