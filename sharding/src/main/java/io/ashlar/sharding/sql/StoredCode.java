@@ -45,7 +45,7 @@ public final class StoredCode {
         (SELECT sum(xmin::text::bigint) FROM pg_policy))
       """;
 
-  /** What a statement must do with a name so that the code behind the name runs. */
+  /** The kind of use that runs a definition: a function call, a write, or any access. */
   private enum Usage {
     CALL,
     WRITE,
