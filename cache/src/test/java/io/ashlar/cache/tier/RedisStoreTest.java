@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.CacheLoadException;
+import io.ashlar.cache.RecursiveLoadException;
 import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.KillArgs;
 import io.lettuce.core.SetArgs;
@@ -103,7 +103,7 @@ class RedisStoreTest {
               await()
                   .pollInSameThread()
                   .atMost(RedisServer.TIME_LIMIT)
-                  .ignoreExceptionsInstanceOf(CacheLoadException.class) // still the same load
+                  .ignoreExceptionsInstanceOf(RecursiveLoadException.class) // still the same load
                   .until(() -> "new".equals(cache.get("a", again -> "loaded")));
               return "old";
             });
