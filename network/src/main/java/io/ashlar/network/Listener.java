@@ -11,7 +11,10 @@ public interface Listener extends AutoCloseable {
    */
   InetSocketAddress address();
 
-  /** Accepts no further connections. Accepted ones stay open. */
+  /**
+   * Accepts no further connections. Accepted ones stay open. Unless a thread of the transport calls
+   * this method, it waits up to three seconds until the address is free for another listener.
+   */
   @Override
   void close();
 }

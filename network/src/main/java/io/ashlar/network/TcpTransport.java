@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
@@ -285,10 +286,12 @@ public final class TcpTransport implements Transport {
   private final class TcpListener implements Listener {
     private final Channel channel;
     private final InetSocketAddress address;
+    private final ChannelPromise released;
 
     TcpListener(Channel channel) {
       this.channel = channel;
       this.address = (InetSocketAddress) channel.localAddress();
+      this.released = channel.newPromise();
     }
 
     @Override
@@ -298,10 +301,19 @@ public final class TcpTransport implements Transport {
 
     @Override
     public void close() {
-      listeners.remove(this);
-      ChannelFuture closing = channel.close();
+      if (listeners.remove(this)) {
+        // The JDK keeps a closed socket bound until its selector selects again. The event loop does
+        // that before it runs a task that it has scheduled itself.
+        channel
+            .close()
+            .addListener(done ->
+                channel
+                    .eventLoop()
+                    .schedule(() -> {}, 0, TimeUnit.SECONDS)
+                    .addListener(ranOrCancelled -> released.trySuccess()));
+      }
       if (!isTransportThread()) {
-        boolean unused = closing.awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        boolean unused = released.awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
     }
 

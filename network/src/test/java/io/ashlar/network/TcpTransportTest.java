@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.conventions.NettyLeaks;
+import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -47,16 +47,23 @@ class TcpTransportTest extends TransportContractTest {
 
   @Override
   protected InetSocketAddress address() {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new InetSocketAddress(InetAddress.getLoopbackAddress(), free.getLocalPort());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
   }
 
   @Override
   protected void await(BooleanSupplier condition) {
     Awaitility.await().pollInterval(Duration.ofMillis(2)).until(condition::getAsBoolean);
+  }
+
+  /** A server that restarted on its port sometimes failed with "Address already in use". */
+  @Test
+  void portIsFreeAsSoonAsItsListenerIsClosed() {
+    InetSocketAddress address = address();
+    for (int restart = 0; restart < 100; restart++) {
+      server.listen(address, connection -> new Recorder()).close();
+
+      assertThat(FreePorts.isFree(address.getPort())).isTrue();
+    }
   }
 
   @Test
