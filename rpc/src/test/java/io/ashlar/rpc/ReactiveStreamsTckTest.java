@@ -36,6 +36,9 @@ class ReactiveStreamsTckTest {
   private static final long SIGNAL_MILLIS = 10_000;
   private static final long SILENCE_MILLIS = 20;
 
+  /** TCK 1.0.4 miscalculates its remaining time, so it polls only once for an expected error. */
+  private static final long POLL_MILLIS = 1_500;
+
   /** The optional rules for publishers with several subscribers. */
   private static final String SEVERAL_SUBSCRIBERS = "optional_spec111";
 
@@ -99,7 +102,7 @@ class ReactiveStreamsTckTest {
   }
 
   private static TestEnvironment environment() {
-    return new TestEnvironment(SIGNAL_MILLIS, SILENCE_MILLIS, SILENCE_MILLIS);
+    return new TestEnvironment(SIGNAL_MILLIS, SILENCE_MILLIS, POLL_MILLIS);
   }
 
   private static <T> T take(BlockingQueue<T> queue) {
