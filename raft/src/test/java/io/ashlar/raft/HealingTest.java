@@ -188,6 +188,32 @@ class HealingTest {
     assertThat(memory.directory("alpha")).doesNotExist();
   }
 
+  /**
+   * The copy was added again under its old id. When a member returned that remembered more of that
+   * id, both lost their votes at once, and the group lost its majority for good.
+   */
+  @Test
+  void copyOfAForgottenMemberKeepsItsVoteWhenAnOldWitnessReturns() throws IOException {
+    group.put("alpha", "balance", "100");
+    VirtualGroup.FileChange oldCopy = group.copyOf("gamma");
+    group.restart("gamma");
+    group.run(5_000);
+    VirtualGroup.FileChange witness = group.copyOf("beta");
+    RaftClient client = group.node("alpha").client();
+    group.result(client.changeAsync(MembershipChange.remove("gamma")));
+    group.kill("gamma");
+    group.run(30_000);
+    group.restart("gamma", oldCopy);
+    group.result(client.changeAsync(MembershipChange.add("gamma=gamma:7100")));
+    group.restart("beta");
+    group.run(5_000);
+    int id = group.id("gamma");
+
+    assertHeals("beta", witness);
+
+    assertThat(group.id("gamma")).isEqualTo(id);
+  }
+
   @Test
   void copyOfAnIncarnationThatWasReplacedGetsANewId() throws IOException {
     VirtualGroup members = new VirtualGroup();

@@ -244,8 +244,21 @@ final class Network implements PeerHandler {
                   handshake.membership().clusterId(),
                   settings.cluster().self(),
                   core.membership().clusterId()));
-    } else if (witnesses.own().isBehind(handshake.witness()) || isSuperseded(handshake)) {
-      reincarnate(name);
+    } else if (witnesses.own().isBehind(handshake.witness())) {
+      LOG.atWarn()
+          .addKeyValue("name", settings.label())
+          .addKeyValue("peer", name)
+          .log(
+              "{} has an older copy of its directory than {} has seen. It continues as a new incarnation. Never copy a directory back: empty it",
+              settings.label(),
+              name);
+      reincarnate();
+    } else if (isSuperseded(handshake)) {
+      LOG.atInfo()
+          .addKeyValue("name", settings.label())
+          .log(
+              "{} is no member of its group, and continues as a new incarnation", settings.label());
+      reincarnate();
     } else if (handshake.progress().isBehind(witnesses.of(name))) {
       admission.reject(
           "the directory of " + name + " was rolled back; it returns as a new incarnation");
@@ -256,14 +269,16 @@ final class Network implements PeerHandler {
   }
 
   /**
-   * Returns whether this directory is a copy of an incarnation that a successor has since replaced.
-   * Its id must not join again, because members that remember its later state would expel it at any
-   * time.
+   * Returns whether a peer that is at least as current as this directory no longer lists its id.
+   * That id must not join again. The directory may be an old copy even if no present member can
+   * tell, and one that returns with a memory of its later state would then expel a voter.
    */
   private boolean isSuperseded(Handshake peer) {
     return witnesses.isIdFromEarlierStart()
+        && !peer.membership().members().isEmpty()
         && peer.membership().find(id()) == null
-        && peer.witness().committed() > core.lastIndex();
+        && peer.membershipIndex() >= core.membershipIndex()
+        && peer.progress().term() >= core.term();
   }
 
   private boolean isOfOtherGroup(Handshake handshake) {
@@ -273,14 +288,7 @@ final class Network implements PeerHandler {
   }
 
   /** Drops all connections of the old id, and connects again once the new one is durable. */
-  private void reincarnate(String witness) {
-    LOG.atWarn()
-        .addKeyValue("name", settings.label())
-        .addKeyValue("peer", witness)
-        .log(
-            "{} has an older copy of its directory than {} has seen. It continues as a new incarnation. Never copy a directory back: empty it",
-            settings.label(),
-            witness);
+  private void reincarnate() {
     Objects.requireNonNull(channel).close();
     channel = null;
     int id = MemberRecord.newId(settings.random());
