@@ -117,6 +117,61 @@ public class PeerFrameFuzzTest {
         .allMatch(shard -> shard.high() - script.nodes.topology().counterBase() < 1 << 25);
   }
 
+  /** Jazzer found that replicas whose pulls overlap could exchange such values forever. */
+  @Test
+  void replicasAgreeOnOneOfTwoValuesUnderTheSameDot() {
+    SeededRandom pauses = SeededRandom.of(0xa18d4fb3ca6917d0L);
+    CLUSTER.checkAndRelease();
+    Scripts script = CLUSTER.next();
+    Topology topology = script.nodes.topology();
+    BucketDefinition bucket =
+        topology.buckets().stream().filter(it -> it.model() == Model.SIBLINGS).findAny().get();
+    byte[] key = KeyLayout.of(bucket.id(), topology.partitions(), new byte[] {2, 'k'});
+
+    for (byte value = 0; value < 2; value++) {
+      Cell cell = Cell.siblings(5, SiblingSet.EMPTY.with(7, 5, new byte[] {0, value}));
+      fuzzerTestOneInput(batch(Lane.MEMORY, topology, MessageType.STORE, key, cell.toByteArray()));
+      script.runFor(pauses.nextInt(1_500));
+    }
+
+    CLUSTER.checkAndRelease();
+  }
+
+  /** Random bytes rarely form cells that contradict each other, so this test builds them. */
+  @Seeds(40)
+  @Tag("ci")
+  void replicasAgreeAfterCellsThatContradictEachOther(SeededRandom random) {
+    CLUSTER.checkAndRelease();
+    Scripts script = CLUSTER.next();
+    Topology topology = script.nodes.topology();
+
+    for (int step = 0; step < 150; step++) {
+      for (BucketDefinition bucket : topology.buckets()) {
+        byte[] name = {2, (byte) random.nextInt(8)};
+        byte[] key = KeyLayout.of(bucket.id(), topology.partitions(), name);
+        byte[] cell = forgedCell(bucket, 1 + step / 10, random).toByteArray();
+        byte[] input = batch(Lane.MEMORY, topology, MessageType.STORE, key, cell);
+        String node = "n" + random.nextInt(3);
+        script.nodes.execute("attacker", () -> attack(node, "kv", input));
+      }
+      script.runFor(10 + random.nextInt(500));
+    }
+
+    CLUSTER.checkAndRelease();
+  }
+
+  /** Returns a cell that probably reuses a tag or a dot, which may be sealed or purged by now. */
+  private static Cell forgedCell(BucketDefinition bucket, int newest, SeededRandom random) {
+    long counter = 1 + random.nextInt(newest);
+    byte[] value = {0, (byte) random.nextInt()};
+    boolean deletes = random.nextInt(3) == 0;
+    if (bucket.model() == Model.SIBLINGS) {
+      SiblingSet set = SiblingSet.EMPTY.with(random.nextInt(2), counter, value);
+      return Cell.siblings(newest, deletes ? set.context() : set);
+    }
+    return (deletes ? Cell.tombstone() : Cell.value(value, Cell.NEVER)).stamp(counter, 1, 0);
+  }
+
   private static List<byte[]> samples() {
     Topology topology = CLUSTER.next().nodes.topology();
     SiblingSet siblings = SiblingSet.EMPTY.with(7, 5, new byte[2]);

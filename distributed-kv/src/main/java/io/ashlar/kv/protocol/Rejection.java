@@ -19,7 +19,8 @@ public enum Rejection {
   INVALID_CONTEXT(
       false, "rejects the context, which cannot come from a read of this key: read the key again"),
   UNREADABLE(false, "has an unreadable cell for this key: overwrite it, using an empty context"),
-  MALFORMED(false, "cannot decode the request");
+  MALFORMED(false, "cannot decode the request"),
+  SEALED_SIBLING(true, "has yet to copy an older sibling of this key from the other replicas");
 
   /** Whether the same request can succeed a moment later. */
   public final boolean isTransient;

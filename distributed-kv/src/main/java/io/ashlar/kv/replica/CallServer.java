@@ -176,6 +176,9 @@ final class CallServer {
       if (merged != null && isFromClient() && merged.length > MAX_SIBLING_BYTES) {
         reject(Rejection.TOO_LARGE);
         return;
+      } else if (merged != null && addsSealedSibling(shard, stored, merged)) {
+        reject(Rejection.SEALED_SIBLING);
+        return;
       } else if (merged != null && !fits(stored, merged, isAdmitted)) {
         reject(Rejection.FULL);
         return;
@@ -205,15 +208,28 @@ final class CallServer {
   }
 
   /** Returns whether a write would change what is sealed. */
-  private static boolean isDelayed(Shard shard, @Nullable Cell stored, Cell cell) {
+  private boolean isDelayed(Shard shard, @Nullable Cell stored, Cell cell) {
     if (cell.counter() > shard.sealed()) {
       return false;
     } else if (stored == null) {
       return !cell.isTombstone() || cell.counter() > shard.purged();
     }
-    return cell.hasSiblings()
-        ? Merge.changes(stored, Merge.of(stored, 0, cell, 0))
-        : cell.compareTags(stored) > 0;
+    // An expiry is no change, because every replica is about to make it by itself.
+    boolean isExpiry = cell.compareTags(stored) == 0 && local.mayHaveExpired(stored);
+    return !isExpiry && Merge.changes(stored, Merge.of(stored, 0, cell, 0));
+  }
+
+  /**
+   * Returns whether a new cell brings along an older sibling that is sealed here. The other
+   * replicas may have synced already, and their floors would then declare it deleted. If one of
+   * them has the sibling, anti-entropy delivers it, and the coordinator's next attempt succeeds.
+   */
+  private static boolean addsSealedSibling(Shard shard, @Nullable Cell stored, Cell merged) {
+    if (!merged.hasSiblings() || shard.sealed() == shard.purged()) {
+      return false;
+    }
+    SiblingSet known = SiblingSet.tryRead(stored);
+    return known != null && SiblingSet.of(merged).addsValueUpTo(shard.sealed(), known);
   }
 
   private boolean fits(@Nullable Cell stored, Cell next, boolean isAdmitted) {

@@ -9,6 +9,7 @@ import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.ReplicaSet;
 import io.ashlar.kv.topology.ShardCounters;
 import io.ashlar.kv.topology.Topology;
+import io.ashlar.kv.version.Cell;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -152,5 +153,10 @@ final class LocalShards {
 
   long nanos() {
     return settings.ticker().getAsLong();
+  }
+
+  /** Replicas remove an expired value at slightly different times, which is not a divergence. */
+  boolean mayHaveExpired(Cell cell) {
+    return cell.expiresAt() != Cell.NEVER && cell.expiresAt() <= settings.latestPlausibleMillis();
   }
 }

@@ -198,12 +198,6 @@ final class ShardPull {
         && Merge.isDeletedOnlyByFloor(stored, shard.purged(), incoming);
   }
 
-  /** Replicas remove an expired value at slightly different times, which is not a divergence. */
-  private boolean mayHaveExpired(Cell cell) {
-    return cell.expiresAt() != Cell.NEVER
-        && cell.expiresAt() <= local.settings.latestPlausibleMillis();
-  }
-
   /** Returns the source's purge floor if it knows of deletions that this shard may have missed. */
   private long sourceFloor() {
     long floor = report.summary().purged();
@@ -234,7 +228,7 @@ final class ShardPull {
     Cell stored = shard.get(key);
     if (incoming != null
         && (incoming.isReadable()
-            ? contradictsFloor(stored, incoming) && !mayHaveExpired(incoming)
+            ? contradictsFloor(stored, incoming) && !local.mayHaveExpired(incoming)
             : stored == null)) {
       divergedKey = key;
       return;

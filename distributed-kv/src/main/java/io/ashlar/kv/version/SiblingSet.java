@@ -3,6 +3,7 @@ package io.ashlar.kv.version;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -93,9 +94,20 @@ public final class SiblingSet {
   public SiblingSet merge(long floor, SiblingSet other, long otherFloor) {
     SiblingSet merged = new SiblingSet(new TreeMap<>(vector), new TreeMap<>(values));
     other.vector.forEach((actor, counter) -> merged.vector.merge(actor, counter, Math::max));
-    merged.values.putAll(other.values);
+    other.values.forEach((dot, value) -> merged.values.merge(dot, value, SiblingSet::greater));
     merged.values.keySet().removeIf(dot -> replaces(dot, floor) || other.replaces(dot, otherFloor));
     return merged;
+  }
+
+  /** A forged cell can give a dot a second value, and all replicas must then keep the same one. */
+  private static byte[] greater(byte[] one, byte[] other) {
+    return Arrays.compareUnsigned(one, other) >= 0 ? one : other;
+  }
+
+  /** Returns whether this set has a value up to a counter that another set lacks. */
+  public boolean addsValueUpTo(long counter, SiblingSet other) {
+    return values.keySet().stream()
+        .anyMatch(dot -> dot.counter <= counter && !other.values.containsKey(dot));
   }
 
   private boolean replaces(Dot dot, long floor) {

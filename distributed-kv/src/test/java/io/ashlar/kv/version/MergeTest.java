@@ -59,6 +59,15 @@ class MergeTest {
     }
   }
 
+  @Test
+  void twoValuesUnderOneForgedDotMergeEquallyInEitherOrder() {
+    Cell one = Cell.siblings(5, SiblingSet.EMPTY.with(7, 5, new byte[] {0, 1}));
+    Cell other = Cell.siblings(5, SiblingSet.EMPTY.with(7, 5, new byte[] {0, 2}));
+
+    assertThat(Merge.of(one, 0, other, 0).toByteArray())
+        .isEqualTo(Merge.of(other, 0, one, 0).toByteArray());
+  }
+
   @Seeds(20)
   void siblingsConvergeInAnyOrder(SeededRandom random) {
     Cell[] replicas = new Cell[3];
