@@ -84,6 +84,8 @@
     <ashlar.excludedGroups>ci,soak</ashlar.excludedGroups>
     <!-- Short tests end before the optimizing compiler pays off. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
+    <!-- The test JVMs of a module for which most others wait. With only one, a core would be idle. -->
+    <ashlar.criticalPathForks>2</ashlar.criticalPathForks>
     <!-- One name rule, checked by each module's ArchitectureTest: a test class ends in Test. -->
     <ashlar.tests>**/*Test.java</ashlar.tests>
     <!-- The quick tier runs only the worked examples of the benchmarks and the applications. -->
@@ -814,6 +816,7 @@
       </activation>
       <properties>
         <ashlar.tier>ci</ashlar.tier>
+        <ashlar.criticalPathForks>1</ashlar.criticalPathForks>
         <ashlar.applicationTests>**/*Test.java</ashlar.applicationTests>
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
         <ashlar.excludedGroups>soak</ashlar.excludedGroups>
@@ -1053,6 +1056,7 @@
       <id>soak</id>
       <properties>
         <ashlar.tier>soak</ashlar.tier>
+        <ashlar.criticalPathForks>1</ashlar.criticalPathForks>
         <ashlar.applicationTests>**/*Test.java</ashlar.applicationTests>
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
         <ashlar.excludedGroups/>

@@ -15,6 +15,7 @@
   <description>Instruments that make "it never loses data" something one can check.</description>
 
   <properties>
+    <forkCount>${ashlar.criticalPathForks}</forkCount>
     <ashlar.coverage.server>io.ashlar.testkit.redis</ashlar.coverage.server>
   </properties>
 
