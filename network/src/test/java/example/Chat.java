@@ -6,7 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Audience;
 import io.ashlar.network.peer.Channel;
+import io.ashlar.network.peer.PeerHandler;
+import io.ashlar.network.peer.PeerId;
 import io.ashlar.network.peer.Peers;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 class Chat {
@@ -19,16 +22,26 @@ class Chat {
           "chat",
           Audience.MEMBERS,
           (peer, message) -> received.complete(peer.name() + ": " + UTF_8.decode(message)));
-      Channel chat = ada.register("chat", Audience.MEMBERS, (peer, message) -> {});
-      Runnable greet =
-          () -> {
-            ada.send("bob", chat, UTF_8.encode("hello"));
-            ada.flush();
+      CompletableFuture<PeerId> connected = new CompletableFuture<>();
+      PeerHandler handler =
+          new PeerHandler() {
+            @Override
+            public void onConnected(PeerId peer) {
+              connected.complete(peer);
+            }
+
+            @Override
+            public void onMessage(PeerId peer, ByteBuffer message) {}
           };
-      while (!received.isDone()) { // Messages are dropped while the channel is not connected.
-        ada.executor().execute(greet); // Only the node's own thread may send.
-        Thread.sleep(50);
-      }
+      Channel chat = ada.register("chat", Audience.MEMBERS, handler);
+
+      // Messages are dropped until the channel is connected, and only the node's thread may send.
+      connected.thenAcceptAsync(
+          peer -> {
+            ada.send(peer.name(), chat, UTF_8.encode("hello"));
+            ada.flush();
+          },
+          ada.executor());
       System.out.println(received.get()); // ada: hello
     }
   }
