@@ -16,8 +16,13 @@ import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.WriteAheadLog;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.KillCycles;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,6 +63,45 @@ class LogBusTest extends BusContractTest {
     assertThat(receive(test.own(reopened.subscribe(topic, group)), 2))
         .extracting(Delivery::offset)
         .containsExactly(2L, 3L);
+  }
+
+  @Seeds(1)
+  void acknowledgedMessagesSurviveAKill(SeededRandom random) {
+    Path directory = test.directory();
+    ChildJvm.Builder producer =
+        ChildJvm.builder(Producer.class)
+            .jvmArguments("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+            .arguments(directory.toString(), topic);
+
+    KillCycles.builder(producer, random)
+        .cycles(Tier.select(1, 3, 100))
+        .acknowledgements(20, 100)
+        .build()
+        .run(acknowledged -> {
+          try (LogBus bus = LogBus.open(directory);
+              Subscription subscription = bus.subscribe(topic, group)) {
+            int stored = (int) bus.lag(topic, group);
+            assertThat(numbers(receive(subscription, stored)))
+                .isEqualTo(IntStream.range(0, stored).boxed().toList())
+                .map(String::valueOf)
+                .containsAll(acknowledged);
+          }
+        });
+  }
+
+  /** Appends numbered messages to one partition forever, and prints each acknowledged number. */
+  static final class Producer {
+    private Producer() {}
+
+    public static void main(String[] arguments) {
+      LogBus bus = LogBus.open(Path.of(arguments[0]));
+      String topic = arguments[1];
+      bus.createTopic(topic, 1);
+      for (int next = (int) bus.lag(topic, "unused"); ; next++) {
+        bus.send(topic, numbered(next, next + 1));
+        System.out.println(next);
+      }
+    }
   }
 
   @Test
