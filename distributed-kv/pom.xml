@@ -15,7 +15,6 @@
   <description>A replicated key-value store without a leader, embedded in the nodes that use it.</description>
 
   <properties>
-    <forkCount>${ashlar.criticalPathForks}</forkCount>
     <ashlar.coverage.line>0.88</ashlar.coverage.line>
     <ashlar.coverage.branch>0.75</ashlar.coverage.branch>
   </properties>

@@ -14,10 +14,6 @@
   <name>Ashlar raft</name>
   <description>Leader election and replicated state machines by the Raft consensus algorithm.</description>
 
-  <properties>
-    <forkCount>${ashlar.criticalPathForks}</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>

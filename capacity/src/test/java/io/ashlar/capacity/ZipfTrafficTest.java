@@ -33,6 +33,7 @@ class ZipfTrafficTest {
   /** Also checks that the documentation shows these rows. */
   @ParameterizedTest
   @ValueSource(doubles = {0.6, 0.8, 1.0, 1.2})
+  @Tag("ci")
   void lruIsWithinOnePercentagePointOfASimulation(double exponent) throws IOException {
     int[] trace = trace(exponent);
     StringBuilder row = new StringBuilder("| " + exponent + " |");

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Three kinds of ids as primary keys: the table of {@code docs/design.md}. All counts are exact.
  */
+@Tag("ci")
 class IdsInABTreeTest {
   private static final int BATCH = 1_000;
   private static final int BATCHES = Tier.select(20, 100, 100);

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +85,7 @@ class BucketTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("ci")
   void scanReturnsEachEntryOnceAndResumesInAnotherProcess(BucketStorage storage) {
     String name = "scanned " + storage;
     Bucket<Integer, String> bucket =

@@ -137,6 +137,7 @@ class OperationsTest {
   }
 
   @Test
+  @Tag("ci")
   void nodeJoinsAndAnotherLeavesUnderLoad() {
     try (LocalCluster cluster = onDisk("ada", "bob", "cyd")) {
       KvNode ada = cluster.startAll().get(0);

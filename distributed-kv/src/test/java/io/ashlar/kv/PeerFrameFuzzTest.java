@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
  * No frames from an anonymous client stop a node of the store or a member of a replicated map. The
  * frames get correct checksums and follow a valid handshake, so that they reach the protocols.
  */
+@Tag("ci")
 public class PeerFrameFuzzTest {
   private static final String MAP = "map";
   private static final int PORT = 7000;
@@ -139,7 +140,6 @@ public class PeerFrameFuzzTest {
 
   /** Random bytes rarely form cells that contradict each other, so this test builds them. */
   @Seeds(40)
-  @Tag("ci")
   void replicasAgreeAfterCellsThatContradictEachOther(SeededRandom random) {
     CLUSTER.checkAndRelease();
     Scripts script = CLUSTER.next();

@@ -61,6 +61,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
+  @Tag("ci")
   void cancelledMoveDeletesNothing() {
     Scripts.run(BucketStorage.OS_BUFFERED, Scripts::cancelledMoveDeletesNothing);
   }
@@ -98,6 +99,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
+  @Tag("ci")
   void interruptedMoveResumesWithoutCopyingTwice() {
     Scripts.run(
         BucketStorage.SYNC,
@@ -117,6 +119,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
+  @Tag("ci")
   void expiredValuesFreeTheirMemory() {
     Scripts.run(
         BucketStorage.MEMORY,

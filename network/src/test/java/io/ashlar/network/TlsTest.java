@@ -20,6 +20,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +78,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("ci")
   void acceptsKeysInPkcs1AndSec1() throws Exception {
     X509Bundle rsa = authority.issue("rsa", CertificateBuilder::rsa2048);
     X509Bundle ec = authority.issue("ec", CertificateBuilder::ecp256);

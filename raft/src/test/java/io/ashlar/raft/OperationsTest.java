@@ -256,6 +256,7 @@ class OperationsTest {
 
   /** Pods keep their names. One is recreated with its volume, and one without. */
   @Test
+  @Tag("ci")
   void statefulSetRollsWithoutAFailedCommand() throws IOException {
     startAll();
     try (RaftClient client = connect("a b c")) {

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -242,6 +243,7 @@ class DeadlineTest {
 
   /** A handler may run for hours and make millions of calls. */
   @Test
+  @Tag("ci")
   void handlerRemembersOnlyItsCallsThatHaveNotEnded() {
     Work behind = client(server(new Echo()));
     AtomicInteger remembered = new AtomicInteger();

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
  * Messages arrive in order, each stream ends once, a broken one reports their number, and each
  * source is closed.
  */
+@Tag("ci")
 class StreamSimulationTest {
   private static final int STREAMS = 12;
   private static final Duration IDLE = Duration.ofSeconds(8);

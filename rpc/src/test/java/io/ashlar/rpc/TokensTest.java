@@ -61,6 +61,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tokens of a real provider, and the known attacks on them. */
 @Timeout(180)
+@Tag("ci")
 class TokensTest {
   private static final String ISSUER = "https://id.example";
   private static final RSAKey ATTACKER = Issuer.key("key2");
@@ -208,7 +209,6 @@ class TokensTest {
   }
 
   @Test
-  @Tag("ci")
   void serviceGetsItsTokenFromTheProviderAndTheServerItsKeys() throws Exception {
     MockOAuth2Server provider = startProvider();
     String issuer = provider.issuerUrl("shop").toString();
@@ -285,7 +285,6 @@ class TokensTest {
 
   /** Each new key signs tokens from the moment at which it is published. */
   @Test
-  @Tag("ci")
   void keysRotateUnderLoadWhileAnAttackerSendsRandomKeyIds() throws Exception {
     start(RpcServer.builder(), jwt().ticker(System::nanoTime).build());
     JWTClaimsSet claims = validClaims();

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -250,6 +251,7 @@ class VersionsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("rows")
+  @Tag("ci")
   void changedTypeIsDecodedCorrectlyOrTheErrorNamesTheChange(
       String change, Class<?> changed, String oldToNew, String newToOld) throws Exception {
     Object value = changed.getField("VALUE").get(null);

@@ -84,6 +84,7 @@ class StampedeTest {
   }
 
   @Test
+  @Tag("ci")
   void loadsAHotKeyHardlyMoreOftenWithEarlyRefreshAlone() {
     HotKey hot = new HotKey();
     GuardedCache<String, Integer> cache = hot.builder().earlyRefresh(0.5).build(hot::load);
@@ -95,6 +96,7 @@ class StampedeTest {
   }
 
   @Test
+  @Tag("ci")
   void loadsAHotKeyATenthMoreOftenWithThePapersBeta() {
     HotKey hot = new HotKey();
     GuardedCache<String, Integer> cache = hot.builder().earlyRefresh(1).build(hot::load);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -30,6 +31,7 @@ class DocumentationTest {
   }
 
   @Test
+  @Tag("ci")
   void showsTheOutputOfEachCommand() throws IOException {
     int commands = 0;
     for (Path page : pages()) {
@@ -52,6 +54,7 @@ class DocumentationTest {
   }
 
   @Test
+  @Tag("ci")
   void showsThePicturesOfTheModels() {
     Path docs = MarkdownSnippets.moduleDirectory().resolve("docs");
     Map<String, String> charts = CapacityModel.named("microblog").toCharts();

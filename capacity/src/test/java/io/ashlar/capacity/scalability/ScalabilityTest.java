@@ -61,6 +61,7 @@ class ScalabilityTest {
   }
 
   @Test
+  @Tag("ci")
   void findsTheCoefficientsOfExactCurves() {
     for (double[] c : new double[][] {{0.05, 0.002, 400}, {0, 0.001, 7}, {0.3, 0, 1e6}}) {
       List<LoadPoint> points = curve(c[0], c[1], c[2], 0, new Random(1));

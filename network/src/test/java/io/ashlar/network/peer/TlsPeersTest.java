@@ -16,10 +16,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract over mutual TLS, and the binding of names to certificates. */
+@Tag("ci")
 class TlsPeersTest extends TcpPeersTest {
   private Certificates authority;
 

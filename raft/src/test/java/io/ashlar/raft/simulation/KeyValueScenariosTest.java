@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -141,6 +142,7 @@ class KeyValueScenariosTest {
 
   @ParameterizedTest(name = "{0}")
   @ValueSource(strings = {"4B Speed", "4C Speed"})
+  @Tag("ci")
   void operationsDoNotWaitForHeartbeats(String name) {
     start(3, name.startsWith("4C"));
     ReplicatedMap map = client("client");

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Outside clients of the map in groups whose members fail and change. */
+@Tag("ci")
 class MapHistoryTest {
   private static final int SEEDS =
       Integer.getInteger("ashlar.raft.map.seeds", Tier.select(2, 20, 10_000));
@@ -19,7 +20,6 @@ class MapHistoryTest {
   }
 
   @Test
-  @Tag("ci")
   void firstSeeds() {
     for (long seed = 1; seed <= 5; seed++) {
       assertThat(MutantsTest.Trial.failureOf(simulation(), seed)).isEmpty();

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * callers that wait half a second. How much of its capacity ends as responses that are in time? All
  * of it in virtual time, so the results are exact for a seed.
  */
+@Tag("ci")
 class OverloadTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final Duration MAX_SKIPS = Duration.ofMillis(500);
@@ -259,7 +260,6 @@ class OverloadTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  @Tag("ci")
   void starvesNoClassWhileTheCriticalOneFits(long seed) {
     Run run = shedding(seed, 1, 3, 0.5);
 
@@ -270,7 +270,6 @@ class OverloadTest {
   /** Red when a critical queue that has got too long is served in the order of arrival. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  @Tag("ci")
   void keepsFullGoodputWhenCriticalRequestsAloneExceedCapacity(long seed) {
     Run run = shedding(seed, 1, 1, 3);
 

@@ -101,6 +101,7 @@ class ReplicatedDataSourceTest {
   }
 
   @Test
+  @Tag("ci")
   void replicaThatStoppedReplayingServesNoStaleRead() throws Exception {
     start(1, "fsync=off", "synchronous_commit=off");
     update(

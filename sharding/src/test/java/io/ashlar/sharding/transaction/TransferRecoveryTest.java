@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Kills the coordinator at each step of the three transfers of {@link TransferExampleTest}. */
 @Timeout(300)
+@Tag("ci")
 class TransferRecoveryTest {
   @AutoClose private static final Bank BANK = new Bank();
 

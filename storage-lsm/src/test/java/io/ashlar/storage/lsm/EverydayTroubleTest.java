@@ -74,6 +74,7 @@ class EverydayTroubleTest {
   /** Red when small tables are moved down, as larger ones are: there are as many as openings. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("ci")
   void reopeningForEachWriteCreatesFewTables(boolean ascending) {
     SeededRandom random = SeededRandom.of(1);
     Set<Integer> keys = new HashSet<>();
@@ -186,6 +187,7 @@ class EverydayTroubleTest {
    * second descriptor for an fsync is opened only by the fsync.
    */
   @Test
+  @Tag("ci")
   void writesResumeAfterRunningOutOfFileDescriptors() {
     int rejected = 0;
     int begin = 0;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The store keeps the contract of every durable store: power is lost before every single operation
@@ -55,6 +56,7 @@ class PowerLossTest extends DurableStoreContract {
    * write.
    */
   @Seeds(value = 3, quick = 1)
+  @Tag("ci")
   void mappedWritesSurviveAKillAndAPowerLossKeepsAPrefix(SeededRandom random) {
     CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
     int mappedWrites = 0;

@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.rocksdb.Env;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -27,6 +28,7 @@ import org.rocksdb.StringAppendOperator;
  * and by iterators in both directions with and without bounds, and found again after the store was
  * opened again.
  */
+@Tag("ci")
 class RocksDbDifferentialTest {
   private static final int HISTORIES = 100;
   private static final int KEYS = 50;

@@ -25,9 +25,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A store on a simulated node: the foundation of every protocol that keeps its state in one. */
+@Tag("ci")
 class SimulatedNodeTest {
   private static final Duration TIME = Duration.ofSeconds(30);
   private static final byte[] KEY = "register".getBytes(UTF_8);

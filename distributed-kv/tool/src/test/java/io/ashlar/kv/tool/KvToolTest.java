@@ -122,6 +122,7 @@ class KvToolTest {
   }
 
   @Test
+  @Tag("ci")
   void nodeJoinsAndLeaves() throws Exception {
     serve(
         "self=a",

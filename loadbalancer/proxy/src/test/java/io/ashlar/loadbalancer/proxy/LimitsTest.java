@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The proxy stays within its limits, and everything beyond them gets a clear response. */
 @ExtendWith(NettyLeaks.class)
+@Tag("ci")
 class LimitsTest {
   private static final boolean SOAK = Tier.current() == Tier.SOAK;
   private static final int MEBIBYTE = 1 << 20;
@@ -257,7 +258,6 @@ class LimitsTest {
 
   /** Clients that never complete a request. Red if they occupy what others need. */
   @Test
-  @Tag("ci")
   void slowClientsDoNotDisturbOthers() throws Exception {
     List<Client> slow = new ArrayList<>();
     try (Origin origin = Origin.of(BackEnd.RESPONSE);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The end of a client's connection. The time is virtual. */
 @ExtendWith(NettyLeaks.class)
+@Tag("ci")
 class LingeringCloseTest {
   /** Larger than the socket buffers. A fixed response is written in one piece. */
   private static final String LARGE = "x".repeat(12 << 20);
@@ -77,7 +78,6 @@ class LingeringCloseTest {
 
   /** Many clients read the response only after they have sent their whole request. */
   @Test
-  @Tag("ci")
   void clientsMayCompleteARejectedUpload() throws IOException {
     assertThat(client.send("POST / HTTP/1.1\r\n\r\n").rest()).startsWith("HTTP/1.1 400");
     for (int i = 0; i < 4; i++) {

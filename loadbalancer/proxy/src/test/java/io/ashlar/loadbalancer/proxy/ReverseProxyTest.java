@@ -296,6 +296,7 @@ class ReverseProxyTest {
    */
   @ParameterizedTest
   @CsvSource({"auto, true", "auto, false", "nio, true", "nio, false"})
+  @Tag("ci")
   void passesOnAResponseToARequestThatWasNotRead(String transport, boolean hasLength)
       throws IOException {
     String options = "transport: " + transport + "\n";

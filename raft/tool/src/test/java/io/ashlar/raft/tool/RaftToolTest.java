@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class RaftToolTest {
   }
 
   @Test
+  @Tag("ci")
   void changesMembers() {
     serve("a", a);
     serve("b", a + "," + b);
@@ -133,6 +135,7 @@ class RaftToolTest {
   }
 
   @Test
+  @Tag("ci")
   void backsUpRestoresAndRecovers() throws InterruptedException {
     String backup = directory.resolve("backup").toString();
     String own = "--directory=" + directory.resolve("a");

@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -77,6 +78,7 @@ class MigrationTest {
   }
 
   @Seeds(1)
+  @Tag("ci")
   void powerLossAtAnyPointLeavesTheOldOrTheNewSchema(SeededRandom random) {
     Consumer<Migration> changes =
         migration -> {

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -257,6 +258,7 @@ class TableTest {
   }
 
   @Test
+  @Tag("ci")
   void bytesAndNumbersKeepTheirValuesInKeys() {
     record Blob(byte[] key, double weight, BigDecimal price, boolean flag, byte[] content) {}
     Table<Blob> blobs =

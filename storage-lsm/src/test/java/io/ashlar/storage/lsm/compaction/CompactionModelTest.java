@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /**
  * A store in small: random writes, flushes, snapshots and compactions by every strategy, compared
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * so that an older one never passes for the right one. Up to three compactions are in progress at a
  * time, and end in any order. Red when a strategy does not ask which files are busy.
  */
+@Tag("ci")
 class CompactionModelTest {
   private static final int KEYS = 24;
   private static final int STEPS = 400;

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Whatever is written and asked, a memtable and a sorted batch of the same writes behave as a
  * {@link TreeMap} does. Keys are short, of few different bytes, and often prefixes of each other,
  * so that heads and links seldom decide alone.
  */
+@Tag("ci")
 class MemoryRunModelTest {
   private static final byte[] BYTES = {0, 1, 0x7F, (byte) 0x80, (byte) 0xFF};
   private static final int KEYS = 300;

@@ -18,9 +18,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tables of random shape and content against a sorted list of the same entries. */
+@Tag("ci")
 class TableModelTest {
   private static final int TABLES = Tier.select(2, 6, 200);
   private static final CompressionCodec[] CODECS = {Codecs.none(), Codecs.lz4(), Codecs.zstd(1)};
