@@ -84,6 +84,8 @@
     <ashlar.excludedGroups>ci,soak</ashlar.excludedGroups>
     <!-- Short tests end before the optimizing compiler pays off. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
+    <!-- Short tests spend much of their time loading classes. The longer tiers verify the bytecode. -->
+    <ashlar.startup.argLine>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</ashlar.startup.argLine>
     <!-- The test JVMs of a module for which most others wait. With only one, a core would be idle. -->
     <ashlar.criticalPathForks>2</ashlar.criticalPathForks>
     <!-- One name rule, checked by each module's ArchitectureTest: a test class ends in Test. -->
@@ -610,7 +612,7 @@
           <version>3.6.1</version>
           <configuration>
             <useModulePath>false</useModulePath>
-            <argLine>@{argLine} ${ashlar.test.argLine} ${ashlar.tier.argLine}</argLine>
+            <argLine>@{argLine} ${ashlar.test.argLine} ${ashlar.tier.argLine} ${ashlar.startup.argLine}</argLine>
             <excludedGroups>${ashlar.excludedGroups}</excludedGroups>
             <!-- At its exit, a test JVM deletes the databases of its servers, which can take over 30 s. -->
             <forkedProcessExitTimeoutInSeconds>180</forkedProcessExitTimeoutInSeconds>
@@ -821,6 +823,7 @@
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
         <ashlar.excludedGroups>soak</ashlar.excludedGroups>
         <ashlar.tier.argLine/>
+        <ashlar.startup.argLine/>
       </properties>
       <build>
         <pluginManagement>
@@ -1061,6 +1064,7 @@
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
         <ashlar.excludedGroups/>
         <ashlar.tier.argLine/>
+        <ashlar.startup.argLine/>
       </properties>
       <dependencies>
         <dependency>

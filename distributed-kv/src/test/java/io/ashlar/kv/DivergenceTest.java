@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas whose cells were changed behind the protocol's back, as a bug or bad memory would. */
+@Tag("ci")
 class DivergenceTest {
   /** Replaces the only cell of a bucket on one node. */
   private static void tamper(

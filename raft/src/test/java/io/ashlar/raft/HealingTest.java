@@ -12,9 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Directories that are emptied, corrupted, exchanged and rolled back, in virtual time. */
+@Tag("ci")
 class HealingTest {
   private final VirtualGroup group =
       new VirtualGroup((node, options) -> options.maxLogBytes(1 << 20));

@@ -31,6 +31,7 @@ class NodeSnapshotTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("ci")
   void aMemberThatWasAwayGetsTheSnapshotOfTheLeader() {
     try (TestCluster cluster = TestCluster.started(directory, NAMES)) {
       cluster.write("one");

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The procedures of {@code docs/operations.md}. */
+@Tag("ci")
 class OperationsTest {
   private static final byte[] VALUE = {1};
 
@@ -113,7 +114,6 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("ci")
   void clientOutlivesTheReplacementOfAllMembers() {
     startAll();
     try (RaftClient client = connect("a")) {
@@ -256,7 +256,6 @@ class OperationsTest {
 
   /** Pods keep their names. One is recreated with its volume, and one without. */
   @Test
-  @Tag("ci")
   void statefulSetRollsWithoutAFailedCommand() throws IOException {
     startAll();
     try (RaftClient client = connect("a b c")) {

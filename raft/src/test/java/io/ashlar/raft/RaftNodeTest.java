@@ -284,6 +284,7 @@ class RaftNodeTest {
   }
 
   @Test
+  @Tag("ci")
   void explainsWhyThereIsNoLeader() {
     try (TestCluster cluster = TestCluster.started(directory, "alpha", "beta", "gamma")) {
       cluster.awaitLeader();

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(300)
+@Tag("ci")
 class RebalancerTest {
   private static final int ACCOUNTS = 400;
   private static final String SCHEMA =
@@ -163,7 +164,6 @@ class RebalancerTest {
     }
   }
 
-  @Tag("ci")
   @Test
   void instanceWithAnOldMapCannotWriteToTheOldShard() throws Exception {
     start(1);
@@ -202,7 +202,6 @@ class RebalancerTest {
     }
   }
 
-  @Tag("ci")
   @ParameterizedTest
   @CsvSource({
     "before CREATE PUBLICATION, 0",
@@ -233,7 +232,6 @@ class RebalancerTest {
     assertSettled();
   }
 
-  @Tag("ci")
   @Test
   void differentChecksumUndoesTheMove() throws Exception {
     start(1);
@@ -260,7 +258,6 @@ class RebalancerTest {
     assertSettled();
   }
 
-  @Tag("ci")
   @Test
   void moveThatWouldDoHarmIsRejectedFirst() throws Exception {
     start(1);
@@ -298,7 +295,6 @@ class RebalancerTest {
     assertSettled();
   }
 
-  @Tag("ci")
   @Test
   void interruptUndoesTheMove() throws Exception {
     start(1);
@@ -320,7 +316,6 @@ class RebalancerTest {
     assertSettled();
   }
 
-  @Tag("ci")
   @Test
   void newShardInheritsGrantsAndRejectsConnectionsWithOlderSessionState() throws SQLException {
     start(1);

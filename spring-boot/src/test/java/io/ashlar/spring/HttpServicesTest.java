@@ -14,6 +14,7 @@ import java.net.URI;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.http.HttpMethod;
@@ -23,6 +24,7 @@ import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
 @Timeout(120)
+@Tag("ci")
 class HttpServicesTest {
   @Test
   void retriesSendWhatInterceptorsMadeAndTheTimeLimitCoversTheBody() throws IOException {

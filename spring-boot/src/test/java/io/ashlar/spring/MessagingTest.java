@@ -46,6 +46,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
+@Tag("ci")
 class MessagingTest {
   private static final Duration LONG = Duration.ofMinutes(2);
 
@@ -188,7 +189,6 @@ class MessagingTest {
   }
 
   @Test
-  @Tag("ci")
   void mistakesStopTheStartAndAreNamed() {
     String kafka = "ashlar.messaging.kafka.bootstrap-servers=localhost:1";
     fails(
@@ -219,7 +219,6 @@ class MessagingTest {
   }
 
   @Test
-  @Tag("ci")
   void listenerSendsTheSameIdWhenItRunsAgainAfterARestore() {
     application(Forwarder.class)
         .withPropertyValues("ashlar.messaging.inboxes.forwarder.poll-interval=100ms")
@@ -238,7 +237,6 @@ class MessagingTest {
   }
 
   @Test
-  @Tag("ci")
   void busUsesSpringKafkaPropertiesEvenWithoutSpringKafka() {
     ApplicationContextRunner application =
         unconfigured()
@@ -254,7 +252,6 @@ class MessagingTest {
   }
 
   @Test
-  @Tag("ci")
   void busInheritsTheSettingsOfSpringKafkasFactories() {
     Map<String, Object> settings = Map.of("bootstrap.servers", "localhost:2", "acks", "1");
     ApplicationContextRunner application =
@@ -299,7 +296,6 @@ class MessagingTest {
   }
 
   @Test
-  @Tag("ci")
   void callbacksKeepTheListenersSettingsAndCannotFalsifyItsOutcome() {
     jdbc.execute("CREATE SCHEMA tenant CREATE TABLE invoices (id int)");
     application(WithCallbacks.class)

@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The bytes between nodes. */
@@ -61,6 +62,7 @@ class FormatsTest {
   }
 
   @Seeds(3)
+  @Tag("ci")
   void arbitraryBytesAreDecodedOrRejected(SeededRandom random) {
     List<Consumer<ByteInput>> readers =
         List.of(

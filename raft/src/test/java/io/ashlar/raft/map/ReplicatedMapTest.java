@@ -259,6 +259,7 @@ class ReplicatedMapTest {
 
   /** The change was tried for ten seconds after its caller had left. */
   @Test
+  @Tag("ci")
   void callsEndAtTheDeadlineOfTheirCaller() {
     ReplicatedMap client = clients.get("alpha");
     client.put("color", new byte[1]);

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class DeadRunTest {
    * what is newer than its snapshot, or when an older one may use a note.
    */
   @Seeds(value = 12, quick = 1)
+  @Tag("ci")
   void readsLikeASortedMapThatIsMostlyEmptied(SeededRandom random) {
     StoreModel model = new StoreModel(LsmOptions.ofDefaults().comparator);
     Deque<Kept> kept = new ArrayDeque<>();

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On a disk that is full at times, no file can grow then; what a file has, it keeps. */
@@ -74,6 +75,7 @@ class FullDiskTest {
 
   /** Red when a flush is not tried again. */
   @Seeds(10)
+  @Tag("ci")
   void resumesWhenSpaceIsFreed(SeededRandom random) {
     Map<Integer, byte[]> written = new HashMap<>();
     int phase = random.nextInt(PERIOD);

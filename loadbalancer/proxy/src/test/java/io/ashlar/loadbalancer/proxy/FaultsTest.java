@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * requests are printed; {@code docs/design.md} has those of one build.
  */
 @ExtendWith(NettyLeaks.class)
+@Tag("ci")
 class FaultsTest {
   private static final int CLIENTS = 16;
   private static final int RESPONSES =
@@ -79,7 +80,6 @@ class FaultsTest {
 
   /** Red if a server that accepts a request and never responds fails the request. */
   @Test
-  @Tag("ci")
   void suspensionOfOneOfThreeServers() throws Exception {
     try (ReverseProxy proxy = proxyOfProcesses("    responseTimeout: 1s\n");
         Clients clients = new Clients(CLIENTS, proxy.address())) {
