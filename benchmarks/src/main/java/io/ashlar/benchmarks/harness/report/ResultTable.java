@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -16,6 +18,9 @@ import java.util.stream.Collectors;
  */
 final class ResultTable {
   private static final String WEAKEST = "weakest:";
+
+  /** The JVM flags in the title of a peer, which would make its column unreadable. */
+  private static final Pattern FLAGS = Pattern.compile(" \\((-[^)]+)\\)");
 
   private ResultTable() {}
 
@@ -32,16 +37,25 @@ final class ResultTable {
                   subject.name().equals(row.peerName()) && subject.role().equalsIgnoreCase("peer"));
     }
 
+    String peerTitle() {
+      return measured.subjects().stream()
+          .filter(subject -> subject.name().equals(row.peerName()))
+          .map(subject -> subject.title() + " " + subject.version())
+          .collect(Collectors.joining());
+    }
+
+    String peerFlags() {
+      Matcher flags = FLAGS.matcher(peerTitle());
+      return flags.find()
+          ? "<p>%s: <code>%s</code></p>".formatted(row.peerName(), flags.group(1))
+          : "";
+    }
+
     String render() {
       String unit =
           measured.metrics().stream()
               .filter(metric -> metric.name().equals(row.metric()))
               .map(metric -> " " + metric.unit())
-              .collect(Collectors.joining());
-      String peer =
-          measured.subjects().stream()
-              .filter(subject -> subject.name().equals(row.peerName()))
-              .map(subject -> subject.title() + " " + subject.version())
               .collect(Collectors.joining());
       return "| `%s/%s`, %s | %s | %s | %s | %s | %s | %d |\n"
           .formatted(
@@ -49,7 +63,7 @@ final class ResultTable {
               row.caseName(),
               row.metric(),
               Figures.number(row.ours()) + unit,
-              peer,
+              FLAGS.matcher(peerTitle()).replaceAll(""),
               row.peer() == null ? "" : Figures.number(row.peer()) + unit,
               Figures.ratio(row.ratio()),
               Figures.interval(row.low(), row.high()),
@@ -67,6 +81,11 @@ final class ResultTable {
     out.append("\nA ratio above 1 means that Ashlar is better.");
     out.append(" Intervals have a confidence of 95 % from seven rounds on.");
     lines.stream().map(line -> conditions(line.run())).distinct().forEach(out::append);
+    String flags = lines.stream().map(Line::peerFlags).distinct().collect(Collectors.joining());
+    if (!flags.isEmpty()) {
+      out.append("\n\n<details><summary>JVM flags of the other libraries</summary>");
+      out.append(flags).append("</details>");
+    }
     return out.append('\n').toString();
   }
 
