@@ -1,6 +1,15 @@
 package io.ashlar.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.kv.storage.MerkleTree;
+import io.ashlar.kv.storage.Shard;
 import io.ashlar.testkit.simulation.CrashKind;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +47,32 @@ final class FuzzedCluster {
       try {
         used.restart("n1", CrashKind.PROCESS_KILL);
         used.nodes.await("all agree", used.nodes::haveConverged);
+        Map<String, Set<String>> copies = new TreeMap<>();
+        used.nodes
+            .members()
+            .forEach(
+                node -> used.nodes.server(node).shards().forEach(shard -> addCells(shard, copies)));
+        assertThat(copies)
+            .allSatisfy((key, cells) -> assertThat(cells).as("the copies of " + key).hasSize(1));
       } finally {
         used.nodes.release();
       }
+    }
+  }
+
+  /** Reads the cells themselves, because equal trees would not reveal a fault of the trees. */
+  private static void addCells(Shard shard, Map<String, Set<String>> copies) {
+    HexFormat hex = HexFormat.of();
+    for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
+      shard.scan(
+          leaf,
+          shard.prefix,
+          (key, cell) -> {
+            copies
+                .computeIfAbsent(hex.formatHex(key), unused -> new HashSet<>())
+                .add(hex.formatHex(cell.toByteArray()));
+            return true;
+          });
     }
   }
 }

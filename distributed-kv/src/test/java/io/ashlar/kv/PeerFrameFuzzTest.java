@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.Fuzzing;
+import io.ashlar.kv.clock.HybridLogicalClock;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.Handshake;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,7 @@ public class PeerFrameFuzzTest {
       new FuzzedCluster(PeerFrameFuzzTest::addMapAndAttacker);
   private static RaftNode map;
   private static Transport attacker;
+  private static LongSupplier attackerMillis;
 
   @AfterAll
   static void release() {
@@ -98,7 +101,12 @@ public class PeerFrameFuzzTest {
                     .ticker(node.clock().ticker())
                     .random(node.random())
                     .build());
-    script.simulation.addNode("attacker", node -> attacker = SimulatedTransport.of(node));
+    script.simulation.addNode(
+        "attacker",
+        node -> {
+          attacker = SimulatedTransport.of(node);
+          attackerMillis = node.clock()::millis;
+        });
     script.runFor(3_000);
   }
 
@@ -147,12 +155,21 @@ public class PeerFrameFuzzTest {
 
     for (int step = 0; step < 150; step++) {
       for (BucketDefinition bucket : topology.buckets()) {
-        byte[] name = {2, (byte) random.nextInt(8)};
+        // Half of the keys are never written again, because a later write would hide a difference.
+        byte[] name = {2, (byte) (random.nextBoolean() ? random.nextInt(8) : 8 + step)};
         byte[] key = KeyLayout.of(bucket.id(), topology.partitions(), name);
-        byte[] cell = forgedCell(bucket, 1 + step / 10, random).toByteArray();
-        byte[] input = batch(Lane.MEMORY, topology, MessageType.STORE, key, cell);
-        String node = "n" + random.nextInt(3);
-        script.nodes.execute("attacker", () -> attack(node, "kv", input));
+        long newest =
+            switch (bucket.model()) {
+              case LINEARIZABLE -> topology.counterBase() + 1 + step;
+              case LAST_WRITE_WINS -> HybridLogicalClock.timestamp(attackerMillis.getAsLong(), 0);
+              case SIBLINGS -> 1 + step / 10;
+            };
+        for (int copy = random.nextInt(3); copy >= 0; copy--) {
+          byte[] cell = forgedCell(bucket, newest, random).toByteArray();
+          byte[] input = batch(Lane.MEMORY, topology, MessageType.STORE, key, cell);
+          String node = "n" + random.nextInt(3);
+          script.nodes.execute("attacker", () -> attack(node, "kv", input));
+        }
       }
       script.runFor(10 + random.nextInt(500));
     }
@@ -161,15 +178,19 @@ public class PeerFrameFuzzTest {
   }
 
   /** Returns a cell that probably reuses a tag or a dot, which may be sealed or purged by now. */
-  private static Cell forgedCell(BucketDefinition bucket, int newest, SeededRandom random) {
-    long counter = 1 + random.nextInt(newest);
+  private static Cell forgedCell(BucketDefinition bucket, long newest, SeededRandom random) {
+    long counter = random.nextBoolean() ? newest : newest - random.nextLong(Math.min(newest, 150));
     byte[] value = {0, (byte) random.nextInt()};
     boolean deletes = random.nextInt(3) == 0;
     if (bucket.model() == Model.SIBLINGS) {
       SiblingSet set = SiblingSet.EMPTY.with(random.nextInt(2), counter, value);
       return Cell.siblings(newest, deletes ? set.context() : set);
     }
-    return (deletes ? Cell.tombstone() : Cell.value(value, Cell.NEVER)).stamp(counter, 1, 0);
+    long expiry =
+        random.nextBoolean()
+            ? Cell.NEVER
+            : attackerMillis.getAsLong() + random.nextInt(-5_000, 30_000);
+    return (deletes ? Cell.tombstone() : Cell.value(value, expiry)).stamp(counter, 1, 0);
   }
 
   private static List<byte[]> samples() {

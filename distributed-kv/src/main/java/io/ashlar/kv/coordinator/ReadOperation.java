@@ -42,6 +42,10 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
   private int reserved;
   private @Nullable Cell merged;
   private byte[] value = NO_VALUE;
+
+  /** The digest of the merged cell including its value, or 0. */
+  private long mergedDigest;
+
   private long floor;
 
   /** The digest of each replica's cell, or 0. */
@@ -77,6 +81,7 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
   void resume() {
     merged = null;
     value = NO_VALUE;
+    mergedDigest = 0;
     floor = 0;
     digests = new long[replicas.size()];
     digestOnly = 0;
@@ -119,7 +124,6 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
   }
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // the view of the message must not be kept
   void accept(int position, Message response) {
     if (round == Round.UPDATE) {
       return;
@@ -129,21 +133,29 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
       return;
     }
     Cell cell = response.hasBody() ? response.cell() : null;
-    digests[position] = cell == null ? 0 : cell.digest();
+    digests[position] = digestOf(cell);
     binding.cellBytes = cell == null ? binding.cellBytes : cell.length;
-    Cell next = Merge.of(merged, floor, cell, response.number);
-    floor = Math.max(floor, response.number);
-    if (next != merged && (next == null || reserveUpTo(next.length))) {
-      merged = next;
-      value = NO_VALUE;
-      if (cell != null && next == cell) {
-        keep(cell);
+    if (digests[position] != mergedDigest) {
+      Cell known = merged == null ? null : merged.withValue(value);
+      Cell next = Merge.of(known, floor, cell, response.number);
+      if (Merge.changes(known, next) && (next == null || reserveUpTo(next.length))) {
+        keep(next);
+        mergedDigest = Merge.changes(cell, next) ? digestOf(next) : digests[position];
       }
     }
+    floor = Math.max(floor, response.number);
   }
 
-  private void keep(Cell view) {
-    if (view.isTombstone() || view.hasSiblings()) {
+  private static long digestOf(@Nullable Cell cell) {
+    return cell == null ? 0 : cell.digest();
+  }
+
+  /** Copies a cell, because the bytes of its message will be reused. */
+  private void keep(@Nullable Cell view) {
+    value = NO_VALUE;
+    if (view == null) {
+      merged = null;
+    } else if (view.isTombstone() || view.hasSiblings()) {
       merged = view.copy();
     } else {
       merged = view.copyWithoutValue();
@@ -158,10 +170,9 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
       finish(cell);
       return;
     }
-    long digest = cell == null ? 0 : cell.digest();
     int holders = 0;
     for (int position = 0; position < digests.length; position++) {
-      holders |= digests[position] == digest ? answered & 1 << position : 0;
+      holders |= digests[position] == mergedDigest ? answered & 1 << position : 0;
     }
     if ((digestOnly & ~holders) != 0) {
       wantsAllCells = true;

@@ -183,8 +183,12 @@ final class ShardPull {
 
   private boolean wants(byte[] key, Cell tag) {
     Cell stored = shard.get(key);
-    return tag.hasSiblings()
-        || contradictsFloor(stored, tag)
+    if (tag.hasSiblings()) {
+      return true;
+    } else if (stored != null && tag.compareTags(stored) == 0) {
+      return !stored.isTombstone(); // Only the whole cell can decide a tie.
+    }
+    return contradictsFloor(stored, tag)
         || Merge.changes(stored, Merge.of(stored, shard.purged(), tag, sourceFloor()));
   }
 

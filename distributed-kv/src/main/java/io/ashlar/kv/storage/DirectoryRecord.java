@@ -16,7 +16,7 @@ import io.ashlar.network.bytes.ByteInput;
  */
 record DirectoryRecord(
     String cluster, String name, long synced, long buffered, String bootId, boolean isClosed) {
-  private static final int FORMAT = 3;
+  private static final int FORMAT = 4;
 
   /** Returns the record of the next start. Unsynced writes survive only while the machine runs. */
   DirectoryRecord started(String boot) {

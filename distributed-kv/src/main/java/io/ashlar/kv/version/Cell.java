@@ -23,7 +23,8 @@ import java.util.Arrays;
  *                 or a {@link SiblingSet}
  * </pre>
  *
- * <p>Counter and writer are the <i>tag</i> of a write. No two writes have the same tag.
+ * <p>Counter and writer are the <i>tag</i> of a write. A coordinator gives each write a tag of its
+ * own. Replicas do not rely on that, because the coordinator may be a faulty client.
  */
 public final class Cell {
   /** The expiry of a value without a time to live. */
@@ -73,6 +74,7 @@ public final class Cell {
         || (array[offset] & ~(TOMBSTONE | EXPIRES | SIBLINGS)) != 0
         || length < cell.headerSize() + (cell.isTombstone() ? 0 : 1)
         || ((array[offset] & EXPIRES) != 0 && array[offset] != EXPIRES)
+        || (array[offset] == TOMBSTONE && length != HEADER_SIZE)
         || cell.counter() < 0
         || cell.counter() > MAX_COUNTER) {
       throw new CodecException("a cell of " + length + " bytes is malformed");
@@ -183,11 +185,15 @@ public final class Cell {
     return order != 0 ? order : Long.compareUnsigned(writer(), other.writer());
   }
 
-  /** Returns a number that differs between the cells of one key, with near certainty. */
+  /** Orders two cells by all of their bytes. */
+  int compareBytes(Cell other) {
+    return Arrays.compare(
+        array, offset, offset + length, other.array, other.offset, other.offset + other.length);
+  }
+
+  /** Returns a hash of all bytes, which differs between two cells with near certainty. */
   public long digest() {
-    return hasSiblings()
-        ? Murmur3.hash64(array, offset, offset + length)
-        : Murmur3.hash64(2 * counter() + (isTombstone() ? 1 : 0)) ^ writer();
+    return Murmur3.hash64(array, offset, offset + length);
   }
 
   /** Returns a copy of a cell with a value that ends after the version of its type. */

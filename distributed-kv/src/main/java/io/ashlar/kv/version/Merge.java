@@ -28,10 +28,22 @@ public final class Merge {
     } else if (stored != null && (incoming == null || incoming.compareTags(stored) < 0)) {
       return stored.counter() > incomingFloor ? stored : incoming;
     }
-    // The same write, which may have expired on one side.
-    return stored != null && incoming != null && incoming.isTombstone() && !stored.isTombstone()
-        ? incoming
-        : stored;
+    return stored != null && incoming != null && winsTie(incoming, stored) ? incoming : stored;
+  }
+
+  /**
+   * Decides between two cells with the same tag. Normally they are one write, which may have
+   * expired on one side. If a client has reused the tag, all replicas must still choose the same
+   * cell. The earlier expiry wins, so that it does not matter whether a cell expires before or
+   * after a merge.
+   */
+  private static boolean winsTie(Cell cell, Cell other) {
+    if (cell.isTombstone() != other.isTombstone()) {
+      return cell.isTombstone();
+    } else if (cell.expiresAt() != other.expiresAt()) {
+      return cell.expiresAt() < other.expiresAt();
+    }
+    return cell.compareBytes(other) > 0;
   }
 
   /** Returns whether a merge would discard an incoming value for no other reason than the floor. */
@@ -68,6 +80,6 @@ public final class Merge {
       return null;
     }
     Cell merged = Cell.siblings(counter, set);
-    return stored != null && stored.digest() == merged.digest() ? stored : merged;
+    return stored != null && stored.compareBytes(merged) == 0 ? stored : merged;
   }
 }

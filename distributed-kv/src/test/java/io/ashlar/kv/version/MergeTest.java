@@ -29,6 +29,25 @@ class MergeTest {
   }
 
   @Test
+  void differentCellsUnderOneTagHaveOneWinnerInEitherOrder() {
+    List<Cell> ascending =
+        List.of(
+            Cell.value(new byte[] {9}, Cell.NEVER).stamp(5, 1, 0),
+            Cell.value(new byte[] {7}, 1_000).stamp(5, 1, 0),
+            Cell.value(new byte[] {8}, 1_000).stamp(5, 1, 0),
+            Cell.value(new byte[] {1}, 999).stamp(5, 1, 0),
+            Cell.tombstone().stamp(5, 1, 0));
+
+    assertThat(ascending).extracting(Cell::digest).doesNotHaveDuplicates();
+    for (Cell winner : ascending) {
+      for (Cell loser : ascending.subList(0, ascending.indexOf(winner))) {
+        assertThat(Merge.of(loser, 0, winner, 0)).isSameAs(winner);
+        assertThat(Merge.of(winner, 0, loser, 0)).isSameAs(winner);
+      }
+    }
+  }
+
+  @Test
   void expiredValueReplacesItselfInEitherOrder() {
     Cell live = value(5, 1);
     Cell expired = live.expired();
