@@ -28,7 +28,8 @@ public record ClusterStatus(
    *     factors
    * @param shardsToCopy how many partitions of buckets it has yet to copy
    * @param divergedShards how many partitions of buckets differ from another replica in a way that
-   *     anti-entropy cannot repair. Anything but zero needs an operator
+   *     anti-entropy cannot repair, for example because its memory budget is full. Anything but
+   *     zero needs an operator
    * @param bytes the size of its keys and values, without compression
    */
   public record Node(

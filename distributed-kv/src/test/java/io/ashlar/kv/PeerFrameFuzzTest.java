@@ -1,12 +1,10 @@
 package io.ashlar.kv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.Fuzzing;
 import io.ashlar.kv.clock.HybridLogicalClock;
 import io.ashlar.kv.protocol.Fields;
-import io.ashlar.kv.protocol.Handshake;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
@@ -19,8 +17,6 @@ import io.ashlar.kv.topology.Topology;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.network.Cluster;
-import io.ashlar.network.Connection;
-import io.ashlar.network.ConnectionHandler;
 import io.ashlar.network.Transport;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.simulation.SimulatedTransport;
@@ -32,16 +28,10 @@ import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,14 +43,6 @@ import org.junit.jupiter.api.Test;
 @Tag("ci")
 public class PeerFrameFuzzTest {
   private static final String MAP = "map";
-  private static final int PORT = 7000;
-  private static final int MAX_CHANNEL_ID = 4;
-
-  // The kinds of frames, from docs/formats/peers.md.
-  private static final byte HELLO = 1;
-  private static final byte OPEN = 5;
-  private static final byte ACCEPT = 6;
-  private static final byte MESSAGE = 9;
 
   private static final FuzzedCluster CLUSTER =
       new FuzzedCluster(PeerFrameFuzzTest::addMapAndAttacker);
@@ -248,7 +230,7 @@ public class PeerFrameFuzzTest {
 
   private static byte[] message(byte[] body) {
     return ByteBuffer.allocate(3 + body.length)
-        .put(MESSAGE)
+        .put(RawFrames.MESSAGE)
         .put((byte) 1)
         .put((byte) body.length)
         .put(body)
@@ -273,83 +255,14 @@ public class PeerFrameFuzzTest {
   }
 
   private static void attack(String host, String channel, byte[] input) {
-    ByteOutput stream = handshake(channel);
+    ByteOutput stream = RawFrames.handshake(channel);
     for (ByteBuffer in = ByteBuffer.wrap(input); in.remaining() >= 3; ) {
       byte kind = in.get();
       int channelId = in.get();
       byte[] body = new byte[Math.min(in.get() & 0xFF, in.remaining())];
       in.get(body);
-      frame(stream, kind, channelId, out -> out.writeBytes(body, 0, body.length));
+      RawFrames.frame(stream, kind, channelId, out -> out.writeBytes(body, 0, body.length));
     }
-    attacker.connect(
-        InetSocketAddress.createUnresolved(host, PORT),
-        connection -> new Sender(connection, stream));
-  }
-
-  private static ByteOutput handshake(String channel) {
-    ByteOutput stream = new ByteOutput(256);
-    stream.writeBytes("ASHP".getBytes(UTF_8), 0, 4);
-    frame(
-        stream,
-        HELLO,
-        0,
-        out -> {
-          out.writeByte(1);
-          out.writeByte(1);
-          out.writeText("default");
-          out.writeLong(0);
-          out.writeText("#client");
-          out.writeText("");
-          out.writeLong(1);
-          out.writeLong(1);
-        });
-    frame(
-        stream,
-        OPEN,
-        1,
-        out -> {
-          out.writeText(channel);
-          out.writeArray(new Handshake(0, false, "").encode());
-        });
-    IntStream.rangeClosed(1, MAX_CHANNEL_ID)
-        .forEach(id ->
-            frame(
-                stream,
-                ACCEPT,
-                1,
-                out -> {
-                  out.writeInt(id);
-                  out.writeText("");
-                }));
-    return stream;
-  }
-
-  private static void frame(
-      ByteOutput stream, byte kind, int channel, Consumer<ByteOutput> writer) {
-    byte[] body = Fields.encode(writer);
-    byte[] checked =
-        ByteBuffer.allocate(5 + body.length).put(kind).putInt(channel).put(body).array();
-    CRC32C checksum = new CRC32C();
-    checksum.update(checked);
-    stream.writeInt(body.length);
-    stream.writeInt((int) checksum.getValue());
-    stream.writeBytes(checked, 0, checked.length);
-  }
-
-  private record Sender(Connection connection, ByteOutput stream) implements ConnectionHandler {
-    @Override
-    public void onOpen() {
-      connection.write(stream.array(), 0, stream.size());
-      connection.flush();
-      connection.executor().schedule(connection::close, 5, TimeUnit.MILLISECONDS);
-    }
-
-    @Override
-    public void onRead(ByteBuffer bytes) {
-      bytes.position(bytes.limit());
-    }
-
-    @Override
-    public void onClosed(@Nullable IOException cause) {}
+    RawFrames.send(attacker, host, stream);
   }
 }

@@ -267,7 +267,7 @@ public final class Server implements Controller.Environment {
   /** Does periodic work. */
   void tick(ClusterTime now) {
     time = now;
-    divergedShards = progress().diverged();
+    divergedShards = progress().unrepairable();
     memory.tick();
     tombstones = memory.tombstones() + (disk == null ? 0 : disk.state().tombstones());
     if (disk != null) {
@@ -374,10 +374,10 @@ public final class Server implements Controller.Environment {
               + (progress.toCopy() == 0
                   ? ""
                   : ", and has " + progress.toCopy() + " shards left to copy")
-              + (progress.diverged() == 0
+              + (progress.unrepairable() == 0
                   ? ""
                   : ", but "
-                      + progress.diverged()
+                      + progress.unrepairable()
                       + " shards have diverged from other replicas: see its log");
     };
   }

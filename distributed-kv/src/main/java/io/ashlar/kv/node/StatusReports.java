@@ -54,7 +54,7 @@ final class StatusReports {
               heartbeat != null && heartbeat.leads(),
               (int) topology.replicaSets().filter(set -> set.isCurrent(member.id())).count(),
               progress.toCatchUp() + progress.toCopy(),
-              progress.diverged(),
+              progress.unrepairable(),
               progress.bytes()));
     }
     return new ClusterStatus(

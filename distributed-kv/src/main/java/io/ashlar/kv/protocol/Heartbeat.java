@@ -62,6 +62,7 @@ public record Heartbeat(
     out.writeVarint(progress.toCatchUp());
     out.writeVarint(progress.toCopy());
     out.writeVarint(progress.diverged());
+    out.writeVarint(progress.overBudget());
     out.writeVarint(progress.bytes());
   }
 
@@ -80,6 +81,7 @@ public record Heartbeat(
         new Progress(
             in.readVarint(),
             in.readVarint(),
+            Fields.readInt(in),
             Fields.readInt(in),
             Fields.readInt(in),
             Fields.readInt(in),

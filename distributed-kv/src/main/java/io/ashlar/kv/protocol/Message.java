@@ -16,6 +16,9 @@ public final class Message {
   /** The largest body that a client can send. Its messages have at most 1 MiB. */
   public static final int MAX_CLIENT_BODY = 1_000_000 + 1_024;
 
+  /** The largest cell that a replica keeps. A message between nodes can have 64 MiB. */
+  public static final int MAX_CELL = 48 << 20;
+
   private static final MessageType[] TYPES = MessageType.values();
   private static final Rejection[] REJECTIONS = Rejection.values();
   private static final byte[] NONE = {};

@@ -8,11 +8,19 @@ package io.ashlar.kv.protocol;
  * @param toCatchUp the shards that the node must catch up on before it serves
  * @param toCopy the shards that it must copy before a move can end
  * @param diverged the shards that differ from another replica in a way that cannot be repaired
+ * @param overBudget the further shards that lack cells because the node's memory is full. They do
+ *     not block a move, which may be the way to free that memory
  * @param bytes the size of its keys and cells
  */
 public record Progress(
-    long incarnation, long layout, int toCatchUp, int toCopy, int diverged, long bytes) {
-  public static final Progress NONE = new Progress(0, 0, 0, 0, 0, 0);
+    long incarnation,
+    long layout,
+    int toCatchUp,
+    int toCopy,
+    int diverged,
+    int overBudget,
+    long bytes) {
+  public static final Progress NONE = new Progress(0, 0, 0, 0, 0, 0, 0);
 
   /** Adds the progress of the node's other replica, which may follow another topology. */
   public Progress plus(Progress other) {
@@ -22,7 +30,13 @@ public record Progress(
         toCatchUp + other.toCatchUp,
         toCopy + other.toCopy,
         diverged + other.diverged,
+        overBudget + other.overBudget,
         bytes + other.bytes);
+  }
+
+  /** Returns how many shards will differ from another replica until somebody intervenes. */
+  public int unrepairable() {
+    return diverged + overBudget;
   }
 
   /** Returns whether the controller would act alike on both. */

@@ -4,7 +4,7 @@ package io.ashlar.kv.protocol;
 public enum Rejection {
   OTHER_EPOCH(true, "has another version of the partition table"),
 
-  /** A cell was stored nevertheless, but the replica does not count for the quorum. */
+  /** A cell may have been stored nevertheless, but the replica does not count for the quorum. */
   CATCHING_UP(true, "is catching up"),
 
   BUSY(true, "has too many unsent responses"),

@@ -210,6 +210,7 @@ final class AntiEntropy {
         source.last = epoch == local.topology.epoch() ? report : null;
         held.shard.observeCounter(summary.high());
         held.shard.sealUpTo(summary.sealed());
+        held.knowsSeal |= isComplete;
         if (different.isEmpty() || summary.root() == held.shard.tree.root()) {
           source.due = null;
           pulled(held, source, report);
@@ -267,6 +268,7 @@ final class AntiEntropy {
     ShardPull.Step step = pull.next(body);
     if (step == null) {
       if (pull.isStoreFull()) {
+        pull.source.isOverBudget = true;
         warnOfMemory();
       } else if (pull.divergedKey() != null) {
         diverged(pull);
@@ -341,6 +343,7 @@ final class AntiEntropy {
 
   private void copied(HeldShard held, HeldShard.Source source, HeldShard.Report report) {
     source.isCopied = true;
+    source.isOverBudget = false;
     source.wasComplete |= report.isComplete();
     catchUp.review(held);
   }

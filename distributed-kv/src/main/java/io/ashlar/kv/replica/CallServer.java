@@ -70,9 +70,11 @@ final class CallServer {
   }
 
   private void dispatch(HeldShard held, Message request) {
-    if (request.type == MessageType.STORE) {
+    boolean isCaughtUp = local.isServing() && held.isCurrent;
+    // A replica that has lost its seal, or never had one, could not recognize a delayed write.
+    if (request.type == MessageType.STORE && (isCaughtUp || held.knowsSeal)) {
       store(held, keyOf(request), request.cell(), request.number != 0);
-    } else if (!local.isServing() || !held.isCurrent) {
+    } else if (!isCaughtUp) {
       reject(Rejection.CATCHING_UP);
     } else {
       switch (request.type) {
@@ -173,13 +175,14 @@ final class CallServer {
     }
     Cell merged = Merge.of(stored, shard.purged(), cell, 0);
     if (Merge.changes(stored, merged)) {
-      if (merged != null && isFromClient() && merged.length > MAX_SIBLING_BYTES) {
+      if (merged != null
+          && merged.length > (isFromClient() ? maxSiblingBytes(held) : Message.MAX_CELL)) {
         reject(Rejection.TOO_LARGE);
         return;
       } else if (merged != null && addsSealedSibling(shard, stored, merged)) {
         reject(Rejection.SEALED_SIBLING);
         return;
-      } else if (merged != null && !fits(stored, merged, isAdmitted)) {
+      } else if (merged != null && !local.fits(stored, merged, isAdmitted)) {
         reject(Rejection.FULL);
         return;
       }
@@ -215,7 +218,10 @@ final class CallServer {
       return !cell.isTombstone() || cell.counter() > shard.purged();
     }
     // An expiry is no change, because every replica is about to make it by itself.
-    boolean isExpiry = cell.compareTags(stored) == 0 && local.mayHaveExpired(stored);
+    boolean isExpiry =
+        cell.isTombstone()
+            && cell.compareTags(stored) == 0
+            && stored.expiresAt() <= local.settings.time().get().confirmedMillis();
     return !isExpiry && Merge.changes(stored, Merge.of(stored, 0, cell, 0));
   }
 
@@ -232,12 +238,12 @@ final class CallServer {
     return known != null && SiblingSet.of(merged).addsValueUpTo(shard.sealed(), known);
   }
 
-  private boolean fits(@Nullable Cell stored, Cell next, boolean isAdmitted) {
-    int growth = next.length - (stored == null ? 0 : stored.length);
-    return growth <= 0
-        || ((isAdmitted || next.isTombstone())
-            ? local.store.fitsRepair(growth)
-            : local.store.fitsWrite(growth));
+  /**
+   * Returns the size up to which one replica accepts new siblings of a key. Each replica may accept
+   * different ones, and their union must still fit into a message.
+   */
+  private static int maxSiblingBytes(HeldShard held) {
+    return Math.min(MAX_SIBLING_BYTES, Message.MAX_CELL / held.bucket.replicas());
   }
 
   /** Replaces the siblings of a context by a new one, or by none. */
@@ -266,9 +272,9 @@ final class CallServer {
 
     Cell next = Cell.siblings(counter, value == null ? rest : rest.with(actor, counter, value));
     // The coordinator passes this cell on to the other replicas, so it must be able to send it.
-    if (next.length > (isFromClient() ? Message.MAX_CLIENT_BODY : MAX_SIBLING_BYTES)) {
+    if (next.length > (isFromClient() ? Message.MAX_CLIENT_BODY : maxSiblingBytes(held))) {
       reject(Rejection.TOO_LARGE);
-    } else if (!fits(stored, next, false)) {
+    } else if (!local.fits(stored, next, false)) {
       reject(Rejection.FULL);
     } else if (admits(next.length)) {
       shard.replace(key, stored, next);

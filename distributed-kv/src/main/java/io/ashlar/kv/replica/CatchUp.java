@@ -40,6 +40,7 @@ final class CatchUp {
   private long beginNanos;
   private long bytes;
   private int divergedShards;
+  private int shardsOverBudget;
   private boolean hasWarned;
 
   CatchUp(LocalShards local) {
@@ -91,6 +92,8 @@ final class CatchUp {
     List.copyOf(toCatchUp).forEach(this::review);
     List.copyOf(toCopy).forEach(this::review);
     bytes = local.all.stream().mapToLong(held -> held.shard.bytes()).sum();
+    shardsOverBudget =
+        (int) local.all.stream().filter(held -> held.isOverBudget() && !held.isDiverged()).count();
     countDivergedShards();
   }
 
@@ -143,6 +146,7 @@ final class CatchUp {
         toCatchUp.size(),
         toCopy.size(),
         divergedShards,
+        shardsOverBudget,
         bytes);
   }
 }

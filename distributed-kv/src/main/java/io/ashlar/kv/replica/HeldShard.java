@@ -30,6 +30,9 @@ final class HeldShard {
     /** Whether the last pull found a difference that anti-entropy cannot repair. */
     boolean isDiverged;
 
+    /** Whether the last pull has left out cells, because they exceed the memory budget. */
+    boolean isOverBudget;
+
     Source(int member) {
       this.member = member;
     }
@@ -56,6 +59,9 @@ final class HeldShard {
 
   /** Whether the shard is being pulled, or waits for that. Pulls of one shard never overlap. */
   boolean isScheduled;
+
+  /** Whether a replica with complete data has reported up to which counter it is sealed. */
+  boolean knowsSeal;
 
   private int lastSource;
 
@@ -109,6 +115,10 @@ final class HeldShard {
       }
     }
     return false;
+  }
+
+  boolean isOverBudget() {
+    return sources.stream().anyMatch(source -> source.isOverBudget);
   }
 
   ShardSummary summary() {

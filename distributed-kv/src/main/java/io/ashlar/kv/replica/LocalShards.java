@@ -151,6 +151,21 @@ final class LocalShards {
     return shared;
   }
 
+  /**
+   * Returns whether the store has room to replace a cell.
+   *
+   * @param isAdmitted whether the new cell exists elsewhere or has passed a probe
+   */
+  boolean fits(@Nullable Cell stored, Cell next, boolean isAdmitted) {
+    int growth = next.length - (stored == null ? 0 : stored.length);
+    if (growth <= 0) {
+      return true;
+    } else if (next.isTombstone()) {
+      return store.fitsTombstone(growth);
+    }
+    return isAdmitted ? store.fitsRepair(growth) : store.fitsWrite(growth);
+  }
+
   long nanos() {
     return settings.ticker().getAsLong();
   }

@@ -25,7 +25,9 @@ public record ReplicaSettings(
     ReplicaStats stats) {
   /** Returns a time of day that no process with a correct clock has reached yet. */
   long latestPlausibleMillis() {
-    return Math.max(clock.millis(), time.get().latestMillis())
+    ClusterTime now = time.get();
+    boolean isOutvoted = now.hasMajority() && now.isOwnClockWrong();
+    return (isOutvoted ? now.latestMillis() : Math.max(clock.millis(), now.latestMillis()))
         + maxClockSkew.toMillis()
         + timeout.toMillis();
   }

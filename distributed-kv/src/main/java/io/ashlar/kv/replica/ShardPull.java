@@ -3,6 +3,7 @@ package io.ashlar.kv.replica;
 import io.ashlar.kv.protocol.Entries;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
 import io.ashlar.kv.storage.MerkleTree;
 import io.ashlar.kv.storage.Shard;
@@ -96,14 +97,16 @@ final class ShardPull {
       default -> readCells(response);
     }
     if (isStoreFull) {
-      return null;
-    } else if (!wanted.isEmpty()) {
+      // The pull continues without new keys, because the source's deletions free memory.
+      wanted.removeIf(key -> shard.get(key) == null);
+    }
+    if (!wanted.isEmpty()) {
       return want();
     }
     return leaves.isEmpty() ? null : diff();
   }
 
-  /** Returns whether the pull has ended early, because the memory budget is exhausted. */
+  /** Returns whether the pull has left out cells, because the memory budget is exhausted. */
   boolean isStoreFull() {
     return isStoreFull;
   }
@@ -141,7 +144,7 @@ final class ShardPull {
           });
       requested.set(leaf);
       // A new replica has only the latest writes, so offering tags first would save it nothing.
-      tagsOnly.set(leaf, held.isCurrent && listed.size() > before);
+      tagsOnly.set(leaf, isStoreFull || (held.isCurrent && listed.size() > before));
     }
     return new Step(
         MessageType.DIFF,
@@ -239,8 +242,9 @@ final class ShardPull {
     }
     Cell merged = Merge.of(stored, shard.purged(), incoming, sourceFloor());
     if (Merge.changes(stored, merged)) {
-      int growth = (merged == null ? 0 : merged.length) - (stored == null ? 0 : stored.length);
-      if (growth > 0 && !local.store.fitsRepair(growth)) {
+      if (merged != null && merged.length > Message.MAX_CELL) {
+        divergedKey = key; // No other replica could ever pull this shard again.
+      } else if (merged != null && !local.fits(stored, merged, true)) {
         isStoreFull = true;
       } else {
         shard.replace(key, stored, merged);

@@ -188,6 +188,11 @@ public final class DiskStore implements ShardStore {
   }
 
   @Override
+  public boolean fitsTombstone(long bytes) {
+    return true;
+  }
+
+  @Override
   public boolean fitsRepair(long bytes) {
     return true;
   }

@@ -49,6 +49,11 @@ public final class MemoryStore implements ShardStore {
   }
 
   @Override
+  public boolean fitsTombstone(long bytes) {
+    return budget.fitsTombstone(bytes);
+  }
+
+  @Override
   public boolean fitsRepair(long bytes) {
     return budget.fitsRepair(bytes);
   }

@@ -17,6 +17,9 @@ public interface ShardStore {
   /** Returns whether it can grow by so many bytes for a value that another replica has. */
   boolean fitsRepair(long bytes);
 
+  /** Returns whether the store may grow by a tombstone. */
+  boolean fitsTombstone(long bytes);
+
   /** Returns the last incarnation of which nothing is lost in buckets of a storage, or 0. */
   long completeSince(BucketStorage storage);
 
