@@ -442,6 +442,14 @@ lsm:
   ycsb:
     geometric-mean:
       - {kind: ratio, peer: rocksdb, floor: 1.5, target: 2.5}
+  ycsb-a:
+    time:
+      - {kind: ratio, peer: rocksdb, floor: 1.5, target: 2.5}
+  sustained:
+    rate:
+      - {kind: ratio, peer: rocksdb, floor: 1, target: 2}
+    p99.9:
+      - {kind: ratio, peer: rocksdb, floor: 1, target: 2}
   put-latency:
     p99.9:
       - {kind: ratio, peer: rocksdb, floor: 3, target: 10}

@@ -11,6 +11,7 @@ import io.ashlar.testkit.process.FreePorts;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -25,8 +26,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Reads and writes in a cluster of three nodes, which keep their data in memory and communicate
- * over loopback connections.
+ * Reads and writes in a cluster whose nodes keep their data in memory and communicate over loopback
+ * connections.
  *
  * <p>All nodes share the processors of one machine, and there is no network delay. Use the results
  * to compare the consistency modes, not to size a cluster.
@@ -41,11 +42,14 @@ import org.openjdk.jmh.annotations.Warmup;
     jvmArgs = {"-Xms1g", "-Xmx1g"})
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup method.
 public class KvBenchmark {
-  private static final List<String> NAMES = List.of("ada", "bob", "cyd");
   private static final int ENTRIES = 1_000;
 
   @Param({"LINEARIZABLE", "LAST_WRITE_WINS"})
   public Consistency consistency;
+
+  /** Each key has three replicas, however many members there are. */
+  @Param("3")
+  public int members;
 
   private final byte[] value = new byte[100];
   private List<KvNode> nodes;
@@ -53,9 +57,11 @@ public class KvBenchmark {
 
   @Setup
   public void startCluster() {
-    String[] members =
-        NAMES.stream().map(name -> name + "=localhost:" + FreePorts.next()).toArray(String[]::new);
-    nodes = NAMES.stream().map(name -> KvNode.builder(Cluster.of(name, members)).build()).toList();
+    List<String> names = IntStream.range(0, members).mapToObj(i -> "node" + i).toList();
+    String[] addresses =
+        names.stream().map(name -> name + "=localhost:" + FreePorts.next()).toArray(String[]::new);
+    nodes =
+        names.stream().map(name -> KvNode.builder(Cluster.of(name, addresses)).build()).toList();
     bucket =
         nodes
             .get(0)

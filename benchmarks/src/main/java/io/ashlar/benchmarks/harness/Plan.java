@@ -42,9 +42,11 @@ public record Plan(List<PlannedCase> cases) {
   }
 
   /**
-   * Returns a plan of the named suites and cases with all their subjects.
+   * Returns a plan of the named suites and cases. A case has all its subjects, unless some of its
+   * peers are named.
    *
-   * @param selection names such as {@code cache} or {@code cache/get-hit}; empty for all
+   * @param selection names such as {@code cache}, {@code cache/get-hit} or {@code
+   *     cache/get-hit/cache2k}; empty for all
    * @throws IllegalArgumentException if a name is unknown; the message lists the known ones
    */
   public static Plan of(List<Suite> suites, List<String> selection) {
@@ -57,7 +59,16 @@ public record Plan(List<PlannedCase> cases) {
     }
     List<PlannedCase> cases = new ArrayList<>();
     selected.forEach((suite, members) -> plan(suite, members, cases));
-    return new Plan(cases);
+    return new Plan(cases)
+        .keeping((member, subject) ->
+            Set.of(Role.OURS, Role.TWIN, Role.BEFORE).contains(subject.role())
+                || selection.contains(nameOf(member, subject))
+                || member.subjects().stream()
+                    .noneMatch(any -> selection.contains(nameOf(member, any))));
+  }
+
+  private static String nameOf(Case member, Subject subject) {
+    return PlannedCase.id(member) + "/" + subject.name();
   }
 
   /** Returns this plan with ours and only those other subjects that are needed. */
@@ -77,7 +88,10 @@ public record Plan(List<PlannedCase> cases) {
     boolean known = false;
     for (Suite suite : suites) {
       for (Case member : suite.cases()) {
-        if (name.equals(suite.name()) || name.equals(PlannedCase.id(member))) {
+        if (name.equals(suite.name())
+            || name.equals(PlannedCase.id(member))
+            || member.subjects().stream()
+                .anyMatch(subject -> name.equals(nameOf(member, subject)))) {
           selected.computeIfAbsent(suite, s -> new LinkedHashSet<>()).add(member);
           known = true;
         }

@@ -63,7 +63,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Parameters(
       arity = "0..*",
-      paramLabel = "SUITE|SUITE/CASE",
+      paramLabel = "SUITE[/CASE[/PEER]]",
       description = "what to measure, for example cache or cache/get-hit; default: see below")
   private List<String> selection = List.of();
 

@@ -46,7 +46,9 @@ public record CountCase(
     List<Contender> contenders)
     implements Case {
 
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  /** Ends a child that hangs. The longest case fills a store and then runs for ten minutes. */
+  private static final Duration LIMIT = Duration.ofMinutes(15);
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   public CountCase {

@@ -32,7 +32,7 @@ public final class AshlarStore implements MeasuredStore {
             .tableBytes(settings.tableBytes())
             .baseLevelBytes(BASE_LEVEL_TABLES * settings.tableBytes())
             .filterBitsPerKey(FILTER_BITS)
-            .memoryBytes(CACHE_BYTES + MEMTABLES * TABLE_BYTES)
+            .memoryBytes(MEMORY_BYTES)
             .writeOptions(settings.sync() ? WriteOptions.sync() : WriteOptions.ofDefaults());
     if (settings.ownOrder()) {
       options.comparator(new NewestFirst.OfAshlar());

@@ -214,6 +214,21 @@ public final class LsmSuite {
       workloads.add(Metric.lowerIsBetter(shape, "ns/op"));
     }
     count("ycsb", "the workloads A to F of YCSB, 2 threads", Workloads.class, workloads, two);
+    count(
+        "ycsb-a",
+        "YCSB A: half reads and half updates of a million keys by Zipf 0.99, for 6 s after 6 s of warm-up; 2 threads",
+        Workloads.UpdateHeavy.class,
+        List.of(Metric.lowerIsBetter(Workloads.UpdateHeavy.TIME, "ns/op")),
+        two);
+    count(
+        "sustained",
+        "ten minutes of random reads and writes, with data eight times the store's memory; 2 threads in a closed loop",
+        SustainedLoad.class,
+        List.of(
+            Metric.higherIsBetter(SustainedLoad.RATE, "ops/s"),
+            Metric.lowerIsBetter(SustainedLoad.P999, "us"),
+            Metric.lowerIsBetter(SustainedLoad.SLOWEST, "ms")),
+        two);
     cases.add(
         counted(
             "put-sync-paired",

@@ -24,6 +24,9 @@ public interface StoreSubject extends AutoCloseable {
   /** Capacity of the block cache, larger than the blocks of all entries. */
   long CACHE_BYTES = 256L << 20;
 
+  /** The memory of a store: its block cache and its usual memtables. */
+  long MEMORY_BYTES = CACHE_BYTES + MEMTABLES * TABLE_BYTES;
+
   /** Bits per key in Bloom filters. */
   int FILTER_BITS = 10;
 

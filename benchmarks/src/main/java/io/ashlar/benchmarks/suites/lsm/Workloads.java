@@ -85,6 +85,35 @@ public final class Workloads implements Counting {
     return times;
   }
 
+  /**
+   * Workload A alone, in its steady state. During the first seconds of a process, the JIT compiler
+   * takes much of a core, and few compactions have run.
+   */
+  public static final class UpdateHeavy implements Counting {
+    static final String TIME = "time";
+
+    private final Workloads workloads;
+
+    /** Creates a count. The child calls it by name. */
+    public UpdateHeavy() {
+      this(TimeUnit.SECONDS.toNanos(6));
+    }
+
+    UpdateHeavy(long phase) {
+      workloads = new Workloads(phase);
+    }
+
+    @Override
+    public Map<String, Double> count(String adapter) {
+      try (TemporaryFolder folder = TemporaryFolder.create();
+          StoreSubject store =
+              FilledStores.open(adapter, Settings.PLAIN, Entries.KEYS, folder.path())) {
+        workloads.run(store, WorkloadShape.A, false);
+        return Map.of(TIME, workloads.run(store, WorkloadShape.A, false).nanosPerOperation());
+      }
+    }
+  }
+
   /** The work of one thread or of all threads. */
   private record Work(long operations, long nanos, Histogram reads) {
     double nanosPerOperation() {

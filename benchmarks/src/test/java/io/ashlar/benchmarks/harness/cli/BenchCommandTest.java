@@ -100,6 +100,16 @@ class BenchCommandTest {
   }
 
   @Test
+  void measuresOnlyTheNamedPeerBesideOursAndItsTwin() {
+    assertThat(bench("fake/second/peer", "--rounds", "1")).isZero();
+
+    assertThat(other.calls)
+        .extracting(call -> call.replaceFirst("@.*", ""))
+        .containsExactlyInAnyOrder("ashlar", "ashlar-again", "peer");
+    assertThat(bench("fake/second/nobody")).isEqualTo(2);
+  }
+
+  @Test
   void exitsWithOneAfterWritingEverythingIfAFloorIsMissed() throws IOException {
     goals("fake: {second: {time: [{kind: ratio, peer: peer, floor: 0.9}]}}");
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.ashlar.benchmarks.harness.fork.Schedule;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
@@ -34,6 +35,22 @@ class CountsTest {
     assertThat(counts)
         .containsKeys(Workloads.MEAN, Workloads.READ_P99, "a", "b", "c", "d", "e", "f")
         .allSatisfy((name, time) -> assertThat(time).as(name).isPositive());
+  }
+
+  @Test
+  void timesWorkloadAAlone() {
+    assertThat(new Workloads.UpdateHeavy(MOMENT).count(ASHLAR).get(Workloads.UpdateHeavy.TIME))
+        .isPositive()
+        .isFinite();
+  }
+
+  @Test
+  void reportsTheRateAndTheSlowestOperationsOfASustainedLoad() {
+    Map<String, Double> counts = new SustainedLoad(10_500, Duration.ofNanos(MOMENT)).count(ASHLAR);
+
+    assertThat(counts)
+        .containsOnlyKeys(SustainedLoad.RATE, SustainedLoad.P999, SustainedLoad.SLOWEST)
+        .allSatisfy((name, value) -> assertThat(value).as(name).isPositive());
   }
 
   @Test
