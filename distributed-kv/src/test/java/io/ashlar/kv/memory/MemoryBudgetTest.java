@@ -33,11 +33,14 @@ class MemoryBudgetTest {
     budget.addStored(48 * MIB);
     assertThat(budget.fitsWrite(0)).isTrue();
     assertThat(budget.fitsWrite(1)).isFalse();
-    assertThat(budget.fitsRepair(16 * MIB)).isTrue();
+    assertThat(budget.fitsRepair(12 * MIB)).isTrue();
+    assertThat(budget.fitsRepair(12 * MIB + 1)).isFalse();
+    assertThat(budget.fitsTombstone(16 * MIB)).isTrue();
 
     budget.addStored(16 * MIB);
 
     assertThat(budget.fitsRepair(1)).isFalse();
+    assertThat(budget.fitsTombstone(1)).isFalse();
     assertThat(budget.tryReserve(0, MIB)).isTrue();
     assertThat(budget.tryReserve(0, MIB)).isTrue();
   }
