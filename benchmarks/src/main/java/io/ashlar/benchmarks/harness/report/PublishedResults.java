@@ -17,21 +17,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The committed benchmark results, from which the tables in the documentation are generated.
+ * The committed benchmark results, from which the tables and charts in the documentation are
+ * generated.
  *
  * <p>A page asks for a table with a pair of comments, each on a line of its own: {@code <!--
- * results: rpc cache/get-hit -->} and {@code <!-- end of results -->}. {@link ResultTable}
- * describes the selectors. Not thread-safe.
+ * results: rpc cache/get-hit -->} and {@code <!-- end of results -->}. {@link PublishedRow}
+ * describes the selectors. The table of the repository's README is also drawn as a chart. Not
+ * thread-safe.
  */
 public final class PublishedResults {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String FILE = "docs/benchmarks/results.json";
+  private static final String OVERVIEW = "docs/benchmarks/overview.svg";
+  private static final String CURVES = "docs/benchmarks/curves";
   private static final Pattern BLOCK =
       Pattern.compile("(?ms)^(<!-- results: ([^\\n]+) -->)\\n.*?^(<!-- end of results -->)");
 
   private final Path root;
 
-  /** Oldest first. Each case occurs only in the run that measured it last. */
+  /** Oldest first. Each case occurs only in the run that measured it last on a JDK. */
   private final List<Results> runs = new ArrayList<>();
 
   /** Reads the results of the repository in the given folder, if it has any. */
@@ -43,8 +47,8 @@ public final class PublishedResults {
   }
 
   /**
-   * Adds the {@code results.json} of a run, whose cases replace their earlier results, and
-   * generates all tables again.
+   * Adds the {@code results.json} of a run, whose cases replace their earlier results on that JDK,
+   * and generates all tables again.
    *
    * @return the pages that have changed
    * @throws IllegalArgumentException if the run is noisy or has a failed case, or a page selects
@@ -73,7 +77,14 @@ public final class PublishedResults {
 
   private static Results withoutCasesOf(Results newer, Results run) {
     List<MeasuredCase> kept =
-        run.cases().stream().filter(old -> newer.rows().stream().noneMatch(old::has)).toList();
+        PublishedRow.allOf(run)
+            .filter(old ->
+                PublishedRow.allOf(newer)
+                    .noneMatch(
+                        any -> any.caseId().equals(old.caseId()) && any.jdk().equals(old.jdk())))
+            .map(PublishedRow::measured)
+            .distinct()
+            .toList();
     return new Results(
         run.schemaVersion(),
         run.effort(),
@@ -86,7 +97,7 @@ public final class PublishedResults {
         run.raw());
   }
 
-  /** Returns the pages whose tables differ from the results, each with its correct text. */
+  /** Returns the pages and charts that differ from the results, each with its correct text. */
   Map<Path, String> outdatedPages() throws IOException {
     Map<Path, String> outdated = new TreeMap<>();
     Files.walkFileTree(
@@ -112,14 +123,37 @@ public final class PublishedResults {
             return FileVisitResult.CONTINUE;
           }
         });
+    for (Map.Entry<Path, String> chart : charts().entrySet()) {
+      if (!chart.getValue().equals(textOf(chart.getKey()))) {
+        outdated.put(chart.getKey(), chart.getValue());
+      }
+    }
     return outdated;
+  }
+
+  private Map<Path, String> charts() throws IOException {
+    Map<Path, String> charts = new TreeMap<>();
+    Matcher block = BLOCK.matcher(textOf(root.resolve("README.md")));
+    if (block.find()) {
+      charts.put(
+          root.resolve(OVERVIEW), OverviewChart.render(PublishedRow.select(runs, block.group(2))));
+    }
+    String curves = textOf(root.resolve(CURVES + ".csv"));
+    if (!curves.isEmpty()) {
+      charts.put(root.resolve(CURVES + ".svg"), CostCurves.render(curves));
+    }
+    return charts;
+  }
+
+  private static String textOf(Path file) throws IOException {
+    return Files.exists(file) ? Files.readString(file) : "";
   }
 
   private String withTables(String page) {
     return BLOCK
         .matcher(page)
         .replaceAll(block -> {
-          String table = ResultTable.render(runs, List.of(block.group(2).split(" +", -1)));
+          String table = ResultTable.render(PublishedRow.select(runs, block.group(2)));
           return "$1\n\n" + Matcher.quoteReplacement(table) + "\n$3";
         });
   }

@@ -42,6 +42,36 @@ class PublishedResultsTest {
   }
 
   @Test
+  void aRunOnAnotherJdkKeepsTheEarlierFigures() throws IOException {
+    Path page = page("fake/case/time/peer");
+    publish(new Played().time("peer", 20, 20, 20, 20, 20, 20, 20));
+    String later =
+        ReportFiles.json(new Played().time("peer", 30, 30, 30, 30, 30, 30, 30).results())
+            .replaceAll("\"jdk\" : \"[^\"]*", "\"jdk\" : \"99.0.1");
+
+    new PublishedResults(root).publish(Files.writeString(root.resolve("run.json"), later));
+
+    assertThat(page).content(UTF_8).contains("2.00 to 2.00", "3.00 to 3.00 | 7 | 99 |");
+  }
+
+  @Test
+  void drawsTheReadmesTableAndTheCurvesAndDetectsOutdatedCharts() throws IOException {
+    Path folder = root.resolve("docs/benchmarks");
+    String curve =
+        "benchmark,parameter,size,cost,unit\nget,entries,10,1.5,ns\nget,entries,1000,4.25,ns\n";
+    Files.writeString(folder.resolve("curves.csv"), curve);
+    page("fake/case/time/peer");
+
+    publish(new Played().time("peer", 20, 20, 20, 20, 20, 20, 20));
+    assertThat(folder.resolve("overview.svg")).content(UTF_8).contains("fake/case", ">2.00");
+    assertThat(folder.resolve("curves.svg")).content(UTF_8).contains(">1,000<", ">4.25<");
+
+    Files.writeString(folder.resolve("curves.csv"), curve.replace("4.25", "5"));
+    assertThat(new PublishedResults(root).outdatedPages())
+        .containsOnlyKeys(folder.resolve("curves.svg"));
+  }
+
+  @Test
   void detectsAFigureThatWasChangedByHand() throws IOException {
     Path page = page("fake");
     publish(new Played());
@@ -58,7 +88,7 @@ class PublishedResultsTest {
 
     publish(new Played().time("other", 5, 5, 5, 5, 5, 5, 5).time("copy", 1, 1, 1, 1, 1, 1, 1));
 
-    assertThat(page).content(UTF_8).containsOnlyOnce("fake/case").contains("0.500 to 0.500");
+    assertThat(page).content(UTF_8).containsOnlyOnce("| `fake/case`").contains("0.500 to 0.500");
   }
 
   @Test
