@@ -68,6 +68,14 @@ enum Mutant {
       "replica/CallServer",
       "epoch == local.topology.epoch()",
       "true"),
+  READS_WITHOUT_THE_TARGETS_OF_A_MOVE(
+      scripted(
+          BucketStorage.MEMORY,
+          Scripts::majorityThatMissedTheSwitchServesNoRead,
+          "the former epoch"),
+      "coordinator/QuorumOperation",
+      "case QUERY, UPDATE ->",
+      "case QUERY -> Integer.bitCount(set & replicas.currentMask()) >= replicas.required(quorum); case UPDATE ->"),
   NEW_REPLICA_ANSWERS_TOO_EARLY(
       scripted(BucketStorage.MEMORY, Scripts::newReplicaServesOnlyAfterItsCopy, "at the switch"),
       "replica/CatchUp",
@@ -81,7 +89,7 @@ enum Mutant {
   READS_WITHOUT_A_WRITE_BACK(
       scripted(BucketStorage.MEMORY, Scripts::readAfterAReadSeesNoOlderValue, "the second read"),
       "coordinator/ReadOperation",
-      "!replicas.isWriteQuorum(holders, 0)",
+      "!replicas.isQuorum(holders, 0)",
       "false"),
   COUNTS_A_LOST_INCARNATION(
       scripted(

@@ -51,6 +51,16 @@ class ScriptedFaultsTest {
   }
 
   @Test
+  void majorityThatMissedTheSwitchServesNoRead() {
+    Scripts.run(BucketStorage.MEMORY, Scripts::majorityThatMissedTheSwitchServesNoRead);
+  }
+
+  @Test
+  void majorityThatMissedTheSwitchTagsNoWrite() {
+    Scripts.run(BucketStorage.MEMORY, Scripts::majorityThatMissedTheSwitchTagsNoWrite);
+  }
+
+  @Test
   void oldReplicasFormNoQuorumAfterTheSwitch() {
     Scripts.run(BucketStorage.MEMORY, Scripts::oldReplicasFormNoQuorumAfterTheSwitch);
   }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -273,6 +274,45 @@ final class Scripts {
     assertThat(nodes.call("n0", at -> at.last().getAsync("k")))
         .as("a write of an outdated epoch")
         .isCompletedWithValue(null);
+  }
+
+  /** The former replicas must not conclude that a key is absent. */
+  void majorityThatMissedTheSwitchServesNoRead() {
+    cutOffTwoFormerReplicasAtTheSwitch();
+    put("n3", "k", "new");
+
+    assertThat(nodes.call("n2", at -> at.linear().getAsync("k")))
+        .as("a read in the former epoch")
+        .isCompletedExceptionally();
+  }
+
+  /** A tag from their counters would lose against the earlier write. */
+  void majorityThatMissedTheSwitchTagsNoWrite() {
+    cutOffTwoFormerReplicasAtTheSwitch();
+    put("n3", "k", "earlier");
+
+    CompletableFuture<?> write = nodes.begin("n2", at -> at.linear().putAsync("k", "later"));
+    runFor(50);
+    simulation.network().heal();
+    nodes.await("the write has ended", write::isDone);
+
+    assertThat(write).isCompleted();
+    assertThat(get("n3", "k")).isEqualTo("later");
+  }
+
+  /** Leaves n2 and one other founder in the epoch of the move, while the rest has ended it. */
+  private void cutOffTwoFormerReplicasAtTheSwitch() {
+    beginReplacement();
+    Predicate<String> hasSwitched =
+        name -> !nodes.incarnation(name).store().runtime.topology().isMoving();
+    while (Stream.of("n0", "n1", "n3").noneMatch(hasSwitched)) {
+      simulation.runFor(Duration.ofNanos(20_000));
+    }
+    String ahead = hasSwitched.test("n1") ? "n1" : "n0";
+    List<String> behind = List.of(ahead.equals("n1") ? "n0" : "n1", "n2");
+    simulation.network().partition(behind, List.of(ahead, "n3"));
+    runFor(50);
+    assertThat(behind).as("nodes that have missed the switch").noneMatch(hasSwitched);
   }
 
   /** The new replica copies slowly, and an old one that stays has missed all writes. */

@@ -38,12 +38,12 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
-  /** Which replicas a round asks, and which of them it needs. */
+  /** Which replicas a round asks. */
   enum Round {
-    /** Asks as few current replicas as possible. */
+    /** Asks as few replicas as possible. */
     QUERY,
 
-    /** Asks all replicas, and needs a quorum of the current ones and of the targets. */
+    /** Asks all replicas. */
     UPDATE,
 
     /** Asks one current replica, and never twice without a rejection in between. */
@@ -161,8 +161,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
 
   private boolean isQuorum(int set) {
     return switch (round) {
-      case QUERY -> replicas.isReadQuorum(set, quorum);
-      case UPDATE -> replicas.isWriteQuorum(set, quorum);
+      case QUERY, UPDATE -> replicas.isQuorum(set, quorum);
       case ONCE -> (set & replicas.currentMask()) != 0;
     };
   }
@@ -173,9 +172,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   }
 
   private boolean isAvailable(int set) {
-    return kind() == OperationKind.WRITE
-        ? replicas.isWriteQuorum(set, precondition())
-        : isQuorum(set);
+    return kind() == OperationKind.WRITE ? replicas.isQuorum(set, precondition()) : isQuorum(set);
   }
 
   /** Sends the requests that are missing. */
@@ -218,18 +215,30 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     int left =
         candidates
             & ~(answered | open | paused | rejected)
-            & (round == Round.UPDATE ? -1 : replicas.currentMask());
+            & (round == Round.ONCE ? replicas.currentMask() : -1);
     for (;
         left != 0 && (round == Round.UPDATE || isHedged || !isQuorum(answered | open));
         left &= left - 1) {
       int position = Integer.numberOfTrailingZeros(left);
       Neighbor replica = Objects.requireNonNull(coordinator.neighbor(replicas.member(position)));
       if (!coordinator.links.isCongested(replica)) {
-        send(replica);
+        if (isWitness(position)) {
+          Message.write(to(replica, 0), MessageType.PROBE, number, key, 0);
+        } else {
+          send(replica);
+        }
         open |= 1 << position;
         effects += hasEffect() ? 1 : 0;
       }
     }
+  }
+
+  /**
+   * Returns whether a replica only confirms the epoch, because the partition is still moving to it.
+   * A majority of the former replicas can miss the switch, and would then serve outdated data.
+   */
+  private boolean isWitness(int position) {
+    return round == Round.QUERY && (replicas.currentMask() & 1 << position) == 0;
   }
 
   private boolean hasEffect() {
@@ -256,7 +265,9 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
       onRejection(from, position, response);
       return;
     }
-    accept(position, response);
+    if (!isWitness(position)) {
+      accept(position, response);
+    }
     answered |= 1 << position;
     if (isDone()) {
       return;
@@ -338,6 +349,9 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     String subject =
         (kind() == OperationKind.WRITE ? "a write to " : "a read of ") + binding.request.name();
     String reason = rejection == null ? "" : "; " + rejecter + " " + rejection.text;
+    if (replicas.isMoving()) {
+      reason += "; the partition is moving, so it also needs a quorum of its future replicas";
+    }
     if (effects > 0) {
       fail(
           new UnknownWriteOutcomeException(

@@ -179,8 +179,7 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
       resume();
     } else if (cell == null || cell.counter() <= floor) {
       finish(cell); // All replicas have everything up to the purge floor.
-    } else if (bound.bucket().model() == Model.LINEARIZABLE
-        && !replicas.isWriteQuorum(holders, 0)) {
+    } else if (bound.bucket().model() == Model.LINEARIZABLE && !replicas.isQuorum(holders, 0)) {
       if (canSend(cell)) {
         coordinator.stats.addRepair();
         startRound(Round.UPDATE, 0, holders);
@@ -188,7 +187,7 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
         isStale = true; // The read is repeated until anti-entropy has spread the cell.
       }
     } else {
-      repair(canSend(cell) ? answered & ~holders : 0);
+      repair(canSend(cell) ? answered & replicas.currentMask() & ~holders : 0);
       coordinator.observe(bound, cell);
       finish(cell);
     }

@@ -74,11 +74,12 @@ final class CallServer {
     // A replica that has lost its seal, or never had one, could not recognize a delayed write.
     if (request.type == MessageType.STORE && (isCaughtUp || held.knowsSeal)) {
       store(held, keyOf(request), request.cell(), request.number != 0);
+    } else if (request.type == MessageType.PROBE && local.isServing()) {
+      probe(held.shard, request.number);
     } else if (!isCaughtUp) {
       reject(Rejection.CATCHING_UP);
     } else {
       switch (request.type) {
-        case PROBE -> probe(held.shard, request.number);
         case FETCH -> fetch(held.shard, keyOf(request), request.number != 0);
         case WRITE -> write(held, keyOf(request), request.body());
         case SCAN -> scan(held.shard, request.key);

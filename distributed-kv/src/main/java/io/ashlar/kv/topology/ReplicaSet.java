@@ -6,9 +6,11 @@ import java.util.stream.Stream;
 /**
  * The members that hold one partition. Immutable.
  *
- * <p>While the partition moves, it has <i>current</i> and <i>target</i> replicas. Reads ask the
- * current ones. Writes need a quorum of both, so they survive the switch and its cancellation. A
- * subset of the replicas is represented as a bit mask, in which the current replicas come first.
+ * <p>While the partition moves, it has <i>current</i> and <i>target</i> replicas. Every call needs
+ * a quorum of both, as in joint consensus. Writes thus survive the switch and its cancellation.
+ * Reads take their data from the current replicas, and need the targets to confirm that the switch
+ * has not happened yet. A subset of the replicas is represented as a bit mask, in which the current
+ * replicas come first.
  */
 public final class ReplicaSet {
   private final List<Integer> current;
@@ -87,13 +89,9 @@ public final class ReplicaSet {
     return requested == 0 ? current.size() / 2 + 1 : requested;
   }
 
-  public boolean isReadQuorum(int replicas, int requested) {
-    return Integer.bitCount(replicas & currentMask()) >= required(requested);
-  }
-
-  public boolean isWriteQuorum(int replicas, int requested) {
+  public boolean isQuorum(int replicas, int requested) {
     int requiredTargets = requested == 0 ? target.size() / 2 + 1 : requested;
-    return isReadQuorum(replicas, requested)
+    return Integer.bitCount(replicas & currentMask()) >= required(requested)
         && Integer.bitCount(replicas & targetMask) >= requiredTargets;
   }
 }
