@@ -136,6 +136,26 @@ class FaultyClientTest {
         () -> nodes.servers().values().stream().allMatch(server -> server.divergedShards() == 0));
   }
 
+  /**
+   * The purge waits for the absent replica, so that replica must be able to copy all tombstones.
+   */
+  @Test
+  void replicaCatchesUpAfterDeletionsOfAbsentKeysHaveFilledTheOthers() {
+    nodes.options = builder -> builder.memoryBytes(4 << 20);
+    nodes.founders.forEach(node -> script.restart(node, CrashKind.PROCESS_KILL));
+    script.putAll("n0", 0, 300, "v".repeat(500));
+    script.stop("n2", CrashKind.PROCESS_KILL);
+    boolean isFull = false;
+    for (int number = 0; !isFull; number++) {
+      String key = "x".repeat(10_000) + number;
+      isFull = nodes.call("n0", at -> at.linear().deleteAsync(key)).isCompletedExceptionally();
+    }
+
+    script.start("n2");
+
+    nodes.await("the purge", () -> nodes.areHealthy() && nodes.tombstones() == 0);
+  }
+
   @Test
   void eachOfFiveReplicasAcceptsOnlyAFifthOfTheLargestCell() {
     for (String node : List.of("n3", "n4")) {

@@ -71,6 +71,9 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   /** The size of a quorum, or 0 for a majority. */
   private int quorum;
 
+  /** The replica that was asked last. It may have left the cluster when its response arrives. */
+  private @Nullable Neighbor lastAsked;
+
   private boolean hasBegun;
   private boolean isHedged;
   private long roundNanos;
@@ -227,6 +230,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
         } else {
           send(replica);
         }
+        lastAsked = replica;
         open |= 1 << position;
         effects += hasEffect() ? 1 : 0;
       }
@@ -246,6 +250,9 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   }
 
   private int positionOf(Neighbor neighbor) {
+    if (round == Round.ONCE && open != 0 && neighbor.equals(lastAsked)) {
+      return Integer.numberOfTrailingZeros(open);
+    }
     for (int position = 0; position < replicas.size(); position++) {
       if (neighbor.equals(coordinator.neighbor(replicas.member(position)))) {
         return position;
@@ -296,7 +303,11 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     if (reason == Rejection.BELOW_FLOOR) {
       onBelowFloor(response.number);
     }
-    if (!failIfHopeless()) {
+    if (round == Round.ONCE
+        && open == 0
+        && !replicas.current().equals(bound.table().get(KeyLayout.partition(key)).current())) {
+      resume(); // The partition has moved while the request was open.
+    } else if (!failIfHopeless()) {
       pump();
     }
   }

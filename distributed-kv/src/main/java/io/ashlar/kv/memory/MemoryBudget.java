@@ -5,9 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * One limit in bytes for calls, queued messages and buckets in memory. Thread-safe.
  *
- * <p>New values may fill three quarters of it. Repairs may fill 15/16, so that a replica can follow
- * the others. The rest is for tombstones, and calls always get an eighth, so that a full node can
- * still read and delete.
+ * <p>Buckets may fill it up to a {@link Watermark}. Calls always get an eighth, so that a full node
+ * can still read and delete.
  */
 public final class MemoryBudget {
   private static final long MIN_QUEUE_BYTES = 1 << 20;
@@ -76,19 +75,9 @@ public final class MemoryBudget {
     stored.setRelease(stored.getPlain() + bytes);
   }
 
-  /** Returns whether buckets in memory may grow by a new value. */
-  public boolean fitsWrite(long bytes) {
-    return stored.get() + bytes <= limit - limit / 4;
-  }
-
-  /** Returns whether they may grow by a value that another replica has. */
-  public boolean fitsRepair(long bytes) {
-    return stored.get() + bytes <= limit - limit / 16;
-  }
-
-  /** Returns whether they may grow by a tombstone, whose value only other replicas may have. */
-  public boolean fitsTombstone(long bytes) {
-    return stored.get() + bytes <= limit;
+  /** Returns whether buckets in memory may grow by some bytes. */
+  public boolean fits(long bytes, Watermark watermark) {
+    return stored.get() + bytes <= limit / 16 * watermark.sixteenths;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.ashlar.kv.replica;
 
 import io.ashlar.kv.clock.HybridLogicalClock;
+import io.ashlar.kv.memory.Watermark;
 import io.ashlar.kv.protocol.Entries;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -129,7 +130,7 @@ final class CallServer {
 
   /** Reports a full store already now, so that the write fails before it has any effect. */
   private void probe(Shard shard, long size) {
-    if (size > 0 && !local.store.fitsWrite(size)) {
+    if (size > 0 && !local.store.fits(size, Watermark.NEW_VALUE)) {
       reject(Rejection.FULL);
     } else {
       Message.write(response(0), MessageType.OK, call, null, shard.high());
@@ -183,7 +184,9 @@ final class CallServer {
       } else if (merged != null && addsSealedSibling(shard, stored, merged)) {
         reject(Rejection.SEALED_SIBLING);
         return;
-      } else if (merged != null && !local.fits(stored, merged, isAdmitted)) {
+      } else if (merged != null
+          && !local.fits(
+              held, stored, merged, isAdmitted ? Watermark.ADMITTED : Watermark.NEW_VALUE)) {
         reject(Rejection.FULL);
         return;
       }
@@ -266,16 +269,14 @@ final class CallServer {
       reject(Rejection.INVALID_CONTEXT);
       return;
     }
-    long counter = local.dots.next(key, Math.max(shard.high(), context.lastCounter()));
-    long actor =
-        (long) local.self << Cell.MEMBER_SHIFT
-            | local.settings.run() >>> (Long.SIZE - Cell.MEMBER_SHIFT);
+    long counter = Math.max(shard.high(), context.lastCounter()) + 1;
+    long actor = local.actorOf(shard);
 
     Cell next = Cell.siblings(counter, value == null ? rest : rest.with(actor, counter, value));
     // The coordinator passes this cell on to the other replicas, so it must be able to send it.
     if (next.length > (isFromClient() ? Message.MAX_CLIENT_BODY : maxSiblingBytes(held))) {
       reject(Rejection.TOO_LARGE);
-    } else if (!local.fits(stored, next, false)) {
+    } else if (!local.fits(held, stored, next, Watermark.NEW_VALUE)) {
       reject(Rejection.FULL);
     } else if (admits(next.length)) {
       shard.replace(key, stored, next);

@@ -1,5 +1,6 @@
 package io.ashlar.kv.replica;
 
+import io.ashlar.kv.memory.Watermark;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.storage.Shard;
@@ -7,13 +8,14 @@ import io.ashlar.kv.storage.ShardStore;
 import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.ReplicaSet;
-import io.ashlar.kv.topology.ShardCounters;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.kv.version.Cell;
+import io.ashlar.loadbalancer.hash.Murmur3;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +25,7 @@ final class LocalShards {
   final Lane lane;
   final ShardStore store;
 
-  /** The counters of the siblings that this node has created. They survive the move of a shard. */
-  final ShardCounters dots = new ShardCounters();
+  private final Map<Shard, Long> actors = new HashMap<>();
 
   Topology topology = Topology.NONE;
 
@@ -66,8 +67,16 @@ final class LocalShards {
     registered = now;
     boolean restarts = next.layout() != topology.layout() || incarnation() != before;
     self = member == null ? 0 : member.id();
+    if (next.layout() != topology.layout() && !all.isEmpty()) {
+      // A copy starts again in each layout. This node may have missed the end of an earlier move,
+      // and its leftovers could contain writes that the current replicas have sealed without.
+      retain(
+          all.stream()
+              .filter(held -> isCurrentIn(next, held))
+              .map(held -> held.shard)
+              .collect(Collectors.toSet()));
+    }
     topology = next;
-    dots.adopt(next);
 
     Map<Integer, @Nullable HeldShard[]> earlier = restarts ? Map.of() : buckets;
     buckets = new HashMap<>();
@@ -87,9 +96,19 @@ final class LocalShards {
       }
     }
     if (restarts || !buckets.keySet().containsAll(earlier.keySet())) {
-      store.retain(all.stream().map(held -> held.shard).collect(Collectors.toSet()));
+      retain(all.stream().map(held -> held.shard).collect(Collectors.toSet()));
     }
     return restarts;
+  }
+
+  private boolean isCurrentIn(Topology next, HeldShard held) {
+    List<ReplicaSet> table = next.tables().getOrDefault(held.bucket.replicas(), List.of());
+    return held.partition < table.size() && table.get(held.partition).isCurrent(self);
+  }
+
+  private void retain(Set<Shard> kept) {
+    store.retain(kept);
+    actors.keySet().retainAll(kept);
   }
 
   private @Nullable HeldShard[] open(BucketDefinition bucket) {
@@ -151,19 +170,26 @@ final class LocalShards {
     return shared;
   }
 
-  /**
-   * Returns whether the store has room to replace a cell.
-   *
-   * @param isAdmitted whether the new cell exists elsewhere or has passed a probe
-   */
-  boolean fits(@Nullable Cell stored, Cell next, boolean isAdmitted) {
+  /** Returns whether the store has room to replace a cell of a shard. */
+  boolean fits(HeldShard held, @Nullable Cell stored, Cell next, Watermark watermark) {
     int growth = next.length - (stored == null ? 0 : stored.length);
-    if (growth <= 0) {
-      return true;
-    } else if (next.isTombstone()) {
-      return store.fitsTombstone(growth);
-    }
-    return isAdmitted ? store.fitsRepair(growth) : store.fitsWrite(growth);
+    return growth <= 0
+        || store.fits(growth, watermark)
+        || (next.isTombstone()
+            && store.fits(growth, held.isOverBudget() ? Watermark.RECOVERY : Watermark.ADMITTED));
+  }
+
+  /**
+   * Returns the actor that creates siblings in a shard. An actor must know all its earlier writes,
+   * so a shard gets another one after a restart, and when it has moved away and returned.
+   */
+  long actorOf(Shard shard) {
+    return actors.computeIfAbsent(
+        shard,
+        unused ->
+            (long) self << Cell.MEMBER_SHIFT
+                | Murmur3.hash64(settings.run() + topology.layout())
+                    >>> (Long.SIZE - Cell.MEMBER_SHIFT));
   }
 
   long nanos() {

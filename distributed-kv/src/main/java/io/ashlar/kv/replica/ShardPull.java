@@ -1,5 +1,6 @@
 package io.ashlar.kv.replica;
 
+import io.ashlar.kv.memory.Watermark;
 import io.ashlar.kv.protocol.Entries;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -244,7 +245,7 @@ final class ShardPull {
     if (Merge.changes(stored, merged)) {
       if (merged != null && merged.length > Message.MAX_CELL) {
         divergedKey = key; // No other replica could ever pull this shard again.
-      } else if (merged != null && !local.fits(stored, merged, true)) {
+      } else if (merged != null && !local.fits(held, stored, merged, Watermark.PULLED)) {
         isStoreFull = true;
       } else {
         shard.replace(key, stored, merged);

@@ -2,6 +2,7 @@ package io.ashlar.kv.storage;
 
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.KvException;
+import io.ashlar.kv.memory.Watermark;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.version.Cell;
@@ -183,17 +184,7 @@ public final class DiskStore implements ShardStore {
   }
 
   @Override
-  public boolean fitsWrite(long bytes) {
-    return true;
-  }
-
-  @Override
-  public boolean fitsTombstone(long bytes) {
-    return true;
-  }
-
-  @Override
-  public boolean fitsRepair(long bytes) {
+  public boolean fits(long bytes, Watermark watermark) {
     return true;
   }
 

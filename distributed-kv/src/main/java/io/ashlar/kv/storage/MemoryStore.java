@@ -2,6 +2,7 @@ package io.ashlar.kv.storage;
 
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.memory.MemoryBudget;
+import io.ashlar.kv.memory.Watermark;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.version.Cell;
 import java.nio.ByteBuffer;
@@ -44,18 +45,8 @@ public final class MemoryStore implements ShardStore {
   }
 
   @Override
-  public boolean fitsWrite(long bytes) {
-    return budget.fitsWrite(bytes);
-  }
-
-  @Override
-  public boolean fitsTombstone(long bytes) {
-    return budget.fitsTombstone(bytes);
-  }
-
-  @Override
-  public boolean fitsRepair(long bytes) {
-    return budget.fitsRepair(bytes);
+  public boolean fits(long bytes, Watermark watermark) {
+    return budget.fits(bytes, watermark);
   }
 
   @Override

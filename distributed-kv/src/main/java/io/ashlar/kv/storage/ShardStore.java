@@ -1,6 +1,7 @@
 package io.ashlar.kv.storage;
 
 import io.ashlar.kv.BucketStorage;
+import io.ashlar.kv.memory.Watermark;
 import java.util.Set;
 
 /** The shards of one node in one store (memory or disk). Confined to the thread of its replica. */
@@ -11,14 +12,8 @@ public interface ShardStore {
   /** Deletes all shards except these. */
   void retain(Set<Shard> kept);
 
-  /** Returns whether the store can grow by so many bytes for a new value. */
-  boolean fitsWrite(long bytes);
-
-  /** Returns whether it can grow by so many bytes for a value that another replica has. */
-  boolean fitsRepair(long bytes);
-
-  /** Returns whether the store may grow by a tombstone. */
-  boolean fitsTombstone(long bytes);
+  /** Returns whether the store may grow by some bytes. */
+  boolean fits(long bytes, Watermark watermark);
 
   /** Returns the last incarnation of which nothing is lost in buckets of a storage, or 0. */
   long completeSince(BucketStorage storage);

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * was replaced. A write removes exactly the values that its context covers.
  *
  * <p>An actor must know all its earlier writes of the key. A node that has lost data does not, so
- * every incarnation is an actor of its own. Counters come from the partition, not from the key.
- * They therefore keep rising after a key's tombstone was purged.
+ * it becomes another actor when it restarts or gets a partition back. Counters come from the
+ * partition, not from the key. They therefore keep rising after a key's tombstone was purged.
  *
  * <p>N. Preguiça, C. Baquero, P. S. Almeida, V. Fonte and R. Gonçalves, <i>Dotted Version Vectors:
  * Logical Clocks for Optimistic Replication</i>, arXiv 1011.5808, 2010.

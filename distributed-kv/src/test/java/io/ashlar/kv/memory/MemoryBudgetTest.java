@@ -31,16 +31,16 @@ class MemoryBudgetTest {
   @Test
   void fullNodeStillRepairsAndAdmitsCalls() {
     budget.addStored(48 * MIB);
-    assertThat(budget.fitsWrite(0)).isTrue();
-    assertThat(budget.fitsWrite(1)).isFalse();
-    assertThat(budget.fitsRepair(12 * MIB)).isTrue();
-    assertThat(budget.fitsRepair(12 * MIB + 1)).isFalse();
-    assertThat(budget.fitsTombstone(16 * MIB)).isTrue();
+    assertThat(budget.fits(0, Watermark.NEW_VALUE)).isTrue();
+    assertThat(budget.fits(1, Watermark.NEW_VALUE)).isFalse();
+    assertThat(budget.fits(12 * MIB, Watermark.PULLED)).isTrue();
+    assertThat(budget.fits(12 * MIB + 1, Watermark.PULLED)).isFalse();
+    assertThat(budget.fits(16 * MIB, Watermark.RECOVERY)).isTrue();
 
     budget.addStored(16 * MIB);
 
-    assertThat(budget.fitsRepair(1)).isFalse();
-    assertThat(budget.fitsTombstone(1)).isFalse();
+    assertThat(budget.fits(1, Watermark.PULLED)).isFalse();
+    assertThat(budget.fits(1, Watermark.RECOVERY)).isFalse();
     assertThat(budget.tryReserve(0, MIB)).isTrue();
     assertThat(budget.tryReserve(0, MIB)).isTrue();
   }

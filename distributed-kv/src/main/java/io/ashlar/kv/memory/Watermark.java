@@ -1,0 +1,27 @@
+package io.ashlar.kv.memory;
+
+/**
+ * How much of a {@link MemoryBudget} each kind of cell may fill. Each kind gets more than the one
+ * before, so that a replica can always copy what a peer with the same budget has accepted.
+ */
+public enum Watermark {
+  /** A value that no replica has yet. */
+  NEW_VALUE(12),
+
+  /** A tombstone from a coordinator, or a value that exists elsewhere or has passed a probe. */
+  ADMITTED(14),
+
+  /** A cell that anti-entropy pulls. */
+  PULLED(15),
+
+  /**
+   * A tombstone in a shard that cannot hold all values of the other replicas. It is the way out.
+   */
+  RECOVERY(16);
+
+  final int sixteenths;
+
+  Watermark(int sixteenths) {
+    this.sixteenths = sixteenths;
+  }
+}
