@@ -20,9 +20,13 @@ final class SingleLimiter extends WaitingLimiter {
   /** Replaced under the lock. */
   private volatile Bucket bucket;
 
+  /** The latest time at which the queue was served. Guarded by the lock. */
+  private long servedNanos;
+
   SingleLimiter(String name, Limit limit, PermitWaitStrategy waiting, @Nullable Duration maxWait) {
     super(name, waiting, maxWait);
-    this.bucket = new Bucket(BucketParameters.of(limit), 0, waiting.ticker().getAsLong());
+    this.servedNanos = waiting.ticker().getAsLong();
+    this.bucket = new Bucket(BucketParameters.of(limit), 0, servedNanos);
   }
 
   @Override
@@ -87,7 +91,15 @@ final class SingleLimiter extends WaitingLimiter {
     }
     long cost = terms.cost(permits);
     long others = Math.min(ahead, EmissionInterval.MAX_UNITS / terms.spacing().units());
-    return bucket.estimate(terms.cost(others) + cost, terms.allowance(cost), nowNanos);
+    return bucket.estimate(terms.cost(others) + cost, terms.allowance(cost), latest(nowNanos));
+  }
+
+  /**
+   * A caller reads the clock before it gets the lock. The permits that others took in between must
+   * not count as a queue ahead of it.
+   */
+  private long latest(long nowNanos) {
+    return nowNanos - servedNanos < 0 ? servedNanos : nowNanos;
   }
 
   @Override
@@ -120,6 +132,7 @@ final class SingleLimiter extends WaitingLimiter {
    *     for too long
    */
   private List<Waiter> serve(long nowNanos) {
+    servedNanos = latest(nowNanos);
     List<Waiter> woken = new ArrayList<>(0);
     for (Waiter first = line.first(); first != null; first = line.first()) {
       long wait = takeFrom(first.permits, first.sinceNanos, nowNanos);
