@@ -131,7 +131,7 @@ final class ActiveProber {
     private CompletionStage<Boolean> ask() {
       try {
         return checks.probe().probe(member.endpoint(), checks.timeout());
-      } catch (RuntimeException e) {
+      } catch (Throwable e) {
         return CompletableFuture.failedFuture(e);
       }
     }

@@ -243,7 +243,7 @@ final class Cluster implements HealthEvaluator {
     lock.lock();
     try {
       publish(fleet.ticker.getAsLong());
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       log.logPublishFailure(e);
     } finally {
       lock.unlock();
@@ -261,7 +261,7 @@ final class Cluster implements HealthEvaluator {
       if (unpublished > 0 && unpublished * MEMBERS_PER_CHANGE >= membership.members().size()) {
         publish(now);
       }
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       log.logPublishFailure(e);
     } finally {
       lock.unlock();
@@ -283,7 +283,7 @@ final class Cluster implements HealthEvaluator {
       if (unpublished > 0 || !sharesAre(view.snapshot(), now)) {
         publish(now);
       }
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       log.logPublishFailure(e);
     } finally {
       fleet.nextCare(now + CARE_NANOS);

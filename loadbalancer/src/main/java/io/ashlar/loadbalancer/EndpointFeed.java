@@ -32,9 +32,11 @@ public final class EndpointFeed implements EndpointSource {
    * others still receive the list, and this method then throws the first exception.
    *
    * @param endpoints the complete new list, copied; may be empty
+   * @throws IllegalArgumentException if two endpoints have the same id; the previous list stays
    */
   public void publish(List<Endpoint> endpoints) {
     List<Endpoint> copy = List.copyOf(endpoints);
+    Membership.requireDistinctIds(copy);
     order.lock();
     try {
       latest = copy;

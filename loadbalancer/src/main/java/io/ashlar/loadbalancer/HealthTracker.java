@@ -52,7 +52,7 @@ final class HealthTracker {
   }
 
   /** Logs an exception, most likely of a policy. The balancer publishes the change again soon. */
-  void logPublishFailure(RuntimeException e) {
+  void logPublishFailure(Throwable e) {
     BestEffort.run(
         () -> LOG.error("cannot publish the latest health of the endpoints of {}", balancer, e));
   }

@@ -37,14 +37,19 @@ final class Membership {
       return false;
     }
     requireDistinctIds(latest);
+    forgetDeparted(); // Their calls may have ended since the last update.
     members = latest.stream().map(this::member).toList();
     if (!places(latest).equals(places(endpoints))) {
       topology++;
     }
     endpoints = latest;
+    forgetDeparted();
+    return true;
+  }
+
+  private void forgetDeparted() {
     Set<Member> present = Set.copyOf(members);
     known.values().removeIf(member -> !present.contains(member) && member.inFlight() == 0);
-    return true;
   }
 
   /** Replaces all members with new ones, which inherit drains and failed probes. */
@@ -65,7 +70,7 @@ final class Membership {
     return next;
   }
 
-  private static void requireDistinctIds(List<Endpoint> endpoints) {
+  static void requireDistinctIds(List<Endpoint> endpoints) {
     Set<String> ids = new HashSet<>();
     for (Endpoint endpoint : endpoints) {
       if (!ids.add(endpoint.id())) {

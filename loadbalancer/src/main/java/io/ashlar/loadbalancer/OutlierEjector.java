@@ -159,7 +159,10 @@ final class OutlierEjector {
       case ON_TRIAL -> {
         member.acceptLongCall(now, rules.baseEjection().toNanos());
         if (member.trial() < 0) {
-          return eject(standing, "failed on trial", now);
+          if (hasOtherHealthy(standing)) {
+            return eject(standing, "failed on trial", now);
+          }
+          member.beginTrial(now);
         }
         // A backup or a drained member gets no calls, and must not count as ejected forever.
         boolean isIdle = member.isIdleOnTrial(now, rules.baseEjection().toNanos());
@@ -216,12 +219,25 @@ final class OutlierEjector {
   private boolean hasOtherHealthy(EjectionState candidate) {
     for (int tried = 0; tried < standings.size(); tried++) {
       EjectionState other = standings.get(healthy);
-      if (other != candidate && other.member.health() == HealthState.HEALTHY) {
+      if (other != candidate && canReplace(other, candidate)) {
         return true;
       }
       healthy = (healthy + 1) % standings.size();
     }
     return false;
+  }
+
+  /**
+   * A member on trial may still be dead, so it must pass before it replaces one in service. A
+   * backup cannot wait for that, because it gets no calls until the ejection.
+   */
+  private static boolean canReplace(EjectionState other, EjectionState candidate) {
+    Endpoint endpoint = other.member.endpoint();
+    boolean isLessProven = other.phase == Phase.ON_TRIAL && candidate.phase == Phase.IN_SERVICE;
+    boolean isBackup = endpoint.priority() > candidate.member.endpoint().priority();
+    return other.member.health() == HealthState.HEALTHY
+        && endpoint.weight() > 0
+        && (!isLessProven || isBackup);
   }
 
   private boolean eject(EjectionState standing, String reason, long now) {

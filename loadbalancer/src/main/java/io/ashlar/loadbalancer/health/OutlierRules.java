@@ -24,7 +24,7 @@ import java.time.Duration;
  * @param latencyFactor ejects an endpoint whose mean latency is this many times the median of all
  *     endpoints, if at least three have enough calls; 0 for no such rule
  * @param baseEjection the duration of the first ejection; above 0
- * @param maxEjection the maximum duration; not below the base time
+ * @param maxEjection the maximum duration; from the base time to a year
  * @param maxEjectedShare the largest share of ejected endpoints, from 0 to 1; a single endpoint may
  *     always be ejected, but never the last healthy one. It does not apply if there are several
  *     priorities or a subset
@@ -65,6 +65,7 @@ public record OutlierRules(
     require(latencyFactor == 0 || latencyFactor > 1, "latencyFactor", latencyFactor);
     require(baseEjection.toNanos() > 0, "baseEjection", baseEjection);
     require(maxEjection.compareTo(baseEjection) >= 0, "maxEjection", maxEjection);
+    require(maxEjection.toDays() <= 365, "maxEjection", maxEjection);
     require(maxEjectedShare >= 0 && maxEjectedShare <= 1, "maxEjectedShare", maxEjectedShare);
     require(trialCalls >= 1, "trialCalls", trialCalls);
   }

@@ -61,7 +61,7 @@ final class PrequalPolicy implements BalancingPolicy {
         (endpoint, callback) -> {
           try {
             probe.send(endpoint, callback);
-          } catch (RuntimeException e) {
+          } catch (Throwable e) {
             failures.failed(e);
           }
         };

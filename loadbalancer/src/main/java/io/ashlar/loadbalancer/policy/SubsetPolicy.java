@@ -3,6 +3,7 @@ package io.ashlar.loadbalancer.policy;
 import io.ashlar.loadbalancer.ClusterSnapshot;
 import io.ashlar.loadbalancer.HealthState;
 import java.util.Comparator;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -15,11 +16,13 @@ import java.util.stream.IntStream;
  * aperture. A caller without a number begins at a random position, and the load is even on average.
  *
  * <p>Unhealthy endpoints are not replaced, because the arcs of other callers cover their neighbors.
- * If no endpoint of the subset is healthy, all endpoints are used.
+ * If no endpoint of the subset is healthy, all endpoints are used. So they are for a call that
+ * every endpoint of the subset rejects, for example because its circuit is half open.
  */
 final class SubsetPolicy implements BalancingPolicy {
   private final int size;
   private final BalancingPolicy inner;
+  private final BalancingPolicy fallback;
 
   /** Beginning of the arc, from 0 to 1. */
   private final double start;
@@ -32,6 +35,7 @@ final class SubsetPolicy implements BalancingPolicy {
   SubsetPolicy(int size, PolicyFactory inner, PolicyContext context) {
     this.size = size;
     this.inner = inner.create(context);
+    this.fallback = inner.create(context);
     this.callers = context.callers();
     this.start =
         callers == 0 ? context.random().get().nextDouble() : context.caller() / (double) callers;
@@ -41,8 +45,9 @@ final class SubsetPolicy implements BalancingPolicy {
   public Picker picker(ClusterSnapshot snapshot) {
     int all = snapshot.size();
     isProperSubset = size < all;
+    Picker ofAll = fallback.picker(snapshot);
     if (!isProperSubset) {
-      return inner.picker(snapshot);
+      return ofAll;
     }
     double length = callers == 0 ? size / (double) all : wholeLaps(all) / (double) callers;
     int[] circle =
@@ -63,7 +68,7 @@ final class SubsetPolicy implements BalancingPolicy {
         IntStream.range(0, subset.availableCount())
             .anyMatch(
                 place -> subset.member(subset.available(place)).health() == HealthState.HEALTHY);
-    return inner.picker(anyHealthy ? subset : snapshot);
+    return anyHealthy ? new SubsetPicker(inner.picker(subset), ofAll) : ofAll;
   }
 
   @Override
@@ -78,5 +83,33 @@ final class SubsetPolicy implements BalancingPolicy {
 
   private double overlap(double from, double to, double length) {
     return Math.max(0, Math.min(to, start + length) - Math.max(from, start));
+  }
+
+  private record SubsetPicker(Picker subset, Picker all) implements Picker {
+    @Override
+    public int pick() {
+      return subset.pick();
+    }
+
+    @Override
+    public int pick(long hash) {
+      return subset.pick(hash);
+    }
+
+    @Override
+    public int pick(long hash, IntPredicate rejected) {
+      int index = subset.pick(hash, rejected);
+      return index == NONE ? all.pick(hash, rejected) : index;
+    }
+
+    @Override
+    public long hash(String key) {
+      return subset.hash(key);
+    }
+
+    @Override
+    public String reason(int index) {
+      return subset.reason(index);
+    }
   }
 }
