@@ -67,8 +67,8 @@ public final class AimdLimitBuilder {
   }
 
   /**
-   * Sets the mean latency that counts as a timeout. Default: 5 seconds, or twice as long as the
-   * fastest call if that is more.
+   * Sets the mean latency that counts as a timeout. By default there is none, so only timeouts and
+   * rejections lower the limit.
    *
    * @param latency from 1 nanosecond to one day
    * @return this builder

@@ -27,7 +27,8 @@ public interface ConcurrencyLimit {
    * Chiu and Jain, 1989, explain why it is fair). It suits services that reject calls when they are
    * full. With a service that queues calls instead, the queue grows until calls time out.
    *
-   * @return a builder with the defaults of Netflix's concurrency-limits
+   * @return a builder with the defaults of Netflix's concurrency-limits, but without a latency
+   *     threshold
    */
   static AimdLimitBuilder aimd() {
     return new AimdLimitBuilder();

@@ -103,7 +103,8 @@ final class ShortQueueLimit implements ConcurrencyLimit {
       } else if (sample.rttNanos() < CHANGED * serviceNanos) {
         limit++; // A burst in light traffic has reached the limit, and the service has kept up.
       } else if (sinceDrainNanos > BETWEEN_DRAINS_NANOS) {
-        draining = WINDOWS_OF_A_DRAIN; // The service may have become slower for good.
+        // The service may have become slower for good. A drain would take minutes in this traffic.
+        learnService(sample);
       }
     } else if (sample.maxInFlight() <= DRAINED * workers) {
       learnService(sample);

@@ -144,10 +144,9 @@ public final class PoolBulkhead implements Guard, AutoCloseable {
     try {
       return await(task);
     } catch (TimeoutException e) {
-      boolean begun = task.hasBegun();
       if (task.abandon()) {
         AbandonedWork.add(task.end());
-        if (!begun) {
+        if (task.withdraw()) {
           throw new DeadlineExceededException(name);
         }
         throw Attempt.expiry(Deadline.current()).get();

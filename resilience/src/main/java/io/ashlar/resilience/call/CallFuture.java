@@ -34,12 +34,14 @@ import org.jspecify.annotations.Nullable;
 public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T> {
   private static final VarHandle PROGRESS;
   private static final VarHandle WANTED;
+  private static final VarHandle HAS_OWNER;
 
   static {
     try {
       MethodHandles.Lookup lookup = MethodHandles.lookup();
       PROGRESS = lookup.findVarHandle(CallFuture.class, "progress", Progress.class);
       WANTED = lookup.findVarHandle(CallFuture.class, "wanted", int.class);
+      HAS_OWNER = lookup.findVarHandle(CallFuture.class, "hasOwner", boolean.class);
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
@@ -77,6 +79,10 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
   /** Watchers that still want the result. */
   @SuppressWarnings("unused") // by its handle
   private volatile int wanted;
+
+  /** Whether a guard holds its permit until the work behind this future has ended. */
+  @SuppressWarnings("unused") // by its handle
+  private volatile boolean hasOwner;
 
   /** Creates a future without a result. */
   public CallFuture() {}
@@ -133,11 +139,11 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
   }
 
   /** Adds a watcher, which is notified immediately of what has happened already. */
-  final void watch(Watcher<T> watcher) {
+  final void watch(Watcher<T> watcher, boolean awaitsEnd) {
     WANTED.getAndAdd(this, 1);
     while (true) {
       Progress<T> before = progress;
-      if (before.hasResult && before.ended) {
+      if (before.hasResult && (before.ended || !awaitsEnd)) {
         watcher.onDelivery(before.result, before.failure, true);
         return;
       }
@@ -170,6 +176,14 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
     return now.hasResult && now.ended && now.failure == null && !isCompletedExceptionally();
   }
 
+  /**
+   * Returns true to only one guard. If every user of a shared future waited for the work behind it,
+   * one lost response would use up all their permits.
+   */
+  final boolean tryOwnWork() {
+    return HAS_OWNER.compareAndSet(this, false, true);
+  }
+
   final boolean hasEnded() {
     return progress.ended;
   }
@@ -191,7 +205,8 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
           public void ended() {
             task.run();
           }
-        });
+        },
+        true);
   }
 
   /** Returns a future that completes when all work has ended. */

@@ -31,6 +31,11 @@ public class GuardedFuture<T extends @Nullable Object> extends CallFuture<T>
 
   private volatile boolean unwanted;
 
+  /**
+   * Whether another guard waits for the end of the shared work. Written before this one watches.
+   */
+  private boolean endsWithResult;
+
   /** Creates a future that follows nothing yet. */
   public GuardedFuture() {}
 
@@ -44,7 +49,8 @@ public class GuardedFuture<T extends @Nullable Object> extends CallFuture<T>
   @SuppressWarnings("unchecked")
   public final GuardedFuture<T> follow(CompletionStage<T> stage) {
     if (stage instanceof CallFuture<?> guarded) {
-      ((CallFuture<T>) guarded).watch(this);
+      endsWithResult = !guarded.tryOwnWork();
+      ((CallFuture<T>) guarded).watch(this, !endsWithResult);
       inner = guarded;
       if (unwanted) {
         leaveInner();
@@ -55,7 +61,7 @@ public class GuardedFuture<T extends @Nullable Object> extends CallFuture<T>
     try {
       stage.handle((result, failure) -> {
         Throwable cause = Calls.cause(failure);
-        if (source == null || source.hasEnded()) {
+        if (source == null || source.hasEnded() || !source.tryOwnWork()) {
           onDelivery(result, cause, true);
         } else {
           onDelivery(result, cause, false);
@@ -70,7 +76,9 @@ public class GuardedFuture<T extends @Nullable Object> extends CallFuture<T>
   }
 
   @Override
-  public final boolean onDelivery(@Nullable T result, @Nullable Throwable failure, boolean ended) {
+  public final boolean onDelivery(
+      @Nullable T result, @Nullable Throwable failure, boolean workEnded) {
+    boolean ended = workEnded || endsWithResult;
     boolean claimed;
     try {
       onResult(result, failure);
@@ -93,6 +101,9 @@ public class GuardedFuture<T extends @Nullable Object> extends CallFuture<T>
 
   @Override
   public final void ended() {
+    if (endsWithResult) {
+      return;
+    }
     try {
       onEnd();
     } finally {

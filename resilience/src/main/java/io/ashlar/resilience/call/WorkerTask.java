@@ -115,9 +115,13 @@ public class WorkerTask<T extends @Nullable Object> extends FutureTask<T> {
     }
   }
 
-  /** Returns whether the call has begun. */
-  public final boolean hasBegun() {
-    return body.phase.get() == Phase.RUNNING;
+  /** Keeps a queued call from beginning. Returns false if it is too late for that. */
+  public final boolean withdraw() {
+    if (body.phase.compareAndSet(Phase.QUEUED, Phase.NEVER_BEGINS)) {
+      onNeverBegins();
+      body.end.complete(null);
+    }
+    return body.phase.get() == Phase.NEVER_BEGINS;
   }
 
   /** Returns a future that completes when the call has ended or will never begin. */
@@ -132,11 +136,7 @@ public class WorkerTask<T extends @Nullable Object> extends FutureTask<T> {
    */
   public final boolean abandon() {
     boolean abandoned = cancel(true);
-    if (body.phase.compareAndSet(Phase.QUEUED, Phase.NEVER_BEGINS)) {
-      onNeverBegins();
-      body.end.complete(null);
-    }
-    return abandoned;
+    return withdraw() || abandoned;
   }
 
   /** Leaves the call behind; a result that is available already is handed over, too. */

@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p><b>Limits.</b> The limit must be a {@link Limit#tokenBucket} or a {@link Limit#slidingWindow}.
- * Limiters with the same name share their keys. When a new deployment changes the limit, permits
- * that were taken stay taken, but not for longer than the new limit needs to refill. A limit of the
- * other kind starts with new counts, and processes that still have the old one keep it.
+ * Limiters with the same name and the same limit share their keys. A changed limit starts with new
+ * counts, and processes that still have the old one keep it. During a rolling deployment, a key can
+ * therefore get the sum of both limits.
  *
  * <p><b>While Redis is unavailable</b>, each process enforces a {@linkplain
  * RedisLimiterBuilder#degraded local limit}. A circuit breaker detects that Redis is unavailable,
@@ -70,7 +70,12 @@ public final class RedisLimiter {
       KeyedLimiter degraded) {
     this.name = name;
     // Otherwise the key "login:ann" of "api" would be the key "ann" of "api:login".
-    this.prefix = charge.space() + name.replace("%", "%25").replace(":", "%3A") + ":";
+    this.prefix =
+        charge.space()
+            + name.replace("%", "%25").replace(":", "%3A")
+            + ":"
+            + String.join("/", charge.terms())
+            + ":";
     this.charge = charge;
     this.single = charge.arguments(1);
     this.script = script;
@@ -83,8 +88,8 @@ public final class RedisLimiter {
    *
    * @param redis the commands of a connection to a server or a cluster; never closed by the limiter
    * @param name the identity of the limiter: its keys in Redis begin with {@code ashlar:limit:}
-   *     (sliding windows: {@code ashlar:window:}), the name and a colon. Colons and percent signs
-   *     in the name are percent-encoded
+   *     (sliding windows: {@code ashlar:window:}), the name and the parameters of the limit. Colons
+   *     and percent signs in the name are percent-encoded
    * @param limit a token bucket or a sliding window
    * @throws IllegalArgumentException if the name is blank
    */

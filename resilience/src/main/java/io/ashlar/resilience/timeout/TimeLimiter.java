@@ -173,7 +173,7 @@ public final class TimeLimiter implements Guard {
     try {
       return task.get(budget.nanos, TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      ResilienceException reason = expiry(budget, attempt, !task.hasBegun());
+      ResilienceException reason = expiry(budget, attempt, task.withdraw());
       if (leave(task, attempt, reason.outcome())) {
         throw reason;
       }

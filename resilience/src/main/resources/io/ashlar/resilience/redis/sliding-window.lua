@@ -15,8 +15,7 @@ now = now + offset
 local current = math.floor(now / length)
 local kept, used = {now, offset, length}, 0
 for i = 4, #past, 2 do
-  -- Slices of another limit have another length.
-  local slice = past[3] == length and past[i] or math.floor(past[i] * past[3] / length)
+  local slice = past[i]
   if slice >= current - slices then
     kept[#kept + 1] = slice
     kept[#kept + 1] = past[i + 1]

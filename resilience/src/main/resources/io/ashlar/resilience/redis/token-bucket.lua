@@ -19,7 +19,7 @@ local stored = redis.call('GET', KEYS[1])
 if stored then
   local micros, rest = string.match(stored, '^(%d+):(%d+)$')
   debt = math.max((micros - now) * parts + rest, 0)
-  -- More debt than this limit allows: it was lower before, or the server's time has gone back.
+  -- More debt than this limit allows: the server's time has gone back.
   if debt > most then
     debt = most
     store(debt)

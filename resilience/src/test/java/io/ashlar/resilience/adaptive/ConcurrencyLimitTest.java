@@ -20,7 +20,7 @@ class ConcurrencyLimitTest {
 
   @Test
   void aimdGoesUpByOneAndDownByATenth() {
-    ConcurrencyLimit limit = ConcurrencyLimit.aimd().build();
+    ConcurrencyLimit limit = ConcurrencyLimit.aimd().maxLatency(Duration.ofSeconds(5)).build();
 
     assertThat(limit.update(sample(1, 10))).isEqualTo(21);
     assertThat(limit.update(drop(10))).isEqualTo(18);
@@ -38,7 +38,7 @@ class ConcurrencyLimitTest {
     }
 
     assertThat(limit.limit()).isEqualTo(120);
-    assertThat(limit.update(sample(30_001, 120))).isEqualTo(108);
+    assertThat(limit.update(drop(120))).isEqualTo(108);
   }
 
   /** "Runs away" when half of it is not even in use. */

@@ -117,10 +117,10 @@ class RedisLimiterTest {
     bucket("ttl", 3).build().tryAcquire("key");
     window("ttl w", 3).build().tryAcquire("key");
 
-    assertThat(connection.sync().pttl("ashlar:limit:ttl:key"))
+    assertThat(connection.sync().pttl(onlyKey("ashlar:limit:ttl:*key")))
         .isPositive()
         .isLessThanOrEqualTo(DAY.toMillis() + 1);
-    assertThat(connection.sync().pttl("ashlar:window:ttl w:key"))
+    assertThat(connection.sync().pttl(onlyKey("ashlar:window:ttl w:*key")))
         .isPositive()
         .isLessThanOrEqualTo(DAY.toMillis() * 11 / 10 + 1);
   }
@@ -158,11 +158,11 @@ class RedisLimiterTest {
     window.request("key", 10);
 
     eval(
-        "ashlar:limit:back:key",
+        onlyKey("ashlar:limit:back:*key"),
         "local v = redis.call('GET', KEYS[1]); local t, r = string.match(v, '(%d+):(%d+)')"
             + " return redis.call('SET', KEYS[1], string.format('%.0f:', t + 3600e6) .. r)");
     eval(
-        "ashlar:window:back w:key",
+        onlyKey("ashlar:window:back w:*key"),
         "local v = cmsgpack.unpack(redis.call('GET', KEYS[1])); v[1] = v[1] + 3600e6"
             + " for i = 4, #v, 2 do v[i] = v[i] + 600 end"
             + " return redis.call('SET', KEYS[1], cmsgpack.pack(v))");
@@ -280,6 +280,32 @@ class RedisLimiterTest {
     assertThat(count(logins, "user 7", 6)).isEqualTo(5);
 
     assertThat(searches.tryAcquire("user 7")).isTrue();
+  }
+
+  @Test
+  void keepsBothLimitsWhileADeploymentChangesTheirParameters() {
+    List<RedisLimiter> versions =
+        List.of(
+            bucket("rolling", 10).build(),
+            bucket("rolling", 5).build(),
+            window("rolling", 20).build(),
+            RedisLimiter.builder(
+                    connection.async(), "rolling", Limit.slidingWindow(Rate.perMinute(8)))
+                .maxWait(PATIENCE)
+                .build());
+    int[] granted = new int[versions.size()];
+
+    for (int call = 0; call < 200; call++) {
+      granted[call % granted.length] += count(versions.get(call % granted.length), "key", 1);
+    }
+
+    assertThat(granted).containsExactly(10, 5, 20, 8);
+  }
+
+  private static String onlyKey(String pattern) {
+    List<String> keys = connection.sync().keys(pattern);
+    assertThat(keys).hasSize(1);
+    return keys.get(0);
   }
 
   private static void eval(String key, String script) {
