@@ -149,7 +149,7 @@ public final class CacheSnapshot<K, V> {
 
   private long restore(BoundedCache<K, V> engine, InputStream in, ChangeFilter changes)
       throws IOException {
-    long passedNanos = passedSince(readHeader(in));
+    long writtenMillis = readHeader(in);
     long restored = 0;
     while (true) {
       byte[] headerBytes = read(in, SnapshotLayout.BLOCK_HEADER_BYTES);
@@ -169,7 +169,7 @@ public final class CacheSnapshot<K, V> {
       }
       ByteBuffer entries = ByteBuffer.wrap(body);
       for (int i = 0; i < count; i++) {
-        restored += restore(engine, entries, passedNanos, changes) ? 1 : 0;
+        restored += restore(engine, entries, passedSince(writtenMillis), changes) ? 1 : 0;
       }
     }
   }

@@ -290,4 +290,24 @@ class CacheSnapshotTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("bytes of a key=16777217, must be <= 16777216");
   }
+
+  @Test
+  void entryThatExpiresWhileTheStreamStallsIsNotRestored() throws IOException {
+    LocalCache<String, String> cache = mortal(Duration.ofSeconds(5));
+    cache.put("a", "1");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    snapshot.write(cache, out);
+    ByteArrayInputStream stalling =
+        new ByteArrayInputStream(out.toByteArray()) {
+          @Override
+          public synchronized int read(byte[] target, int offset, int length) {
+            if (pos > SnapshotLayout.HEADER_BYTES) {
+              wall.set(Instant.ofEpochSecond(20));
+            }
+            return super.read(target, offset, length);
+          }
+        };
+
+    assertThat(snapshot.restore(mortal(Duration.ofSeconds(5)), stalling)).isZero();
+  }
 }

@@ -20,10 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class AsyncBatch<K, V extends @Nullable Object> implements AsyncLoader<K, V> {
   private final Function<? super Set<K>, ? extends CompletionStage<? extends Map<K, V>>> loader;
 
-  /** Written by the thread that collects keys, before it publishes {@link #closed}. */
+  /** Other threads request keys when they end a load that this batch has joined. */
+  private final Thread collector = Thread.currentThread();
+
+  /** Written only by the collector, until the batch is closed. */
   private final Map<K, CompletableFuture<V>> collected = new LinkedHashMap<>();
 
-  private volatile boolean closed;
+  private boolean closed;
 
   AsyncBatch(Function<? super Set<K>, ? extends CompletionStage<? extends Map<K, V>>> loader) {
     this.loader = loader;
@@ -31,7 +34,7 @@ final class AsyncBatch<K, V extends @Nullable Object> implements AsyncLoader<K, 
 
   @Override
   public CompletionStage<V> load(K key) {
-    if (closed) {
+    if (!collector.equals(Thread.currentThread()) || closed) {
       return loader.apply(Set.of(key)).thenApply(values -> values.get(key));
     }
     return collected.computeIfAbsent(key, first -> new CompletableFuture<>());

@@ -79,7 +79,13 @@ public abstract sealed class LoadNode permits InFlightLoad {
    * stage of an inner cache's load, and the calling thread may have deferred that stage.
    */
   final void completeDependencies() {
-    if (neededLater == null) {
+    if (neededLater != null) {
+      completeDependencies(new HashSet<>());
+    }
+  }
+
+  private void completeDependencies(Set<LoadNode> seen) {
+    if (neededLater == null || !seen.add(this)) {
       return;
     }
     List<LoadNode> dependencies;
@@ -91,7 +97,7 @@ public abstract sealed class LoadNode permits InFlightLoad {
     }
     for (LoadNode dependency : dependencies) {
       if (!dependency.hasCompleted()) {
-        dependency.completeDependencies();
+        dependency.completeDependencies(seen);
       }
       dependency.runOwedStages();
     }

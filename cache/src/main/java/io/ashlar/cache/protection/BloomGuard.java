@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * BloomGuard<Long> exists = BloomGuard.of(1_000_000, 0.01);
  * exists.rebuild(repository.allIds(), 1_000_000);
- * GuardedCache.builder(repository::find).mightExist(exists)
+ * GuardedCache.builder().mightExist(exists)
  * ...
  * repository.insert(user); // first the store,
  * exists.add(user.id()); // then the guard,

@@ -21,6 +21,9 @@ final class ConnectionStateTracker implements TrackingConnection.Owner {
   /** The links that are down. Guarded by the lock. */
   private final Set<TrackingConnection> down = new HashSet<>();
 
+  /** Whether the links are gone for good. Guarded by the lock. */
+  private boolean isClosed;
+
   /** The listener of each store that uses these links. Listeners are added under the lock. */
   private final Map<Object, Subscription> subscriptions = new ConcurrentHashMap<>();
 
@@ -40,7 +43,7 @@ final class ConnectionStateTracker implements TrackingConnection.Owner {
       if (subscriptions.putIfAbsent(store, new Subscription(prefix, newListener)) != null) {
         throw new IllegalStateException("this store has a listener: each cache needs its own");
       }
-      if (!down.isEmpty()) {
+      if (isClosed || !down.isEmpty()) {
         newListener.lost();
       }
     } finally {
@@ -94,8 +97,19 @@ final class ConnectionStateTracker implements TrackingConnection.Owner {
     }
   }
 
+  /** Tells the namespaces that are still open that they will learn of no further change. */
+  void close() {
+    lock.lock();
+    try {
+      isClosed = true;
+      notifyListeners(RemoteListener::lost);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private void tellUp() {
-    if (down.isEmpty()) {
+    if (!isClosed && down.isEmpty()) {
       notifyListeners(RemoteListener::restored);
     } else {
       notifyListeners(RemoteListener::invalidatedAll);

@@ -114,6 +114,7 @@ public final class RedisStore implements RemoteStore {
                     client, options.uris.get(0), scheduler, heartbeatMillis, states));
     disconnect =
         () -> {
+          states.close();
           routes.stop();
           scheduler.shutdownNow();
           client.shutdown(Duration.ZERO, Duration.ofSeconds(2));

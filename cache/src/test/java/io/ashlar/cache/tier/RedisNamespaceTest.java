@@ -17,6 +17,7 @@ class RedisNamespaceTest {
   private static final byte[] KEY = "7".getBytes(UTF_8);
 
   private final List<String> events = new CopyOnWriteArrayList<>();
+  private final List<String> disconnected = new CopyOnWriteArrayList<>();
 
   private RedisStore open(RedisStore owner, String prefix) {
     RedisStore store = owner.namespace(prefix);
@@ -31,7 +32,9 @@ class RedisNamespaceTest {
           public void invalidatedAll() {}
 
           @Override
-          public void lost() {}
+          public void lost() {
+            disconnected.add(prefix);
+          }
 
           @Override
           public void restored() {}
@@ -61,5 +64,16 @@ class RedisNamespaceTest {
       assertThat(users.get(KEY)).isCompletedExceptionally();
       assertThat(users.keys(10)).isCompletedExceptionally();
     }
+  }
+
+  @Test
+  void namespacesLearnThatTheirOwnerHasClosedTheConnection() {
+    try (RedisServer server = RedisServer.startOrSkip();
+        RedisStore owner = RedisStore.connect(server.uri())) {
+      open(owner, "users:");
+      disconnected.clear();
+    }
+
+    assertThat(disconnected).contains("users:");
   }
 }
