@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.capacity.model.CapacityModel;
+import io.ashlar.capacity.scalability.LoadPoint;
 import io.ashlar.capacity.scalability.LoadTestFile;
 import io.ashlar.capacity.scalability.Selection;
 import java.io.IOException;
@@ -11,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.YearMonth;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Inputs that once gave a wrong number without an error. */
 class SilentMistakesTest {
@@ -169,5 +172,83 @@ prices:
             List.of(Files.writeString(folder.resolve("runs.csv"), log)), Selection.ALL);
     assertThat(file.points()).hasSize(3).allMatch(point -> point.throughput() == point.load());
     assertThat(file.notes()).anyMatch(note -> note.contains("may indicate a stall"));
+  }
+
+  @Test
+  void roundingErrorOfADifferenceIsNotAMachine() throws IOException {
+    CapacityModel model =
+        model(
+            "inputs: {needed: 100 servers, present: 110 servers}",
+            "results: {missing: ceil(needed * 1.1 - present)}");
+
+    assertThat(model.value("missing").toString()).startsWith("0 ");
+  }
+
+  @Test
+  void growthHasOnePeriodAndDoesNotGrow() {
+    assertThatThrownBy(() ->
+            model(
+                "inputs: {users: {value: 100, growth: 5 %/month to 100 %/year}}",
+                "results: {all: users}"))
+        .hasMessageContaining("the same period");
+    assertThatThrownBy(() ->
+            model(
+                "inputs: {users: {value: 100, growth: {value: 1 %/year, growth: 9 %/year}}}",
+                "results: {all: users}"))
+        .hasMessageContaining("cannot grow itself");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'0.01 USD/min, free: 2000', needs a unit",
+    "120 USD per user-year, period of its own"
+  })
+  void ambiguousPriceIsRejected(String price, String message) throws IOException {
+    Files.writeString(
+        folder.resolve("prices.yaml"),
+        "month: 744 h\nprices: {item: {on_demand: "
+            + price
+            + ", date: 2026-12-01, region: r, source: s}}");
+    Path model =
+        Files.writeString(folder.resolve("model.yaml"), "prices: prices.yaml\nresults: {one: 1}");
+
+    assertThatThrownBy(() -> CapacityModel.load(model)).hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"$ taskset -c 3 hey -c 8 http://a", "$ hey -z 10s \\\n -c 8 http://a"})
+  void loadOfHeyComesFromItsOwnArguments(String command) throws IOException {
+    Path report =
+        Files.writeString(
+            folder.resolve("hey.txt"),
+            command + "\nSummary:\n Slowest: 0.1 secs\n Average: 0.01 secs\n Requests/sec: 800\n");
+
+    assertThat(LoadTestFile.read(report)).containsExactly(new LoadPoint(8, 800));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 0", "1, 20"})
+  void loadOfJmeterDependsNeitherOnTheOrderOfRowsNorOnSlowRequests(int workers, int slowestSeconds)
+      throws IOException {
+    StringBuilder log = new StringBuilder("timeStamp,elapsed,label,threadName,allThreads\n");
+    IntUnaryOperator threadsAt = second -> 5 * Math.min(3, second / 30 + 1);
+    for (int worker = 1; worker <= workers; worker++) {
+      for (int second = 0; second < 90; second++) {
+        for (int thread = 0; thread < threadsAt.applyAsInt(second); thread++) {
+          int elapsed = thread == 0 ? slowestSeconds : 0;
+          log.append(
+              "%s,%s,page,10.0.0.%s-group,%s\n"
+                  .formatted(
+                      (1_700_000_000L + second) * 1_000,
+                      elapsed * 1_000,
+                      worker,
+                      threadsAt.applyAsInt(second + elapsed)));
+        }
+      }
+    }
+
+    assertThat(LoadTestFile.read(Files.writeString(folder.resolve("log.jtl"), log)))
+        .hasSize(3)
+        .allSatisfy(point -> assertThat(point.throughput()).isEqualTo(point.load()));
   }
 }

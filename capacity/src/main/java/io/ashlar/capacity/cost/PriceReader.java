@@ -204,6 +204,13 @@ final class PriceReader {
     StringJoiner sold = new StringJoiner("-").setEmptyValue("1");
     boolean hasPeriod = false;
     for (Units.Term term : terms.subList(1, terms.size())) {
+      if (term.unit().text().matches(".*[-* ](y|yrs?|years?)\\b.*")) {
+        throw value.error(
+            name
+                + ": in '"
+                + value.text()
+                + "', write the year as a period of its own, as in 120 USD/user/year");
+      }
       amount = amount.divide(term.count(), MathContext.DECIMAL128);
       if (term.unit().dimension().equals(Dimension.TIME)) {
         if (hasPeriod) {
@@ -262,6 +269,10 @@ final class PriceReader {
           || Double.isInfinite(quantity)) {
         throw limit.error(
             name + ": the limit '" + limit.text() + "' must be " + expected.dimension().describe());
+      }
+      if (!isPerMonth && stated.unit().text().isEmpty()) {
+        throw limit.error(
+            name + ": the limit '" + limit.text() + "' needs a unit, as in 2000 min or 5 users");
       }
       return BigDecimal.valueOf(quantity).round(new MathContext(12));
     }

@@ -41,7 +41,7 @@ public enum Operator {
       }
       case MINUS -> {
         for (int i = 0; i < size; i++) {
-          result[i] = left[i] - right[i];
+          result[i] = difference(left[i], right[i]);
         }
       }
       case TIMES -> {
@@ -65,7 +65,8 @@ public enum Operator {
   Quantity apply(Quantity left, Quantity right) {
     return switch (this) {
       case PLUS -> sum(left, right, "add", "to").with(left.value() + right.value());
-      case MINUS -> sum(left, right, "subtract", "from").with(left.value() - right.value());
+      case MINUS ->
+          sum(left, right, "subtract", "from").with(difference(left.value(), right.value()));
       case TIMES ->
           new Quantity(left.value() * right.value(), left.dimension().times(right.dimension()));
       case OVER -> quotient(left, right);
@@ -110,5 +111,13 @@ public enum Operator {
     return new Quantity(
         Math.pow(base.value(), exponent.value()),
         whole == exponent.value() ? base.dimension().power(whole) : Dimension.NONE);
+  }
+
+  /**
+   * Returns 0 if only rounding error is left, which {@code ceil} would turn into a whole machine.
+   */
+  private static double difference(double left, double right) {
+    double difference = left - right;
+    return Math.abs(difference) < 1e-15 * Math.abs(left) ? 0 : difference;
   }
 }

@@ -125,7 +125,7 @@ final class SheetFunctions {
   }
 
   private static String whole(String formula) {
-    return "ROUNDUP((" + formula + ")-" + noise(formula) + ",0)";
+    return "ROUNDUP(ROUND((" + formula + ")-" + noise(formula) + ",10),0)";
   }
 
   /** {@return the tolerance of {@link Fleet#whole} as a formula} */

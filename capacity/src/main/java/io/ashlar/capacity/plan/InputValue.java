@@ -109,6 +109,11 @@ record InputValue(Expression formula, @Nullable Unit unit, @Nullable Range range
       low *= unit.factor() * sharedMultiplier(lowText, highText);
     } else if (unit.text().isEmpty() || !first.unit().dimension().sameMeasures(unit.dimension())) {
       throw new ExpressionException("both ends of a range need the same kind of unit");
+    } else if (unit.text().startsWith("%")
+        && unit.dimension().sameMeasures(Dimension.RATE)
+        && first.unit().factor() != unit.factor()) {
+      throw new ExpressionException(
+          "percentages compound, so both ends of this range need the same period");
     }
     double high = last.value();
     if (low > high) {

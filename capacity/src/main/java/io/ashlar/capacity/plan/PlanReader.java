@@ -403,6 +403,8 @@ public final class PlanReader {
     } else if (growth.isText() && names.contains(growth.text())) {
       namedGrowths.add(growth);
       add(readEntry(name, value, true, group, growth.text()), value);
+    } else if (growth.isMap() && growth.map().containsKey("growth")) {
+      throw growth.error("a growth cannot grow itself; remove the inner `growth`");
     } else {
       add(readEntry(name, value, true, group, name + "_growth"), value);
       addEntry(name + "_growth", growth, true, group);

@@ -7,7 +7,6 @@ import de.siegmar.fastcsv.reader.CsvRecord;
 import io.ashlar.capacity.InputFileException;
 import java.io.Reader;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,13 +24,6 @@ final class CsvResults {
   private final List<String> names = new ArrayList<>();
   private List<String> cells = List.of();
   private int line = 1;
-
-  /** A JMeter worker, which has stopped if it has been idle for five seconds. */
-  private record Worker(double threads, double busyUntil) {
-    double threadsAt(long second) {
-      return second - busyUntil > 5 ? 0 : threads;
-    }
-  }
 
   private CsvResults(String file, Iterator<CsvRecord> records) {
     this.file = file;
@@ -135,7 +127,7 @@ final class CsvResults {
     }
     Table table = new Table(file, "JMeter", new Table.Layout("allThreads", "samples/s"));
     TimeSeries series = new TimeSeries(table);
-    Map<String, Worker> workers = new HashMap<>();
+    JmeterThreads threads = new JmeterThreads();
     String parent = "";
     boolean hasSamples = false;
     while (next()) {
@@ -151,11 +143,11 @@ final class CsvResults {
         // In a distributed test, each worker counts its own threads and prefixes their names.
         Matcher worker = WORKER.matcher(cell("threadName"));
         long second = K6Samples.second(file, line, cell("timeStamp"));
-        workers.put(
+        threads.add(
             worker.lookingAt() ? worker.group() : "",
-            new Worker(number("allThreads"), second + number("elapsed") / 1_000));
-        series.load(
-            second, workers.values().stream().mapToDouble(each -> each.threadsAt(second)).sum());
+            second,
+            number("allThreads"),
+            number("elapsed") / 1_000);
         series.requests(second, has("SampleCount") ? number("SampleCount") : 1);
         series.duration(second, number("elapsed") / 1_000);
         series.failed(second, cell("success").equalsIgnoreCase("false") ? 1 : 0);
@@ -165,8 +157,9 @@ final class CsvResults {
       throw table.error(
           "the log has no samples apart from transaction controllers; turn off \"Generate parent sample\"");
     }
-    if (workers.size() > 1) {
-      table.note("The load is the sum of the threads of " + workers.size() + " workers.");
+    threads.sumInto(series);
+    if (threads.workerCount() > 1) {
+      table.note("The load is the sum of the threads of " + threads.workerCount() + " workers.");
     }
     return series.ofRequests();
   }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -138,7 +139,9 @@ final class TextReports {
     double average = 0;
     boolean isInErrors = false;
     while (next()) {
-      if (HEY_COMMAND.matcher(line).find()) {
+      Matcher command = HEY_COMMAND.matcher(line);
+      if (command.find()) {
+        line = " " + line.substring(command.end()); // A wrapper such as taskset has its own -c.
         commanded = find(HEY_LOAD, HEY_DEFAULT_LOAD);
       }
       average = find(HEY_AVERAGE, average);
@@ -190,6 +193,10 @@ final class TextReports {
     String read = reader.readLine();
     line = read == null ? "" : read;
     number++;
+    while (line.endsWith("\\")) { // A shell command continues in the next line.
+      line = line.substring(0, line.length() - 1) + Objects.toString(reader.readLine(), "");
+      number++;
+    }
     return read != null;
   }
 
