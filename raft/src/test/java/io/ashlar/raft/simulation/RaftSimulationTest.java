@@ -110,6 +110,6 @@ class RaftSimulationTest {
             .runner()
             .checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0x6731ab5a485f1269L);
+    assertThat(result.traceHash()).isEqualTo(0x9e1fe1478737cb2bL);
   }
 }

@@ -109,6 +109,9 @@ final class StandaloneRecovery {
     }
     control.lowerDurable(recovery.end());
     recovery.putInOrder();
+    if (!lastRecords.isEmpty() && mode != RecoveryMode.SKIP_CORRUPT) {
+      control.raiseDurable(lastRecords.lastEntry().getValue()); // They have just been fsynced.
+    }
     for (long number : numbers) {
       if (number < control.released().below()) {
         SegmentFiles.delete(directory.log(number));

@@ -80,4 +80,18 @@ class LostSegmentTest {
     assertThatThrownBy(() -> open(RecoveryMode.POINT_IN_TIME))
         .isInstanceOf(CorruptionException.class);
   }
+
+  @Test
+  void recordsThatARecoveryMadeDurableCannotDisappear() throws IOException {
+    open(RecoveryMode.POINT_IN_TIME).append(new byte[10]);
+    disk = disk.crash(CrashPolicy.PROCESS_KILL, SeededRandom.of(1));
+    try (WriteAheadLog log = open(RecoveryMode.POINT_IN_TIME)) {
+      assertThat(log.recovery().records()).isOne();
+    }
+    Files.delete(disk.getPath("/log/000001.log"));
+    Files.deleteIfExists(disk.getPath("/log/000002.log"));
+
+    assertThatThrownBy(() -> open(RecoveryMode.POINT_IN_TIME))
+        .isInstanceOf(CorruptionException.class);
+  }
 }

@@ -87,8 +87,8 @@ final class CommitPipeline {
   /** The value of {@link #writtenBytes} at which the disk reserve is checked again. */
   private long nextSpaceCheck = DiskReserve.CHECK_INTERVAL_BYTES;
 
-  /** Whether any write has bypassed the log. */
-  private boolean unlogged;
+  /** A sequence number of the last batch that has bypassed the log, or 0. Read without the lock. */
+  private volatile long lastUnlogged;
 
   /** The position after the last write in the log, or 0 if there is none. */
   private long lastPosition;
@@ -304,7 +304,7 @@ final class CommitPipeline {
 
   private long append(WriteBatch batch, Durability durability) {
     if (durability == Durability.NONE) {
-      unlogged = true;
+      lastUnlogged = lastSequence + 1;
       return 0;
     }
     log.reserve(batch.sizeBytes()); // If the disk is full, only this write fails.
@@ -362,6 +362,9 @@ final class CommitPipeline {
   private void sync(long position) {
     try {
       log.sync(position);
+      if (!reserve.isShort()) { // A failed edit would stop the deletions that free space.
+        tree.logSynced(position);
+      }
     } catch (Throwable e) {
       health.fail("the log could not be fsynced", e);
       throw e;
@@ -414,14 +417,9 @@ final class CommitPipeline {
     }
   }
 
-  /** Returns whether any write has bypassed the log. */
-  boolean hasUnlogged() {
-    lock.lock();
-    try {
-      return unlogged;
-    } finally {
-      lock.unlock();
-    }
+  /** Returns whether a write after the given sequence number has bypassed the log. */
+  boolean hasUnloggedAfter(long sequence) {
+    return lastUnlogged > sequence;
   }
 
   /**
@@ -447,7 +445,7 @@ final class CommitPipeline {
   private void freezeUnlogged() {
     lock.lock();
     try {
-      if (unlogged && lastSequence > activeSince) {
+      if (lastUnlogged > 0 && lastSequence > activeSince) {
         replaceActive(lastSequence);
       }
     } finally {

@@ -76,6 +76,9 @@ final class WriteSide implements AutoCloseable {
   /** Whether level 0 has so many files that reads are affected. */
   private volatile boolean isBehind;
 
+  /** At least the writes up to this sequence number are in tables. */
+  private volatile long flushedSequence;
+
   private final LongAdder tableBytesWritten = new LongAdder();
 
   /** Accessed only by the thread that calls {@link #tidy}. */
@@ -285,6 +288,9 @@ final class WriteSide implements AutoCloseable {
 
   /** Writes a batch if a condition is fulfilled: see {@link CommitPipeline#commit}. */
   boolean write(WriteBatch batch, WriteOptions options, @Nullable BooleanSupplier condition) {
+    if (options.durability() != Durability.NONE && pipeline.hasUnloggedAfter(flushedSequence)) {
+      flushUsingReserve(); // A crash must not keep this write and lose an earlier one.
+    }
     if (batch.count() == 0) {
       if (options.durability() == Durability.SYNC) {
         pipeline.sync();
@@ -315,6 +321,7 @@ final class WriteSide implements AutoCloseable {
         flushes.unlessStuck(
             () -> tree.frozen().stream().noneMatch(table -> table.lastSequence() <= last)),
         Long.MAX_VALUE);
+    flushedSequence = last;
   }
 
   /** Waits until everything written before the call, within a range, is in the last level. */
@@ -405,7 +412,7 @@ final class WriteSide implements AutoCloseable {
     long longestWait = engine.options.closeTimeout.toNanos();
     try {
       pipeline.close();
-      if (pipeline.hasUnlogged()) {
+      if (pipeline.hasUnloggedAfter(0)) {
         if (engine.health.failure() != null) {
           throw new StorageException(
               engine.directory

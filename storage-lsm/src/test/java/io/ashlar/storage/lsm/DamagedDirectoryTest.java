@@ -194,4 +194,73 @@ class DamagedDirectoryTest {
 
     assertThatThrownBy(store::close).hasMessageContaining("Durability.NONE may be lost");
   }
+
+  @Test
+  void syncedSegmentThatIsEmptiedAfterAKillIsCorruption() throws IOException {
+    open("/db").write(new WriteBatch().put(KEY, KEY), WriteOptions.sync());
+    kill();
+    for (Path segment : files("/db", ".log")) {
+      Files.write(segment, new byte[0]);
+    }
+
+    assertThatThrownBy(() -> open("/db")).isInstanceOf(CorruptionException.class);
+  }
+
+  @Test
+  void loggedWriteDoesNotOutliveAnEarlierUnloggedOne() {
+    LsmStore killed = open("/db");
+    killed.write(new WriteBatch().put(KEY, KEY), WriteOptions.ofDefaults().with(Durability.NONE));
+    killed.merge(KEY, new byte[] {10});
+    kill();
+
+    try (LsmStore store = open("/db")) {
+      assertThat(store.get(KEY)).containsExactly(11);
+    }
+  }
+
+  @Test
+  void repairOntoItselfDoesNotMarkTheOnlyCopyAsDisposable() throws IOException {
+    fill().close();
+    Path directory = disk.getPath("/db");
+    Files.delete(directory.resolve("CURRENT"));
+
+    assertThatThrownBy(() -> LsmStore.repair(directory, directory, options().build()))
+        .isInstanceOf(StorageException.class);
+
+    assertThat(files("/db", "UNFINISHED")).isEmpty();
+  }
+
+  @Test
+  void operatorThatFailsHalfwayDoesNotChangeItsOperands() {
+    MergeOperator failsOnce =
+        new MergeOperator() {
+          private boolean hasFailed;
+
+          @Override
+          public String name() {
+            return "sum";
+          }
+
+          @Override
+          public byte[] merge(byte[] key, byte[] older, byte[] operand) {
+            if (older == null) {
+              return operand;
+            }
+            older[0] += operand[0];
+            if (!hasFailed) {
+              hasFailed = true;
+              throw new IllegalStateException("a bug");
+            }
+            return older;
+          }
+        };
+    try (LsmStore store =
+        LsmStore.open(disk.getPath("/db"), options().mergeOperator(failsOnce).build())) {
+      store.merge(KEY, new byte[] {1});
+      store.merge(KEY, new byte[] {10});
+      store.flush();
+
+      assertThat(store.get(KEY)).containsExactly(11);
+    }
+  }
 }

@@ -96,6 +96,9 @@ public final class Engine implements AutoCloseable {
    */
   private volatile @Nullable Throwable commitFailure;
 
+  /** The log position after the last commit that did not wait for an fsync, or 0. */
+  private volatile long bufferedPosition;
+
   private Engine(StoreDirectory directory, PageFile file, BTreeOptions options) {
     this.directory = directory;
     this.options = options;
@@ -206,6 +209,13 @@ public final class Engine implements AutoCloseable {
     return version.number;
   }
 
+  /** A commit that changes nothing confirms what it has found, so that must be just as durable. */
+  void syncEarlierCommits(Durability durability) {
+    if (durability == Durability.SYNC && bufferedPosition != 0) {
+      log.sync(bufferedPosition);
+    }
+  }
+
   private Version append(
       WriteSet writes, Durability durability, BiFunction<PageBuilder, Page, Page> change) {
     try {
@@ -242,6 +252,7 @@ public final class Engine implements AutoCloseable {
     try {
       root = change.apply(builder, latest.tree.root());
       if (root.equals(latest.tree.root())) {
+        syncEarlierCommits(durability);
         return versions.retainLatest();
       }
       boolean shrinks =
@@ -259,6 +270,9 @@ public final class Engine implements AutoCloseable {
       throw e;
     }
     try {
+      if (durability != Durability.SYNC) {
+        bufferedPosition = position;
+      }
       return add(builder, root, durability == Durability.SYNC ? position : latest.syncPosition);
     } catch (Throwable e) {
       commitFailure = e;

@@ -167,6 +167,7 @@ public final class TransactionState implements ReadState {
             rejection);
       }
       if (writes.isEmpty()) {
+        engine.syncEarlierCommits(durability);
         return snapshot.number;
       }
       if (isolation == Isolation.REPEATABLE_READ) { // The first committer wins.

@@ -43,13 +43,17 @@ public final class Condition {
     this.description = description;
   }
 
+  private static Object copyIfMutable(Object value) {
+    return value instanceof byte[] bytes ? bytes.clone() : value;
+  }
+
   private static Condition compare(
       String name, String operator, Object value, BiFunction<Column, byte[], Filter> interval) {
-    requireNonNull(value, "value; use isNull");
+    Object copy = copyIfMutable(requireNonNull(value, "value; use isNull"));
     return new Condition(
         rowType -> {
           Column column = rowType.column(name);
-          return interval.apply(column, column.key(column.convert(value)));
+          return interval.apply(column, column.key(column.convert(copy)));
         },
         () -> name + " " + operator + " " + value,
         null);
@@ -72,7 +76,7 @@ public final class Condition {
    * @param values without nulls, and copied by this method. If it is empty, no row matches
    */
   public static Condition in(String column, Collection<?> values) {
-    List<?> copy = List.copyOf(values);
+    List<?> copy = List.copyOf(values).stream().map(Condition::copyIfMutable).toList();
     return new Condition(
         rowType -> {
           Column bound = rowType.column(column);

@@ -162,7 +162,8 @@ public final class TableDefinitionBuilder<R extends Record> {
   /**
    * {@return the definition}
    *
-   * @throws IllegalArgumentException if there is no primary key
+   * @throws IllegalArgumentException if there is no primary key, or two foreign keys would get the
+   *     same name
    */
   public TableDefinition<R> build() {
     if (primaryKey.isEmpty()) {
@@ -174,9 +175,17 @@ public final class TableDefinitionBuilder<R extends Record> {
     secondaries.forEach(secondary -> indexes.add(index(secondary)));
     Map<ForeignKey, List<Column>> foreignKeys = new LinkedHashMap<>();
     for (Reference reference : references) {
+      String keyName = nameOf(reference.columns, "fkey");
+      if (foreignKeys.entrySet().stream()
+          .anyMatch(other ->
+              other.getKey().name().equals(keyName)
+                  && !other.getValue().equals(reference.columns))) {
+        throw new IllegalArgumentException(
+            "two foreign keys would be named " + keyName + "; rename one of their columns");
+      }
       foreignKeys.put(
           new ForeignKey(
-              nameOf(reference.columns, "fkey"),
+              keyName,
               reference.parent.name(),
               types(reference.columns),
               indexFor(reference.columns, indexes).tree),

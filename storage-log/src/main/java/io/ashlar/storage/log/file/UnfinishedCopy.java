@@ -21,7 +21,9 @@ public final class UnfinishedCopy {
   public static void write(Path target, StoreKind kind, Runnable work) {
     reject(target);
     try (StoreDirectory directory = StoreDirectory.lock(target, kind, true)) {
-      if (kind.isIn(target)) {
+      if (kind.isIn(target)
+          || !directory.numbers(FileKind.TABLE).isEmpty()
+          || !directory.numbers(FileKind.LOG).isEmpty()) {
         throw new StorageException("cannot copy into " + target + ": it holds a store", null);
       }
       AppendableFile.create(directory.resolve(MARKER)).close();

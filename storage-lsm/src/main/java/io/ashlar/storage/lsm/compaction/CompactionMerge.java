@@ -272,7 +272,8 @@ final class CompactionMerge {
       throw new IllegalStateException("the store has operands to merge, but no merge operator");
     }
     try {
-      return operator.merge(copyOfKey(), older, newer);
+      // An operator may change its arguments before it fails, and the operands are then kept.
+      return operator.merge(copyOfKey(), older == null ? null : older.clone(), newer.clone());
     } catch (OutOfMemoryError e) {
       throw e; // The whole merge is retried later.
     } catch (Throwable e) { // Kotlin also throws checked exceptions.

@@ -287,4 +287,9 @@ public final class Tree implements AutoCloseable {
       exchange.unlock();
     }
   }
+
+  /** See {@link Manifest#logSynced}. */
+  public void logSynced(long position) {
+    manifest.logSynced(position);
+  }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm.version;
 
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.FileKind;
@@ -70,8 +71,8 @@ public final class Manifest implements AutoCloseable {
    */
   private long nextNumber;
 
-  /** See {@link #logEnd}. Written when the manifest is closed. */
-  private long logEnd;
+  /** See {@link #logEnd}. Read without the lock by every synced write. */
+  private volatile long logEnd;
 
   /** The size at which a new file is started. */
   private long limit;
@@ -266,8 +267,8 @@ public final class Manifest implements AutoCloseable {
   }
 
   /**
-   * Returns the position up to which the log was durable when the store was last closed, or 0 if it
-   * was never closed. If anything before that position is missing, a crash cannot be the cause.
+   * Returns the position up to which the log is known to be durable, or 0. If anything before that
+   * position is missing, a crash cannot be the cause.
    */
   public long logEnd() {
     return state.logEnd();
@@ -285,6 +286,31 @@ public final class Manifest implements AutoCloseable {
     } finally {
       writing.unlock();
     }
+  }
+
+  /**
+   * Records the first synced write of each log segment. Otherwise the loss of the newest segment
+   * after a crash would go unnoticed.
+   *
+   * @param position a position up to which the log is durable
+   */
+  public void logSynced(long position) {
+    if (!isInNewSegment(position)) {
+      return;
+    }
+    writing.lock();
+    try {
+      if (isInNewSegment(position) && records != null && failure == null) {
+        store(VersionEdit.builder().logEnd(position).build());
+        logEnd = position;
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private boolean isInNewSegment(long position) {
+    return LogPosition.segment(position) > LogPosition.segment(logEnd);
   }
 
   /**

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param logNumber the oldest log segment with writes that are not in tables yet
  * @param nextFileNumber a number above those of all files
  * @param lastSequence the last sequence number of a write that is in a table
- * @param logEnd the position up to which the log was durable when the store was last closed, or 0
- *     if it was never closed
+ * @param logEnd the position up to which the log is known to be durable, or 0 if it was never
+ *     closed
  */
 public record ManifestState(
     Version version,
