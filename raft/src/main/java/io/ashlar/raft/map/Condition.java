@@ -33,7 +33,7 @@ public final class Condition {
    * @param value null if the key must be absent
    */
   public static Condition valueIs(String key, byte @Nullable [] value) {
-    return new Condition(Kind.VALUE, key, value, 0);
+    return new Condition(Kind.VALUE, key, value == null ? null : value.clone(), 0);
   }
 
   /**

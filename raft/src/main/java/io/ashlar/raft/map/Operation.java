@@ -45,7 +45,7 @@ public final class Operation {
    * @param value the new value
    */
   public static Operation put(String key, byte[] value) {
-    return new Operation(Kind.PUT, key, value, 0);
+    return new Operation(Kind.PUT, key, value.clone(), 0);
   }
 
   /**
@@ -56,7 +56,7 @@ public final class Operation {
    * @param lease the lease
    */
   public static Operation put(String key, byte[] value, Lease lease) {
-    return new Operation(Kind.PUT, key, value, lease.idInCurrentGroup());
+    return new Operation(Kind.PUT, key, value.clone(), lease.idInCurrentGroup());
   }
 
   /**

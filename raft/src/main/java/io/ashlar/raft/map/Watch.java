@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,11 +118,14 @@ public final class Watch implements AutoCloseable {
     return signal;
   }
 
-  private List<WatchEvent> take() {
+  private List<WatchEvent> take(BooleanSupplier tryClaim) {
     List<WatchEvent> events;
     synchronized (this) {
       if (queue.isEmpty() && end != null) {
         throw end;
+      }
+      if (!queue.isEmpty() && !tryClaim.getAsBoolean()) {
+        return List.of(); // A caller that has given up leaves the changes to the next call.
       }
       events = List.copyOf(queue);
       queue.clear();
@@ -154,33 +159,62 @@ public final class Watch implements AutoCloseable {
                   .completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS);
           return signal().acceptEither(timer, ready -> timer.complete(true));
         });
-    return take();
+    return take(() -> true);
   }
 
   /** {@return a future of the next changes, at least one} It fails as {@link #next} does. */
   public CompletableFuture<List<WatchEvent>> nextAsync() {
-    CompletableFuture<List<WatchEvent>> result = new CompletableFuture<>();
+    Delivery result = new Delivery();
     deliverTo(result);
     return result;
   }
 
-  private void deliverTo(CompletableFuture<List<WatchEvent>> result) {
+  private void deliverTo(Delivery result) {
     Object unused =
         caller
             .deliver(signal())
             .thenRun(() -> {
               try {
-                // A caller that has given up leaves the changes to the next call.
-                List<WatchEvent> events = result.isDone() ? List.of() : take();
+                List<WatchEvent> events = take(result::tryClaim);
                 if (!events.isEmpty()) {
-                  result.complete(events);
-                } else if (!result.isDone()) {
+                  result.completeClaimed(events);
+                } else if (!result.isClaimed.get()) {
                   deliverTo(result);
                 }
               } catch (RuntimeException e) {
                 result.completeExceptionally(e);
               }
             });
+  }
+
+  /**
+   * A future that can no longer time out or be cancelled once changes have left the queue for it.
+   */
+  private static final class Delivery extends CompletableFuture<List<WatchEvent>> {
+    private final AtomicBoolean isClaimed = new AtomicBoolean();
+
+    boolean tryClaim() {
+      return !isClaimed.getAndSet(true);
+    }
+
+    void completeClaimed(List<WatchEvent> events) {
+      super.complete(events);
+    }
+
+    @Override
+    public boolean complete(List<WatchEvent> events) {
+      return tryClaim() && super.complete(events);
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+      return tryClaim() && super.completeExceptionally(failure);
+    }
+
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+      return tryClaim() ? super.cancel(mayInterruptIfRunning) : isCancelled();
+    }
   }
 
   /** Ends the watch. Idempotent. */

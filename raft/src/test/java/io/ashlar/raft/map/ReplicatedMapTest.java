@@ -9,6 +9,7 @@ import io.ashlar.network.Cluster;
 import io.ashlar.raft.FencedResource;
 import io.ashlar.raft.LocalMembers;
 import io.ashlar.raft.NoLeaderException;
+import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
@@ -25,9 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -313,5 +317,47 @@ class ReplicatedMapTest {
     assertThatThrownBy(() -> fake.lease(Duration.ZERO)).hasMessageContaining("has no leases");
     assertThatThrownBy(() -> fake.lock("door")).hasMessageContaining("has no locks");
     fake.close();
+  }
+
+  @Test
+  void transactionDoesNotChangeWithTheCallersArray() {
+    ReplicatedMap map = clients.get("alpha");
+    byte[] buffer = {1};
+    map.put("stock", buffer);
+    Transaction copy =
+        Transaction.when(Condition.valueIs("stock", buffer)).then(Operation.put("copy", buffer));
+    buffer[0] = 2;
+
+    assertThat(map.transact(copy).succeeded()).isTrue();
+    assertThat(map.get("copy")).containsExactly(1);
+  }
+
+  @Test
+  void watchKeepsTheChangesOfAFutureThatIsCancelledDuringItsDelivery() throws InterruptedException {
+    BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
+    String[] alone = LocalMembers.members("alone");
+    try (RaftNode node =
+            RaftNode.builder(Cluster.of("alone", alone))
+                .inMemory()
+                .stateMachine(new MapStateMachine())
+                .serveClients()
+                .build();
+        RaftClient client =
+            RaftClient.builder(Cluster.ofClient(alone)).executor(callbacks::add).build();
+        ReplicatedMap map = ReplicatedMap.of(client);
+        Watch watch = map.watch("", 0)) {
+      CompletableFuture<List<WatchEvent>> next = watch.nextAsync();
+      ReplicatedMap.of(node.client()).put("key", new byte[1]);
+      Thread delivery = new Thread(callbacks.take());
+
+      synchronized (watch) {
+        delivery.start();
+        Awaitility.await().until(() -> delivery.getState() == Thread.State.BLOCKED);
+        assertThat(next.cancel(false)).isTrue();
+      }
+      delivery.join();
+
+      assertThat(watch.next(Duration.ZERO)).hasSize(1);
+    }
   }
 }
