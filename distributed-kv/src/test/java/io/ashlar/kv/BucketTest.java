@@ -2,9 +2,11 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.codec.CompactCodec;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -248,7 +250,7 @@ class BucketTest {
 
     named.put(new Named("a?\ud83d\ude00"), "\ud83d\ude00");
 
-    assertThatIllegalArgumentException()
+    assertThatExceptionOfType(CodecException.class)
         .isThrownBy(() -> named.put(new Named("a\ud83d"), "v"))
         .withMessageContaining("surrogate");
     assertThatIllegalArgumentException().isThrownBy(() -> named.put(new Named("a"), "\ude00v"));

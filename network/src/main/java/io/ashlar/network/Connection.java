@@ -117,8 +117,10 @@ public interface Connection {
 
   /**
    * Closes the connection gracefully: everything sent so far still arrives, even if the other side
-   * is sending, and nothing further is read. An attempt to connect is abandoned. {@link
-   * ConnectionHandler#onClosed} follows. Does nothing if the connection was closed or has ended.
+   * is sending, and nothing further is read. If TCP cannot send it within two seconds, the
+   * connection is reset, and both sides get an exception. An attempt to connect is abandoned.
+   * {@link ConnectionHandler#onClosed} follows. Does nothing if the connection was closed or has
+   * ended.
    */
   void close();
 

@@ -241,7 +241,7 @@ final class InProcessConnection implements Connection {
   private void act(Runnable callback) {
     try {
       callback.run();
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       LOG.atError()
           .addKeyValue("peer", remoteAddress)
           .setCause(e)

@@ -276,7 +276,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         unread.readAgain(reader);
         handler().onReadComplete();
       }
-    } catch (Exception e) {
+    } catch (Throwable e) {
       exceptionCaught(context(), e);
     }
     if (!paused) {
@@ -295,11 +295,24 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
       unread.clear();
       ChannelHandlerContext ctx = context();
       ctx.channel().config().setAutoRead(true);
-      ChannelFuture unused =
+      ChannelFuture sent =
           ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> endOutput(ctx));
-      Future<?> limit = loop.schedule(() -> abort(ctx), LINGER_SECONDS, TimeUnit.SECONDS);
-      ChannelFuture unusedToo =
-          ctx.channel().closeFuture().addListener(closed -> limit.cancel(false));
+      Future<?> limit = loop.schedule(() -> endLinger(sent), LINGER_SECONDS, TimeUnit.SECONDS);
+      ChannelFuture unused = ctx.channel().closeFuture().addListener(closed -> limit.cancel(false));
+    }
+  }
+
+  private void endLinger(ChannelFuture sent) {
+    if (sent.isDone()) {
+      abort(context());
+    } else { // A normal end would make both sides believe that everything has arrived.
+      cause =
+          new IOException(
+              remoteAddress
+                  + " did not read the last bytes within "
+                  + LINGER_SECONDS
+                  + " s of the close");
+      reset();
     }
   }
 

@@ -74,4 +74,19 @@ class InProcessTransportTest extends TransportContractTest {
     assertThatThrownBy(() -> transport.connect(address(), connection -> client))
         .isInstanceOf(IllegalStateException.class);
   }
+
+  @Test
+  void errorInAHandlerEndsTheConnectionInsteadOfSkippingBytes() {
+    Recorder client =
+        connect(recorder ->
+            recorder.reader =
+                bytes -> {
+                  throw new AssertionError("a bug");
+                });
+
+    client.write("hello");
+
+    await(() -> accepted().closes.get() > 0);
+    assertThat(accepted().cause).isNotNull();
+  }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -211,6 +213,29 @@ class TcpTransportTest extends TransportContractTest {
 
       assertThat(following.join()).isEqualTo(sent[sent.length - 1]);
       assertThat(target.array()).isEqualTo(Arrays.copyOf(sent, sent.length - 1));
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void closeThatCannotSendTheLastBytesFailsOnBothSides() throws IOException {
+    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Recorder sender = new Recorder();
+      sender.connection =
+          client.connect(
+              (InetSocketAddress) listener.getLocalSocketAddress(), connection -> sender);
+      try (Socket receiver = listener.accept()) {
+        await(() -> sender.opened);
+
+        sender.run(connection -> {
+          connection.write(new byte[32 << 20], 0, 32 << 20);
+          connection.close();
+        });
+
+        await(() -> sender.closes.get() > 0);
+        assertThat(sender.cause).hasMessageContaining("did not read the last bytes");
+        assertThatThrownBy(receiver.getInputStream()::readAllBytes).isInstanceOf(IOException.class);
+      }
     }
   }
 }

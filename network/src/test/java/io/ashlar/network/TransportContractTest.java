@@ -282,7 +282,7 @@ public abstract class TransportContractTest {
     return connect(recorder -> {});
   }
 
-  private Recorder connect(Consumer<Recorder> server) {
+  Recorder connect(Consumer<Recorder> server) {
     Listener listener = listen(server);
     Recorder client = new Recorder();
     client.connection = client().connect(listener.address(), connection -> client);

@@ -6,6 +6,7 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -70,10 +71,28 @@ final class ClassShape extends StructShape {
     List<AnnotatedElement> declarations = new ArrayList<>(List.of(declared.get(field)));
     for (Constructor<?> each : type.getDeclaredConstructors()) {
       if (takesFirstFields(each) && field < each.getParameterCount()) {
+        requireUnambiguous(each.getParameters()[field], declared.get(field));
         declarations.add(each.getParameters()[field]);
       }
     }
     return declarations;
+  }
+
+  /** In Java, two parameters of one type can be in another order than their fields. */
+  private void requireUnambiguous(Parameter parameter, Field field) {
+    boolean isKotlin =
+        Stream.of(type.getAnnotations())
+            .anyMatch(mark -> mark.annotationType().getName().equals("kotlin.Metadata"));
+    boolean isMatched =
+        isKotlin
+            || parameter.getName().equals(field.getName())
+            || declared.stream().filter(other -> other.getType() == field.getType()).count() == 1;
+    if (!isMatched && parameter.isAnnotationPresent(Default.class)) {
+      throw new IllegalArgumentException(
+          "a @Default in a constructor of "
+              + type.getName()
+              + " could belong to several fields; put it on the field");
+    }
   }
 
   @Override

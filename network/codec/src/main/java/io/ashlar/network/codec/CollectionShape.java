@@ -6,7 +6,10 @@ import io.ashlar.network.bytes.CodecException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.SortedSet;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +18,13 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
   private final Shape element;
   private final Supplier<Collection<@Nullable Object>> factory;
   private final boolean isSorted;
+  private final boolean isQueue;
 
   CollectionShape(Shape element, Supplier<Collection<@Nullable Object>> factory) {
     this.element = element;
     this.factory = factory;
     this.isSorted = factory.get() instanceof SortedSet;
+    this.isQueue = factory.get() instanceof Queue;
   }
 
   @Override
@@ -108,6 +113,9 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
   public Collection<?> elementsOf(Object value) {
     if (isSorted) {
       Containers.requireNaturalOrder(((SortedSet<?>) value).comparator());
+    }
+    if (isQueue && (value instanceof PriorityQueue || value instanceof PriorityBlockingQueue)) {
+      throw new CodecException("a priority queue would lose its order; send a sorted List");
     }
     return (Collection<?>) value;
   }

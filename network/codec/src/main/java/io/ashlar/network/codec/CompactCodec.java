@@ -1,5 +1,6 @@
 package io.ashlar.network.codec;
 
+import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.codec.ConvertedShape.Converter;
 import java.lang.reflect.Type;
 import java.net.URI;
@@ -57,13 +58,9 @@ public final class CompactCodec implements Codec {
   private static final CompactCodec DEFAULTS =
       new CompactCodec(
           Stream.of(
+              Converter.of(Date.class, Instant.class, CompactCodec::instantOf, Date::from),
               Converter.of(
-                  Date.class,
-                  Instant.class,
-                  date -> Instant.ofEpochMilli(date.getTime()),
-                  Date::from),
-              Converter.of(
-                  Locale.class, String.class, Locale::toLanguageTag, Locale::forLanguageTag),
+                  Locale.class, String.class, CompactCodec::languageTagOf, Locale::forLanguageTag),
               Converter.ofText(Currency.class, Currency::getInstance),
               Converter.ofText(MonthDay.class, MonthDay::parse),
               Converter.ofText(OffsetTime.class, OffsetTime::parse),
@@ -190,5 +187,24 @@ public final class CompactCodec implements Codec {
   @Override
   public String toString() {
     return "CompactCodec";
+  }
+
+  @SuppressWarnings("JavaUtilDate") // only if the application declares it
+  private static Instant instantOf(Date date) {
+    Instant instant = Instant.ofEpochMilli(date.getTime());
+    if (date.getClass().getName().equals("java.sql.Timestamp")
+        && !date.toInstant().equals(instant)) {
+      throw new CodecException(date + " is more precise than a Date; declare an Instant");
+    }
+    return instant;
+  }
+
+  private static String languageTagOf(Locale locale) {
+    String tag = locale.toLanguageTag();
+    if (!Locale.forLanguageTag(tag).equals(locale)) {
+      throw new CodecException(
+          "the locale " + locale + " has no language tag; create it with Locale.forLanguageTag");
+    }
+    return tag;
   }
 }

@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +24,7 @@ final class Containers {
   /** The first class that has the declared type is chosen. */
   @SuppressWarnings("JdkObsolete") // only if the application declares it
   private static final List<Supplier<Collection<@Nullable Object>>> COLLECTIONS =
-      List.of(
-          ArrayList::new,
-          LinkedHashSet::new,
-          TreeSet::new,
-          LinkedList::new,
-          ArrayDeque::new,
-          CopyOnWriteArrayList::new);
+      List.of(ArrayList::new, LinkedHashSet::new, TreeSet::new, LinkedList::new, ArrayDeque::new);
 
   private static final List<Supplier<Map<@Nullable Object, @Nullable Object>>> MAPS =
       List.of(LinkedHashMap::new, TreeMap::new, ConcurrentHashMap::new, ConcurrentSkipListMap::new);

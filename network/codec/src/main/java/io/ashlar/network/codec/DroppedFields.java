@@ -28,10 +28,7 @@ final class DroppedFields {
    *     value is written, so a class that has only setters can still be read
    */
   static void checkWritable(Class<?> type, Stream<String> properties) {
-    List<String> written =
-        properties
-            .flatMap(name -> PREFIXES.stream().map(prefix -> lowerCase(prefix + name)))
-            .toList();
+    List<String> written = fieldNamesOf(properties);
     List<String> dropped =
         fieldsOf(type).stream().filter(name -> !written.contains(lowerCase(name))).toList();
     if (!dropped.isEmpty()) {
@@ -43,7 +40,7 @@ final class DroppedFields {
    * Checks a class once, when Jackson creates its deserializer. The fields are only counted,
    * because the parameters of a constructor can have other names.
    *
-   * @param properties the number of properties that Jackson has found
+   * @param properties the number of properties that Jackson can set or ignores
    */
   static void checkReadable(Class<?> type, int properties) {
     List<String> fields = fieldsOf(type);
@@ -52,12 +49,19 @@ final class DroppedFields {
     }
   }
 
+  /** Returns the names, in lower case, that the fields of some properties can have. */
+  private static List<String> fieldNamesOf(Stream<String> properties) {
+    return properties
+        .flatMap(name -> PREFIXES.stream().map(prefix -> lowerCase(prefix + name)))
+        .toList();
+  }
+
   private static String describe(Class<?> type, List<String> fields) {
     return "JSON would drop some of the fields "
         + fields
         + " of "
         + type.getName()
-        + ": give each a getter, or mark it as transient or with @JsonIgnore";
+        + ": give each a getter and a setter, or mark it as transient or with @JsonIgnore";
   }
 
   /** Returns the names of the fields for which no annotation decides whether they are included. */
@@ -69,10 +73,17 @@ final class DroppedFields {
     if (type.isRecord() || hierarchy.stream().anyMatch(DroppedFields::selectsItsProperties)) {
       return List.of();
     }
+    List<String> ignored =
+        fieldNamesOf(
+            hierarchy.stream()
+                .flatMap(each -> Stream.of(each.getDeclaredMethods()))
+                .filter(method -> method.isAnnotationPresent(JsonIgnore.class))
+                .map(method -> method.getName().replaceFirst("^(get|set|is)", "")));
     return hierarchy.stream()
         .flatMap(each -> Stream.of(each.getDeclaredFields()))
         .filter(DroppedFields::isPlainState)
         .map(Field::getName)
+        .filter(name -> !ignored.contains(lowerCase(name)))
         .toList();
   }
 
@@ -82,9 +93,7 @@ final class DroppedFields {
         || type.isAnnotationPresent(JsonAutoDetect.class)
         || type.isAnnotationPresent(JsonIncludeProperties.class)
         || Stream.of(type.getDeclaredMethods())
-            .anyMatch(method ->
-                method.isAnnotationPresent(JsonIgnore.class)
-                    || method.isAnnotationPresent(JsonAnyGetter.class));
+            .anyMatch(method -> method.isAnnotationPresent(JsonAnyGetter.class));
   }
 
   /** Compilers and bytecode enhancers mark their own fields with a dollar sign. */

@@ -143,7 +143,11 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
     private static final long serialVersionUID = 1L;
 
     private static int propertiesOf(BeanDescription bean) {
-      return bean.findProperties().size() + bean.getIgnoredPropertyNames().size();
+      return (int)
+              bean.findProperties().stream()
+                  .filter(BeanPropertyDefinition::couldDeserialize)
+                  .count()
+          + bean.getIgnoredPropertyNames().size();
     }
 
     @Override

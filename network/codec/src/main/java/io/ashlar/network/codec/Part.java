@@ -45,8 +45,9 @@ record Part(String name, Shape shape, @Nullable Supplier<@Nullable Object> missi
     for (AnnotatedElement declaration : declarations) {
       Default declared = declaration.getAnnotation(Default.class);
       if (declared != null && declared.value().length > 0) {
-        Object value = parse(shape, String.join(",", declared.value()));
-        return new Part(name, shape, () -> value);
+        String text = String.join(",", declared.value());
+        Object unused = parse(shape, text); // Rejects an invalid default now.
+        return new Part(name, shape, () -> parse(shape, text)); // The value may be mutable.
       }
       if (declared != null) {
         return new Part(name, shape, shape::absent);

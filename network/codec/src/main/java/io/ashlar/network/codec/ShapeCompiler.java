@@ -103,6 +103,10 @@ final class ShapeCompiler {
       throw unsupported(raw);
     }
     Shape element = shape(arguments.get(0));
+    if (raw == Optional.class && element instanceof OptionalShape) {
+      throw new IllegalArgumentException(
+          "an Optional of an Optional cannot be encoded; wrap the inner one in a record");
+    }
     return raw == Optional.class
         ? OptionalShape.of(element)
         : new CollectionShape(element, Containers.collection(raw, arguments.get(0).raw));

@@ -71,7 +71,12 @@ class JsonRoundTripTest {
   }
 
   static List<Object> lossyValues() {
-    return List.of(new HalfVisible(), new Inherits(), new Derived(), List.of(new HalfVisible()));
+    return List.of(
+        new HalfVisible(),
+        new Inherits(),
+        new Derived(),
+        new IgnoresSomethingElse(),
+        List.of(new HalfVisible()));
   }
 
   @ParameterizedTest
@@ -195,5 +200,30 @@ class JsonRoundTripTest {
     public void setPaid(boolean paid) {
       isPaid = paid;
     }
+  }
+
+  static final class IgnoresSomethingElse {
+    public String id = "a";
+    int cents = 5;
+
+    @JsonIgnore
+    public boolean isFree() {
+      return cents == 0;
+    }
+  }
+
+  static final class FlagWithoutSetter {
+    boolean isPaid;
+
+    public boolean isPaid() {
+      return isPaid;
+    }
+  }
+
+  @Test
+  void fieldThatCouldBeWrittenButNotSetIsRejected() {
+    assertThatThrownBy(
+            () -> reader.format(FlagWithoutSetter.class).decode("{\"paid\":true}".getBytes(UTF_8)))
+        .hasMessageContaining("[isPaid]");
   }
 }
