@@ -587,4 +587,18 @@ class TokensTest {
     assertThatThrownBy(() -> order("guest"))
         .hasMessageContaining("has an authorization entry already");
   }
+
+  interface AdminOrders extends Orders {
+    @Override
+    @Allow("admin")
+    String place(String item);
+  }
+
+  @Test
+  void annotationOfASubinterfaceThatTheHandlerImplementsIsNotIgnored() {
+    AdminOrders handler = item -> item;
+
+    assertThatThrownBy(RpcServer.builder().service(Orders.class, handler)::build)
+        .hasMessageContaining("AdminOrders, where it has no effect");
+  }
 }

@@ -35,8 +35,10 @@ final class DeclaredException {
   final Class<?> type;
   private final List<Field> fields = new ArrayList<>();
   private final Format<@Nullable Object[]> format;
-  private final Constructor<?> constructor;
-  private final boolean takesFields;
+  private final List<Creator> creators = new ArrayList<>();
+
+  /** A constructor whose parameters may be the message and the fields, beginning at an index. */
+  private record Creator(Constructor<?> constructor, int first) {}
 
   private DeclaredException(Class<?> type, Codec codec) {
     this.type = type;
@@ -52,28 +54,29 @@ final class DeclaredException {
         field -> parts.add(new NamedType(field.getName(), field.getGenericType(), field)));
     format = codec.parameters(parts);
     List<Class<?>> types = fields.stream().<Class<?>>map(Field::getType).toList();
-    constructor =
-        Stream.<List<Class<?>>>of(
-                types.isEmpty() ? List.of(String.class) : types,
-                List.of(String.class),
-                List.of(),
-                withMessage(types))
-            .flatMap(wanted ->
-                Stream.of(type.getDeclaredConstructors())
-                    .filter(each -> List.of(each.getParameterTypes()).equals(wanted)))
-            .findFirst()
-            .orElseThrow(() ->
-                new IllegalArgumentException(
-                    type.getName()
-                        + " needs a constructor with its fields, its message, both, or nothing"));
-    takesFields = !types.isEmpty() && List.of(constructor.getParameterTypes()).equals(types);
+    if (!types.isEmpty()) {
+      addCreator(types, 1);
+    }
+    addCreator(List.of(String.class), 0);
+    addCreator(List.of(), 0);
+    addCreator(withMessage(types), 0);
+    if (creators.isEmpty()) {
+      throw new IllegalArgumentException(
+          type.getName() + " needs a constructor with its fields, its message, both, or nothing");
+    }
     try {
-      constructor.setAccessible(true);
+      creators.forEach(creator -> creator.constructor.setAccessible(true));
       fields.forEach(field -> field.setAccessible(true));
     } catch (InaccessibleObjectException e) {
       throw new IllegalArgumentException(
           "its module must open " + type.getPackageName() + " to io.ashlar.rpc", e);
     }
+  }
+
+  private void addCreator(List<Class<?>> parameters, int first) {
+    Stream.of(type.getDeclaredConstructors())
+        .filter(each -> List.of(each.getParameterTypes()).equals(parameters))
+        .forEach(each -> creators.add(new Creator(each, first)));
   }
 
   private static List<Class<?>> withMessage(List<Class<?>> types) {
@@ -120,12 +123,41 @@ final class DeclaredException {
         null);
   }
 
+  /**
+   * Parameter types do not tell what a constructor does, so the one that gives the sent message
+   * wins.
+   */
   Throwable create(byte[] detail) throws ReflectiveOperationException {
     @Nullable Object[] values = Objects.requireNonNull(Failure.readDescribed(format, detail));
-    int first = takesFields ? 1 : 0;
-    Object thrown =
-        constructor.newInstance(
-            Arrays.copyOfRange(values, first, first + constructor.getParameterCount()));
+    String message = (String) values[0];
+    for (Creator creator : creators) {
+      Throwable thrown = create(creator, values);
+      if (Objects.equals(thrown.getMessage(), message)) {
+        return thrown;
+      }
+    }
+    Creator preferred = creators.get(0);
+    values[0] = withoutAddedText(message, create(preferred, values).getMessage());
+    return create(preferred, values);
+  }
+
+  /** A constructor such as {@code super("no user " + id)} would add its text a second time. */
+  private static @Nullable String withoutAddedText(
+      @Nullable String sent, @Nullable String created) {
+    if (sent == null || created == null || !created.contains(sent)) {
+      return sent;
+    }
+    String prefix = created.substring(0, created.indexOf(sent));
+    String suffix = created.substring(prefix.length() + sent.length());
+    return sent.startsWith(prefix) && sent.substring(prefix.length()).endsWith(suffix)
+        ? sent.substring(prefix.length(), sent.length() - suffix.length())
+        : sent;
+  }
+
+  private Throwable create(Creator creator, @Nullable Object[] values)
+      throws ReflectiveOperationException {
+    int end = creator.first + creator.constructor.getParameterCount();
+    Object thrown = creator.constructor.newInstance(Arrays.copyOfRange(values, creator.first, end));
     for (int i = 0; i < fields.size(); i++) {
       fields.get(i).set(thrown, values[1 + i]);
     }

@@ -4,6 +4,7 @@ import io.ashlar.rpc.Allow;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,11 @@ public final class Permissions {
               + " inherits different @Allow; declare it again in "
               + service.getName());
     }
-    for (Class<?> type = handler; type != null; type = type.getSuperclass()) {
+    List<Class<?>> implementors =
+        Stream.<Class<?>>iterate(handler, Objects::nonNull, Class::getSuperclass)
+            .flatMap(type -> Stream.concat(Stream.of(type), heirs(type, service)))
+            .toList();
+    for (Class<?> type : implementors) {
       Stream<AnnotatedElement> places =
           Stream.concat(
               Stream.of(type),
@@ -56,7 +61,8 @@ public final class Permissions {
             signature.name()
                 + " has an @Allow in "
                 + type.getName()
-                + ", where it has no effect; move it to the interface");
+                + ", where it has no effect; move it to the interface "
+                + service.getName());
       }
     }
   }
