@@ -253,7 +253,8 @@ class BucketTest {
     assertThatExceptionOfType(CodecException.class)
         .isThrownBy(() -> named.put(new Named("a\ud83d"), "v"))
         .withMessageContaining("surrogate");
-    assertThatIllegalArgumentException().isThrownBy(() -> named.put(new Named("a"), "\ude00v"));
+    assertThatExceptionOfType(CodecException.class)
+        .isThrownBy(() -> named.put(new Named("a"), "\ude00v"));
   }
 
   @Test
