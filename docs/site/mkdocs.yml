@@ -72,6 +72,7 @@ nav:
       - docs/failures.md
       - docs/security.md
       - docs/compatibility.md
+      - docs/reviews.md
   - Benchmarks:
       - benchmarks/
       - Results: docs/benchmarks/
