@@ -97,7 +97,7 @@ final class ConnectionStateTracker implements TrackingConnection.Owner {
     }
   }
 
-  /** Tells the namespaces that are still open that they will learn of no further change. */
+  /** Notifies the namespaces that are still open that the connection is permanently lost. */
   void close() {
     lock.lock();
     try {

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * aperture. A caller without a number begins at a random position, and the load is even on average.
  *
  * <p>Unhealthy endpoints are not replaced, because the arcs of other callers cover their neighbors.
- * If no endpoint of the subset is healthy, all endpoints are used. So they are for a call that
+ * If no endpoint of the subset is healthy, all endpoints are used. The same applies to a call that
  * every endpoint of the subset rejects, for example because its circuit is half open.
  */
 final class SubsetPolicy implements BalancingPolicy {

@@ -138,7 +138,10 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
     }
   }
 
-  /** Adds a watcher, which is notified immediately of what has happened already. */
+  /**
+   * Adds a watcher, which is notified immediately of what has happened already. Unless it awaits
+   * the end, a result that is already there counts as the end.
+   */
   final void watch(Watcher<T> watcher, boolean awaitsEnd) {
     WANTED.getAndAdd(this, 1);
     while (true) {

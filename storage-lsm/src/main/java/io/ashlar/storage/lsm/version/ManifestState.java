@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param nextFileNumber a number above those of all files
  * @param lastSequence the last sequence number of a write that is in a table
  * @param logEnd the position up to which the log is known to be durable, or 0 if it was never
- *     closed
+ *     synced
  */
 public record ManifestState(
     Version version,
