@@ -49,6 +49,26 @@ final class DroppedFields {
     }
   }
 
+  /** Checks that a value loses no field when it is read as an instance of a superclass. */
+  static void checkSubclass(Class<?> declared, Class<?> actual) {
+    List<String> dropped =
+        Stream.<Class<?>>iterate(actual, each -> each != declared, Class::getSuperclass)
+            .flatMap(each -> Stream.of(each.getDeclaredFields()))
+            .filter(field -> isState(field) && !field.isAnnotationPresent(JsonIgnore.class))
+            .map(Field::getName)
+            .toList();
+    if (!dropped.isEmpty()) {
+      throw new CodecException(
+          "JSON would drop the fields "
+              + dropped
+              + " of "
+              + actual.getName()
+              + ", because the declared class is "
+              + declared.getName()
+              + ": declare a sealed abstract type, or add @JsonTypeInfo");
+    }
+  }
+
   /** Returns the names, in lower case, that the fields of some properties can have. */
   private static List<String> fieldNamesOf(Stream<String> properties) {
     return properties
@@ -97,9 +117,13 @@ final class DroppedFields {
   }
 
   /** Compilers and bytecode enhancers mark their own fields with a dollar sign. */
-  private static boolean isPlainState(Field field) {
+  private static boolean isState(Field field) {
     return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
-        && !field.getName().contains("$")
+        && !field.getName().contains("$");
+  }
+
+  private static boolean isPlainState(Field field) {
+    return isState(field)
         && Stream.of(field.getAnnotations())
             .noneMatch(mark -> mark.annotationType().isAnnotationPresent(JacksonAnnotation.class));
   }

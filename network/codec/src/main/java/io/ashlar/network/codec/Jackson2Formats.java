@@ -2,6 +2,7 @@ package io.ashlar.network.codec;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -15,8 +16,11 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
@@ -27,6 +31,7 @@ import com.fasterxml.jackson.databind.deser.impl.PropertyValueBuffer;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.deser.std.StdValueInstantiator;
 import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClassResolver;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -38,6 +43,7 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import java.io.IOException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -52,9 +58,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Jackson2Formats implements Function<Type, Format<Object>> {
   private final ObjectMapper mapper;
+  private final boolean strict;
 
-  private Jackson2Formats(ObjectMapper mapper) {
+  private Jackson2Formats(ObjectMapper mapper, boolean strict) {
     this.mapper = mapper;
+    this.strict = strict;
   }
 
   static Function<Type, Format<Object>> ofDefaults() {
@@ -65,7 +73,7 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
             .streamReadConstraints(
                 StreamReadConstraints.builder().maxNestingDepth(ByteOutput.MAX_DEPTH).build())
             .build();
-    return of(
+    return new Jackson2Formats(
         JsonMapper.builder(factory)
             .annotationIntrospector(new SealedTypes())
             .findAndAddModules()
@@ -80,7 +88,8 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
             .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
             .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-            .build());
+            .build(),
+        /* strict= */ true);
   }
 
   /** Returns the format of plain trees of maps, lists, strings, booleans and exact numbers. */
@@ -94,13 +103,32 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
   }
 
   static Function<Type, Format<Object>> of(Object mapper) {
-    return new Jackson2Formats((ObjectMapper) mapper);
+    return new Jackson2Formats((ObjectMapper) mapper, /* strict= */ false);
   }
 
   @Override
   public Format<Object> apply(Type type) {
     JavaType known = mapper.constructType(type);
-    return new ValueFormat(mapper.writerFor(known), mapper.readerFor(known));
+    Class<?> declared =
+        strict ? classToCheck(mapper.getSerializationConfig(), known, annotation -> false) : null;
+    return new ValueFormat(mapper.writerFor(known), mapper.readerFor(known), declared);
+  }
+
+  /** Returns the class that {@link DeclaredClasses} must check in a type's values, or null. */
+  private static @Nullable Class<?> classToCheck(
+      SerializationConfig config,
+      JavaType type,
+      Predicate<Class<? extends Annotation>> propertyHas) {
+    JavaType element = type;
+    // The limit ends the search in a collection class whose elements are of that same class.
+    for (int depth = 0; depth < ByteOutput.MAX_DEPTH && element.getContentType() != null; depth++) {
+      element = element.getContentType();
+    }
+    Annotated declared = AnnotatedClassResolver.resolve(config, element, config);
+    return DeclaredClasses.needsCheck(
+            element.getRawClass(), propertyHas.or(declared::hasAnnotation), JsonDeserialize.class)
+        ? element.getRawClass()
+        : null;
   }
 
   private static CodecException failed(IOException cause) {
@@ -117,9 +145,13 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
   }
 
   /** A single value. */
-  private record ValueFormat(ObjectWriter writer, ObjectReader reader) implements Format<Object> {
+  private record ValueFormat(ObjectWriter writer, ObjectReader reader, @Nullable Class<?> declared)
+      implements Format<Object> {
     @Override
     public void write(@Nullable Object value, ByteOutput out) {
+      if (declared != null) {
+        DeclaredClasses.check(declared, value);
+      }
       writeValue(writer, value, out);
     }
 
@@ -190,6 +222,7 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
                   bean.findProperties().stream()
                       .filter(BeanPropertyDefinition::couldSerialize)
                       .map(BeanPropertyDefinition::getInternalName));
+              usual.replaceAll(property -> CheckedProperty.of(config, property));
               return usual;
             }
           });
@@ -203,6 +236,38 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
                   : usual;
             }
           });
+    }
+  }
+
+  /** A property whose value could be of a subclass. */
+  private static final class CheckedProperty extends BeanPropertyWriter {
+    private static final long serialVersionUID = 1L;
+    private final Class<?> declared;
+
+    private CheckedProperty(BeanPropertyWriter usual, PropertyName name, Class<?> declared) {
+      super(usual, name);
+      this.declared = declared;
+    }
+
+    static BeanPropertyWriter of(SerializationConfig config, BeanPropertyWriter usual) {
+      if (usual.getClass() != BeanPropertyWriter.class) {
+        return usual;
+      }
+      Class<?> declared =
+          classToCheck(config, usual.getType(), mark -> usual.getAnnotation(mark) != null);
+      return declared == null ? usual : new CheckedProperty(usual, usual.getFullName(), declared);
+    }
+
+    @Override
+    protected BeanPropertyWriter _new(PropertyName name) {
+      return new CheckedProperty(this, name, declared);
+    }
+
+    @Override
+    public void serializeAsField(Object bean, JsonGenerator json, SerializerProvider context)
+        throws Exception {
+      DeclaredClasses.check(declared, get(bean));
+      super.serializeAsField(bean, json, context);
     }
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
@@ -25,9 +27,12 @@ import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
@@ -40,6 +45,7 @@ import tools.jackson.databind.deser.bean.PropertyValueBuffer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.deser.std.StdValueInstantiator;
 import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClassResolver;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
@@ -54,9 +60,11 @@ import tools.jackson.databind.type.ArrayType;
  */
 final class Jackson3Formats implements Function<Type, Format<Object>> {
   private final ObjectMapper mapper;
+  private final boolean strict;
 
-  private Jackson3Formats(ObjectMapper mapper) {
+  private Jackson3Formats(ObjectMapper mapper, boolean strict) {
     this.mapper = mapper;
+    this.strict = strict;
   }
 
   static Function<Type, Format<Object>> ofDefaults() {
@@ -67,7 +75,7 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
             .streamReadConstraints(
                 StreamReadConstraints.builder().maxNestingDepth(ByteOutput.MAX_DEPTH).build())
             .build();
-    return of(
+    return new Jackson3Formats(
         JsonMapper.builder(factory)
             .annotationIntrospector(new SealedTypes())
             .findAndAddModules()
@@ -81,7 +89,8 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
             .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-            .build());
+            .build(),
+        /* strict= */ true);
   }
 
   /** Returns the format of plain trees of maps, lists, strings, booleans and exact numbers. */
@@ -95,13 +104,32 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
   }
 
   static Function<Type, Format<Object>> of(Object mapper) {
-    return new Jackson3Formats((ObjectMapper) mapper);
+    return new Jackson3Formats((ObjectMapper) mapper, /* strict= */ false);
   }
 
   @Override
   public Format<Object> apply(Type type) {
     JavaType known = mapper.constructType(type);
-    return new ValueFormat(mapper.writerFor(known), mapper.readerFor(known));
+    Class<?> declared =
+        strict ? classToCheck(mapper.serializationConfig(), known, annotation -> false) : null;
+    return new ValueFormat(mapper.writerFor(known), mapper.readerFor(known), declared);
+  }
+
+  /** Returns the class that {@link DeclaredClasses} must check in a type's values, or null. */
+  private static @Nullable Class<?> classToCheck(
+      SerializationConfig config,
+      JavaType type,
+      Predicate<Class<? extends Annotation>> propertyHas) {
+    JavaType element = type;
+    // The limit ends the search in a collection class whose elements are of that same class.
+    for (int depth = 0; depth < ByteOutput.MAX_DEPTH && element.getContentType() != null; depth++) {
+      element = element.getContentType();
+    }
+    Annotated declared = AnnotatedClassResolver.resolve(config, element, config);
+    return DeclaredClasses.needsCheck(
+            element.getRawClass(), propertyHas.or(declared::hasAnnotation), JsonDeserialize.class)
+        ? element.getRawClass()
+        : null;
   }
 
   private static CodecException failed(JacksonException cause) {
@@ -118,9 +146,13 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
   }
 
   /** A single value. */
-  private record ValueFormat(ObjectWriter writer, ObjectReader reader) implements Format<Object> {
+  private record ValueFormat(ObjectWriter writer, ObjectReader reader, @Nullable Class<?> declared)
+      implements Format<Object> {
     @Override
     public void write(@Nullable Object value, ByteOutput out) {
+      if (declared != null) {
+        DeclaredClasses.check(declared, value);
+      }
       writeValue(writer, value, out);
     }
 
@@ -195,6 +227,7 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
                   bean.get().findProperties().stream()
                       .filter(BeanPropertyDefinition::couldSerialize)
                       .map(BeanPropertyDefinition::getInternalName));
+              usual.replaceAll(property -> CheckedProperty.of(config, property));
               return usual;
             }
           });
@@ -210,6 +243,38 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
                   : usual;
             }
           });
+    }
+  }
+
+  /** A property whose value could be of a subclass. */
+  private static final class CheckedProperty extends BeanPropertyWriter {
+
+    private final Class<?> declared;
+
+    private CheckedProperty(BeanPropertyWriter usual, PropertyName name, Class<?> declared) {
+      super(usual, name);
+      this.declared = declared;
+    }
+
+    static BeanPropertyWriter of(SerializationConfig config, BeanPropertyWriter usual) {
+      if (usual.getClass() != BeanPropertyWriter.class) {
+        return usual;
+      }
+      Class<?> declared =
+          classToCheck(config, usual.getType(), mark -> usual.getAnnotation(mark) != null);
+      return declared == null ? usual : new CheckedProperty(usual, usual.getFullName(), declared);
+    }
+
+    @Override
+    protected BeanPropertyWriter _new(PropertyName name) {
+      return new CheckedProperty(this, name, declared);
+    }
+
+    @Override
+    public void serializeAsProperty(Object bean, JsonGenerator json, SerializationContext context)
+        throws Exception {
+      DeclaredClasses.check(declared, get(bean));
+      super.serializeAsProperty(bean, json, context);
     }
   }
 

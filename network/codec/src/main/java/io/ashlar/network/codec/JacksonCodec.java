@@ -34,7 +34,8 @@ public final class JacksonCodec implements Codec {
    * it is primitive. Numbers are never truncated, or coerced to enum constants, booleans or times.
    * A sealed type names its variant in the member {@code "@type"}. A fraction whose declared type
    * is {@code Object} is read as a {@code BigDecimal}. A class with a field that Jackson would omit
-   * is rejected, and so is a value that is nested more than 64 levels deep.
+   * is rejected, and so is a value that has more fields than its declared class, or is nested more
+   * than 64 levels deep.
    *
    * @return a new codec
    * @throws IllegalStateException if Jackson is missing

@@ -3,6 +3,8 @@ package io.ashlar.network.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.network.bytes.CodecException;
 import java.lang.reflect.Type;
@@ -178,5 +180,52 @@ class JacksonCodecTest {
                 .isInstanceOf(CodecException.class));
     assertThat(codec.format(byte.class).decode(json("-128"))).isEqualTo(Byte.MIN_VALUE);
     assertThat(codec.format(Float.class).decode(json("0.1"))).isEqualTo(0.1f);
+  }
+
+  static class Payment {
+    public int cents;
+  }
+
+  static final class CardPayment extends Payment {
+    public String card = "visa";
+  }
+
+  record Invoice(Payment payment) {}
+
+  record Ledger(Map<String, List<Payment>> payments) {}
+
+  record TaggedInvoice(
+      @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+          @JsonSubTypes(@JsonSubTypes.Type(CardPayment.class))
+          Payment payment) {}
+
+  @Test
+  void subclassWhoseFieldsWouldBeLostIsRejected() {
+    Payment card = new CardPayment();
+    Map<Type, Object> values =
+        Map.of(
+            Payment.class,
+            card,
+            Payment[].class,
+            new Payment[] {card},
+            Invoice.class,
+            new Invoice(card),
+            Ledger.class,
+            new Ledger(Map.of("may", List.of(card))));
+
+    values.forEach((type, value) ->
+        assertThatThrownBy(() -> codec.format(type).encode(value))
+            .isInstanceOf(CodecException.class)
+            .hasMessageContaining("would drop the fields [card]"));
+  }
+
+  @Test
+  void subclassIsAcceptedIfItIsTaggedOrAddsNoField() {
+    Format<TaggedInvoice> tagged = codec.format(TaggedInvoice.class);
+
+    assertThat(tagged.decode(tagged.encode(new TaggedInvoice(new CardPayment()))).payment())
+        .isInstanceOf(CardPayment.class);
+    assertThat(codec.format(Invoice.class).encode(new Invoice(new Payment() {})))
+        .isEqualTo(json("{\"payment\":{\"cents\":0}}"));
   }
 }
