@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -193,10 +194,12 @@ class ProtocolTest {
 
   /** Otherwise a client could start handlers without limit ("rapid reset", CVE-2023-44487). */
   @Test
-  void cancelledCallsCountUntilTheirHandlersEnd() throws IOException {
+  void cancelledCallsCountUntilTheirHandlersEnd() throws IOException, InterruptedException {
+    CountDownLatch started = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     Greeter slow =
         name -> {
+          started.countDown();
           try {
             release.await();
           } catch (InterruptedException e) {
@@ -206,10 +209,11 @@ class ProtocolTest {
         };
     try (RpcServer busy = RpcServer.builder().service(Greeter.class, slow).maxCalls(1).build();
         RawClient client = new RawClient(busy)) {
-      client
-          .send(PREFACE, METHOD, REQUEST, "000000 05 00 00 00000001")
-          .send("000008 01 00 01 00000002 00 C0843D 04416461")
-          .skipPreface();
+      client.send(PREFACE, METHOD, REQUEST).skipPreface();
+      // A call that is cancelled while it is still queued never runs, and frees its slot.
+      assertThat(started.await(1, TimeUnit.MINUTES)).isTrue();
+
+      client.send("000000 05 00 00 00000001", "000008 01 00 01 00000002 00 C0843D 04416461");
 
       assertThat(client.read(11)).matches("...... 03 10 00 00000002 08".replace(" ", ""));
       release.countDown();
