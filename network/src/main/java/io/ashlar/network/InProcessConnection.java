@@ -38,6 +38,10 @@ final class InProcessConnection implements Connection {
   private State state = State.CONNECTING;
   private @Nullable InProcessConnection other;
   private boolean paused;
+
+  /** Whether {@link #readAgain} is scheduled. The end of the stream must not overtake it. */
+  private boolean resuming;
+
   private boolean writable = true;
 
   /** The bytes that this side has sent and the other side has not read. */
@@ -180,11 +184,13 @@ final class InProcessConnection implements Connection {
   public void resumeReading() {
     if (paused) {
       paused = false;
+      resuming = true;
       executor.execute(this::readAgain);
     }
   }
 
   private void readAgain() {
+    resuming = false;
     if (paused || state != State.OPEN) {
       return;
     }
@@ -192,8 +198,8 @@ final class InProcessConnection implements Connection {
     waiting = 0;
     act(() -> unread.readAgain(handler()::onRead));
     completeRead(length);
-    if (ended && !paused) {
-      end(null);
+    if (ended) {
+      endInOrder();
     }
   }
 
@@ -209,7 +215,7 @@ final class InProcessConnection implements Connection {
 
   /** The other side has closed the connection; a paused reader learns it after the last bytes. */
   private void endInOrder() {
-    if (paused) {
+    if (paused || resuming) {
       ended = true;
     } else {
       end(null);

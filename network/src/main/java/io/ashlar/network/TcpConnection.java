@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -23,7 +24,7 @@ import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateExpiredException;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -77,7 +78,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private final Set<TcpConnection> registry;
   private final @Nullable TlsHandlers tls;
   private final UnreadBytes unread = new UnreadBytes();
-  private final CountDownLatch end = new CountDownLatch(1);
+  private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
   /** Set before the connection is shared with its thread, as the next field. */
   private @Nullable ConnectionHandler handler;
@@ -93,6 +94,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private boolean unflushed;
 
   private boolean paused;
+
+  /** Whether {@link #readAgain} is scheduled. The end of the stream must not overtake it. */
+  private boolean resuming;
 
   /** Whether the last bytes went into the handler's own buffer, so that the next ones may, too. */
   private boolean peeking;
@@ -125,13 +129,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     return state != State.CONNECTING;
   }
 
-  /** Waits until the connection has ended. */
-  void awaitEnd(long nanos) {
-    try {
-      boolean unused = end.await(nanos, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  /** Closes the connection from any thread, and returns a future that completes at its end. */
+  CompletableFuture<Boolean> closeAsync() {
+    loop.execute(this::close);
+    return end;
   }
 
   @Override
@@ -252,8 +253,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     requireThread();
     if (!paused) {
       paused = true;
-      if (context != null && state != State.CLOSING) {
-        context.channel().config().setAutoRead(false);
+      if (state == State.OPEN) {
+        context().channel().config().setAutoRead(false);
       }
     }
   }
@@ -263,11 +264,13 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     requireThread();
     if (paused) {
       paused = false;
+      resuming = true;
       loop.execute(this::readAgain);
     }
   }
 
   private void readAgain() {
+    resuming = false;
     if (paused || state != State.OPEN) {
       return;
     }
@@ -279,7 +282,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     } catch (Throwable e) {
       exceptionCaught(context(), e);
     }
-    if (!paused) {
+    if (!paused && !resuming) {
       context().channel().config().setAutoRead(true);
     }
   }
@@ -369,7 +372,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
   private void finish() {
     registry.remove(this);
-    end.countDown();
+    end.complete(true);
     handler().onClosed(cause);
   }
 
@@ -391,6 +394,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     if (event instanceof SslHandshakeCompletionEvent handshake) {
       if (handshake.isSuccess()) {
         TlsContext.forbidRenegotiation(ctx.pipeline().get(SslHandler.class).engine());
+        ctx.pipeline().addFirst(new ReadGate());
         opened(ctx);
       } else if (ctx == context && state == State.CONNECTING) {
         rejected(handshake.cause());
@@ -580,5 +584,18 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   @Override
   public String toString() {
     return "TcpConnection[" + remoteAddress + "]";
+  }
+
+  /**
+   * Keeps the TLS handler from reading on its own while the connection is paused. It would reach
+   * the end of the stream, which closes the connection and drops the unconsumed bytes.
+   */
+  private static final class ReadGate extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void read(ChannelHandlerContext ctx) {
+      if (ctx.channel().config().isAutoRead()) {
+        ctx.read();
+      }
+    }
   }
 }

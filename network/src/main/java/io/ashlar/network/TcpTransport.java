@@ -24,6 +24,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -256,16 +257,18 @@ public final class TcpTransport implements Transport {
       return;
     }
     listeners.forEach(Listener::close);
-    connections.forEach(connection -> connection.executor().execute(connection::close));
     resolvers.shutdownNow();
-    if (isTransportThread()) {
-      endThreads();
-      return;
+    // A thread that ends drops its unsent bytes without an error, so the connections end first.
+    Object unused =
+        CompletableFuture.allOf(
+                connections.stream()
+                    .map(TcpConnection::closeAsync)
+                    .toArray(CompletableFuture[]::new))
+            .thenRun(this::endThreads);
+    if (!isTransportThread()) {
+      boolean unusedToo =
+          loops.terminationFuture().awaitUninterruptibly(2 * CLOSE_TIMEOUT_SECONDS * 1_000);
     }
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS);
-    connections.forEach(connection -> connection.awaitEnd(end - System.nanoTime()));
-    endThreads();
-    boolean unused = loops.terminationFuture().awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS * 1_000);
   }
 
   private void endThreads() {

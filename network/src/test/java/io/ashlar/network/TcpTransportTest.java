@@ -238,4 +238,28 @@ class TcpTransportTest extends TransportContractTest {
       }
     }
   }
+
+  /** The thread ended immediately, and both sides took the truncated stream for a complete one. */
+  @Test
+  @Tag("ci")
+  void transportThatItsOwnThreadClosesSendsTheLastBytesOrFails() throws IOException {
+    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Recorder sender = new Recorder();
+      sender.connection =
+          client.connect(
+              (InetSocketAddress) listener.getLocalSocketAddress(), connection -> sender);
+      try (Socket receiver = listener.accept()) {
+        await(() -> sender.opened);
+
+        sender.run(connection -> {
+          connection.write(new byte[32 << 20], 0, 32 << 20);
+          client.close();
+        });
+
+        await(() -> client.executor().isTerminated());
+        assertThat(sender.cause).hasMessageContaining("did not read the last bytes");
+        assertThatThrownBy(receiver.getInputStream()::readAllBytes).isInstanceOf(IOException.class);
+      }
+    }
+  }
 }

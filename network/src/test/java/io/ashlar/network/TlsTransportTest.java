@@ -33,6 +33,7 @@ import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -243,5 +244,21 @@ class TlsTransportTest extends TransportContractTest {
     assertThatThrownBy(() -> transport(Tls.ofIdentity(broken, broken)))
         .isInstanceOf(UncheckedIOException.class)
         .hasMessageContaining("broken.pem");
+  }
+
+  /** TLS read on to the end of the stream, and the connection ended without its last bytes. */
+  @Test
+  @Tag("ci")
+  void pausedReaderGetsTheLastBytesAfterTheOtherSideHasClosed() {
+    Recorder sender = connect(recorder -> recorder.connection().pauseReading());
+    sender.write("abc");
+    sender.run(Connection::close);
+    await(() -> sender.closes.get() > 0);
+
+    accepted().run(Connection::resumeReading);
+
+    await(() -> accepted().closes.get() > 0);
+    assertThat(accepted().text()).isEqualTo("abc");
+    assertThat(accepted().cause).isNull();
   }
 }

@@ -185,6 +185,27 @@ public abstract class TransportContractTest {
     accepted().run(Connection::resumeReading); // Otherwise it would not see the client close.
   }
 
+  /** The end of the stream overtook the task that presents the unconsumed bytes again. */
+  @Test
+  void closeWaitsForAReaderThatPausesAndResumesInOneCallback() {
+    Recorder client =
+        connect(recorder ->
+            recorder.reader =
+                bytes -> {
+                  recorder.take(bytes, Math.min(1, bytes.remaining()));
+                  recorder.connection().pauseReading();
+                  recorder.connection().resumeReading();
+                });
+
+    client.run(connection -> {
+      connection.write(new byte[2_000], 0, 2_000);
+      connection.close();
+    });
+
+    await(() -> accepted().closes.get() > 0);
+    assertThat(accepted().size()).isEqualTo(2_000);
+  }
+
   @Test
   void closeDeliversTheLastBytesAlthoughTheOtherSideIsSending() {
     Recorder client = connect();

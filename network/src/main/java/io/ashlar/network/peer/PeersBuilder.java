@@ -144,8 +144,14 @@ public final class PeersBuilder {
    *
    * @return the peers, which must be closed
    * @throws UncheckedIOException if the port is in use, or the certificates cannot be used
+   * @throws IllegalArgumentException if the client {@linkplain Cluster#withExpectedId expects a
+   *     cluster id}, but does not {@link #discover} a service
    */
   public Peers build() {
+    if (cluster.expectedId() != 0 && service.isEmpty()) {
+      throw new IllegalArgumentException(
+          "a client can check the expected cluster id only if it discovers a service: call PeersBuilder.discover");
+    }
     RandomGenerator source =
         random != null ? random : new SplittableRandom(new SecureRandom().nextLong());
     PeerSettings settings =

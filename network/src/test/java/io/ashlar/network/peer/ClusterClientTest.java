@@ -158,4 +158,14 @@ class ClusterClientTest {
     assertThatIllegalArgumentException().isThrownBy(() -> Cluster.parseMember("one:7000"));
     assertThatIllegalStateException().isThrownBy(() -> connect(seeds).remove("ada"));
   }
+
+  /** The client ignored the id, and sent its messages to any cluster. */
+  @Test
+  void expectedIdWithoutDiscoveryIsRejected() {
+    Cluster seeds = Cluster.ofClient("one:7000").withExpectedId(7);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Peers.open(seeds))
+        .withMessageContaining("discover");
+  }
 }

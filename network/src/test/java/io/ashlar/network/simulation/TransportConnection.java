@@ -31,6 +31,9 @@ final class TransportConnection implements Connection, ConnectionHandler {
   private State state = State.CONNECTING;
   private boolean paused;
 
+  /** Whether {@link #readAgain} is scheduled. The end of the stream must not overtake it. */
+  private boolean resuming;
+
   TransportConnection(ScheduledExecutorService executor, InetSocketAddress remoteAddress) {
     this.executor = executor;
     this.remoteAddress = remoteAddress;
@@ -108,11 +111,13 @@ final class TransportConnection implements Connection, ConnectionHandler {
   public void resumeReading() {
     if (paused) {
       paused = false;
+      resuming = true;
       executor.execute(this::readAgain);
     }
   }
 
   private void readAgain() {
+    resuming = false;
     if (paused || state != State.OPEN) {
       return;
     }
@@ -120,7 +125,7 @@ final class TransportConnection implements Connection, ConnectionHandler {
       unread.readAgain(handler()::onRead);
       completeRead();
     }
-    if (!paused && state == State.OPEN) {
+    if (!paused && !resuming && state == State.OPEN) {
       simulated().resumeReading();
     }
   }
