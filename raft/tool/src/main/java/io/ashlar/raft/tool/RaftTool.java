@@ -16,6 +16,7 @@ import io.ashlar.raft.map.WatchEvent;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -78,6 +79,7 @@ public final class RaftTool {
     }
     return new CommandLine(new RaftTool(out))
         .setExpandAtFiles(false)
+        .setPosixClusteredShortOptionsAllowed(false) // Otherwise the value -hello means -h.
         .setOut(out)
         .setErr(err)
         .setExecutionExceptionHandler((failure, command, parsed) -> {
@@ -110,7 +112,10 @@ public final class RaftTool {
         RaftNode.builder(listen.map(cluster::withListenAddress).orElse(cluster))
             .stateMachine(new MapStateMachine())
             .serveClients()
-            .administrators(administrators.split(",", -1))
+            .administrators(
+                Stream.of(administrators.split(",", -1))
+                    .filter(Predicate.not(String::isEmpty))
+                    .toArray(String[]::new))
             .build()) {
       Runtime.getRuntime().addShutdownHook(new Thread(node::close));
       node.onFailure(failure::complete);
@@ -125,9 +130,22 @@ public final class RaftTool {
   int get(@Mixin ClusterOptions group, @Parameters(paramLabel = "KEY") String key) {
     try (ReplicatedMap map = ReplicatedMap.connect(group.ofClient())) {
       Optional<byte[]> value = Optional.ofNullable(map.get(key));
-      value.ifPresent(bytes -> out.println(new String(bytes, UTF_8)));
+      value.ifPresent(bytes ->
+          out.println(
+              textOf(bytes)
+                  .orElseThrow(() ->
+                      new IllegalArgumentException(
+                          "the value of "
+                              + key
+                              + " is not UTF-8 text: read it with ReplicatedMap"))));
       return value.isPresent() ? 0 : 1;
     }
+  }
+
+  /** Returns a value as a string, unless decoding it would replace some of its bytes. */
+  private static Optional<String> textOf(byte[] value) {
+    return Optional.of(new String(value, UTF_8))
+        .filter(text -> Arrays.equals(text.getBytes(UTF_8), value));
   }
 
   @Command(description = "Sets a value.")
@@ -190,7 +208,9 @@ public final class RaftTool {
         entry.revision()
             + " "
             + entry.key()
-            + (event.isDeletion() ? " deleted" : " = " + new String(entry.value(), UTF_8)));
+            + (event.isDeletion()
+                ? " deleted"
+                : " = " + textOf(entry.value()).orElse("(not UTF-8 text)")));
   }
 
   @Command(description = "Lists the members, after an optional change.")

@@ -208,4 +208,23 @@ class RaftToolTest {
         .as("%s", out)
         .isZero();
   }
+
+  /** The command succeeded, and printed replacement characters in place of the stored bytes. */
+  @Test
+  void getFailsForAValueThatIsNotText() {
+    Cluster cluster = Cluster.of("a", a).withBootstrap().withDirectory(directory.resolve("a"));
+    try (RaftNode node =
+        RaftNode.builder(cluster).stateMachine(new MapStateMachine()).serveClients().build()) {
+      ReplicatedMap.of(node.client()).put("image", new byte[] {(byte) 0xFF});
+
+      assertThat(execute("get", "image", "--members", a)).isOne();
+      assertThat(out.toString()).contains("the value of image is not UTF-8 text");
+    }
+  }
+
+  /** The command printed its help and succeeded, although it had written nothing. */
+  @Test
+  void valueThatBeginsLikeTheHelpOptionIsAUsageError() {
+    assertThat(execute("put", "--members", a, "password", "-hunter2")).isEqualTo(2);
+  }
 }
