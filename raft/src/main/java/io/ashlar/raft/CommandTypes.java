@@ -68,15 +68,37 @@ public final class CommandTypes<C, R> {
   }
 
   C decodeCommand(byte[] bytes) {
-    return commands.decode(bytes);
+    ByteInput in = Fields.input(bytes);
+    return commands.decode(Fields.array(in), in);
   }
 
   byte[] encodeResult(R result) {
     return results.encode(result);
   }
 
+  /**
+   * Encodes the result of a command that was applied. If the codec rejects it, the reason takes its
+   * place, because an exception would stop every member, and again after every restart.
+   */
+  byte[] encodeResultOrReason(R result) {
+    try {
+      return results.encode(result);
+    } catch (RuntimeException e) {
+      ByteOutput out = new ByteOutput(256);
+      out.writeArray(null); // in place of the description
+      out.writeText(e.toString());
+      return out.toByteArray();
+    }
+  }
+
   R decodeResult(byte[] bytes) {
-    return results.decode(bytes);
+    ByteInput in = Fields.input(bytes);
+    byte[] description = in.readArray();
+    if (description == null) {
+      throw new UnknownOutcomeException(
+          "the command was applied once, but its result cannot be encoded: " + in.readText());
+    }
+    return results.decode(description, in);
   }
 
   private static final class Described<T> {
@@ -99,9 +121,7 @@ public final class CommandTypes<C, R> {
     }
 
     @SuppressWarnings("NullAway") // null only if the application has encoded null
-    T decode(byte[] bytes) {
-      ByteInput in = Fields.input(bytes);
-      byte[] written = Fields.array(in);
+    T decode(byte[] written, ByteInput in) {
       if (Arrays.equals(written, description)) {
         return format.read(in);
       } else if (decoders.size() > MAX_DECODERS) {

@@ -35,7 +35,8 @@ public interface StateMachine {
    * @param index the position of the command in the replicated log. It increases with each call
    * @param command the bytes that were proposed. They must not be modified
    * @return the result for the caller that proposed the command, or null, which is the same as no
-   *     bytes. It is used on that member only. A caller on a follower gets at most 8 MiB
+   *     bytes. It is copied, and used on that member only. A caller on a follower gets at most 8
+   *     MiB
    */
   byte @Nullable [] apply(long index, byte[] command);
 

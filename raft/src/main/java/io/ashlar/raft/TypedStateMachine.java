@@ -26,7 +26,8 @@ public abstract class TypedStateMachine<C, R> implements StateMachine {
    *
    * @param index the position of the command in the log
    * @param command the command
-   * @return the result
+   * @return the result. If the codec rejects it, the command still counts as applied, and the
+   *     caller gets an {@link UnknownOutcomeException} with the reason
    */
   protected abstract R execute(long index, C command);
 
@@ -55,7 +56,7 @@ public abstract class TypedStateMachine<C, R> implements StateMachine {
 
   @Override
   public final byte[] apply(long index, byte[] command) {
-    return types.encodeResult(execute(index, types.decodeCommand(command)));
+    return types.encodeResultOrReason(execute(index, types.decodeCommand(command)));
   }
 
   @Override

@@ -3,12 +3,22 @@ package io.ashlar.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
+import io.ashlar.network.peer.Audience;
+import io.ashlar.network.peer.PeerHandler;
+import io.ashlar.network.peer.PeerId;
 import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.wire.Handshake;
+import io.ashlar.raft.wire.Progress;
+import io.ashlar.raft.wire.Witness;
 import io.ashlar.testkit.process.FreePorts;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +41,75 @@ class NamedGroupTest {
           .isThrownBy(() -> RaftNode.builder(peers).group("x").group("y"));
       assertThatIllegalArgumentException()
           .isThrownBy(() -> RaftNode.builder(peers).group("x").serveClients().build());
+    }
+  }
+
+  /** The group's channel had the same name as the channel for administrators. */
+  @Test
+  void groupNamedAdminRunsBesideOneThatServesClients() {
+    Duration patience = Duration.ofMinutes(1);
+    try (Peers peers = Peers.open(Cluster.of("a", "a=localhost:" + FreePorts.next()));
+        RaftNode unnamed =
+            RaftNode.builder(peers).inMemory().serveClients().timeout(patience).build();
+        RaftNode named =
+            RaftNode.builder(peers).inMemory().group("admin").timeout(patience).build()) {
+      assertThat(unnamed.awaitLeader()).isEqualTo("a");
+      assertThat(named.awaitLeader()).isEqualTo("a");
+    }
+  }
+
+  /**
+   * Two emptied members founded a second group, because their connections had kept the handshake in
+   * which the third one was still new.
+   */
+  @Test
+  void handshakeThatSharedConnectionsHaveKeptDoesNotFoundAGroup() {
+    String members = "a=localhost:" + FreePorts.next() + ",b=localhost:" + FreePorts.next();
+    Handshake old =
+        new Handshake(
+            new Progress(7, 1, List.of(1L), 0, 0),
+            Witness.NONE,
+            "localhost:1",
+            0,
+            List.of("a", "b"),
+            0,
+            Membership.NONE,
+            List.of());
+    try (Peers a = Peers.open(Cluster.of("a", members));
+        Peers b = Peers.open(Cluster.of("b", members));
+        RaftNode node = RaftNode.builder(a).inMemory().build()) {
+      b.register(
+          "raft",
+          Audience.MEMBERS,
+          new PeerHandler() {
+            @Override
+            public byte[] handshake(PeerId peer) {
+              return old.encode();
+            }
+
+            @Override
+            public void onMessage(PeerId peer, ByteBuffer message) {}
+          });
+
+      String description =
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .until(node::describe, text -> text.contains("is connected"));
+
+      assertThat(description).contains("it waits for [b]");
+    }
+  }
+
+  @Test
+  void membersOnSharedConnectionsFoundAGroup() {
+    String members = "a=localhost:" + FreePorts.next() + ",b=localhost:" + FreePorts.next();
+    Duration patience = Duration.ofMinutes(1);
+    try (Peers a = Peers.open(Cluster.of("a", members));
+        Peers b = Peers.open(Cluster.of("b", members));
+        RaftNode first = RaftNode.builder(a).inMemory().timeout(patience).build();
+        RaftNode second = RaftNode.builder(b).inMemory().timeout(patience).build()) {
+      assertThat(first.awaitLeader()).isIn("a", "b");
+      assertThat(second.client().members()).hasSize(2);
     }
   }
 }

@@ -364,6 +364,21 @@ class OperationsTest {
     assertThat(group.node("beta").members()).hasSize(3);
   }
 
+  /** The member had no id yet, so the other voters passed the leadership around for a minute. */
+  @Test
+  void transferToAMemberThatHasNeverConnectedIsRejected() {
+    VirtualGroup group = new VirtualGroup();
+    RaftClient client = group.node(group.leader()).client();
+    Object unused = client.changeAsync(MembershipChange.add("delta=mistyped:7100"));
+    group.await(() -> group.node("beta").members().size() == 4);
+    long term = group.node("beta").status().term();
+
+    assertThatThrownBy(
+            () -> group.result(client.changeAsync(MembershipChange.transferLeadership("delta"))))
+        .hasMessageContaining("delta is no voter");
+    assertThat(group.node("beta").status().term()).isEqualTo(term);
+  }
+
   @Test
   void backupKeepsItsSnapshotWhileAnotherBackupMakesANewOne() throws IOException {
     RaftClient client = start("a", "a").client();
@@ -443,6 +458,23 @@ class OperationsTest {
     assertThat(map.revokeLease(abandoned.id())).isFalse();
     map.setQuota(10_000);
     assertThat(map.lock("door", Duration.ofDays(366)).acquire().join()).isNotNull();
+  }
+
+  /** The transaction had copied the id, and attached its key to the lease of another client. */
+  @Test
+  void transactionThatOutlivesItsGroupDoesNotUseAnotherLeaseWithTheSameId() throws IOException {
+    start("a", "a");
+    try (RaftClient client = connect("a")) {
+      ReplicatedMap map = ReplicatedMap.of(client);
+      Lease old = map.lease(Duration.ofHours(1));
+      Transaction prepared = Transaction.when().then(Operation.put("key", VALUE, old));
+      stop("a");
+      SnapshotStore.delete(directory.resolve("a"));
+      ReplicatedMap.of(start("a", "a").client()).lease(Duration.ofHours(1));
+      await().atMost(Duration.ofMinutes(1)).until(() -> !old.isAlive());
+
+      assertThatThrownBy(() -> map.transact(prepared)).isInstanceOf(LeaseExpiredException.class);
+    }
   }
 
   @Test

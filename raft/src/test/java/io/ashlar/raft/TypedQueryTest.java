@@ -28,7 +28,7 @@ class TypedQueryTest {
     }
   }
 
-  private RaftNode start(Sum state) {
+  private RaftNode start(StateMachine state) {
     return RaftNode.builder(Cluster.of("alpha", member))
         .inMemory()
         .stateMachine(state)
@@ -63,6 +63,55 @@ class TypedQueryTest {
           .hasMessageContaining("override read");
 
       assertThat(node.client().call(TYPES, 1L)).isEqualTo(1);
+    }
+  }
+
+  /** A result with half of an emoji stopped all members, and again after every restart. */
+  @Test
+  void resultThatCannotBeEncodedFailsOnlyItsCall() {
+    CommandTypes<String, String> texts = CommandTypes.of(String.class, String.class);
+    StateMachine initials =
+        new TypedStateMachine<>(texts) {
+          @Override
+          protected String execute(long index, String name) {
+            return name.substring(0, 1);
+          }
+        };
+    try (RaftNode node = start(initials)) {
+      assertThatThrownBy(() -> node.client().call(texts, Character.toString(0x1F600)))
+          .isInstanceOf(UnknownOutcomeException.class)
+          .hasMessageContainingAll("was applied once", "surrogate");
+
+      assertThat(node.client().call(texts, "Ada")).isEqualTo("A");
+    }
+  }
+
+  /** A state machine returned its own array, and the next command changed the earlier results. */
+  @Test
+  void resultsDoNotChangeWithTheArrayOfTheStateMachine() {
+    StateMachine register =
+        new StateMachine() {
+          private final byte[] value = new byte[1];
+
+          @Override
+          public byte[] apply(long index, byte[] command) {
+            value[0] = command[0];
+            return value;
+          }
+
+          @Override
+          public byte[] query(byte[] query) {
+            return value;
+          }
+        };
+    try (RaftNode node = start(register)) {
+      byte[] written = node.client().call(new byte[] {1});
+      byte[] read = node.client().query(new byte[1]);
+
+      node.client().call(new byte[] {2});
+
+      assertThat(written).containsExactly(1);
+      assertThat(read).containsExactly(1);
     }
   }
 }

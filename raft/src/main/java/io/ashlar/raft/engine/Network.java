@@ -104,7 +104,7 @@ final class Network implements PeerHandler {
 
   void open() {
     if (!isClosed) {
-      String name = settings.group().isEmpty() ? CHANNEL : CHANNEL + "-" + settings.group();
+      String name = settings.group().isEmpty() ? CHANNEL : CHANNEL + "/" + settings.group();
       channel = peers.register(name, Audience.MEMBERS, this);
     }
   }
@@ -301,7 +301,9 @@ final class Network implements PeerHandler {
   public void onConnected(PeerId peer) {
     Handshake handshake = Objects.requireNonNull(admitted.remove(peer.name()));
     names.put(handshake.id(), peer.name());
-    update(peer.name(), handshake);
+    // On shared connections, this handshake can be older than the group. The peer's claim to be new
+    // therefore counts only when it repeats it in the message that follows.
+    update(peer.name(), settings.sharedPeers() == null ? handshake : handshake.withoutFounders());
     announce();
     inputs.receivedAll();
   }

@@ -70,7 +70,7 @@ final class Polls {
       if (result == null && checks - poll.since < MAX_CHECKS) {
         return false;
       }
-      reply = result == null ? Reply.of(Reply.Status.PENDING, "") : Reply.ok(0, result);
+      reply = result == null ? Reply.of(Reply.Status.PENDING, "") : Reply.ok(0, result.clone());
     } catch (Throwable e) {
       reply = failure(e);
     }

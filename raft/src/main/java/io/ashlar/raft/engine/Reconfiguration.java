@@ -273,7 +273,7 @@ final class Reconfiguration {
     if (member.id() == network.id()) {
       return DONE;
     }
-    return core.transferLeadership(member.id())
+    return member.isVoter() && core.transferLeadership(member.id())
         ? inProgress(member.name() + " is taking over")
         : rejected(member.name() + " is no voter that responds");
   }

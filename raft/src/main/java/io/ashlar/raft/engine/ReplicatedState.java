@@ -115,7 +115,7 @@ public final class ReplicatedState {
     }
     byte[] result = machine.apply(index, command);
     commands.increment();
-    return Reply.ok(index, result == null ? NO_RESULT : result);
+    return Reply.ok(index, result == null || result.length == 0 ? NO_RESULT : result.clone());
   }
 
   private void elapse(long index, long millis) {

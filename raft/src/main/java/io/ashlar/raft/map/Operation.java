@@ -4,6 +4,7 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.raft.wire.Fields;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A step of a {@link Transaction}. Immutable. */
 public final class Operation {
@@ -22,7 +23,15 @@ public final class Operation {
   final byte[] value;
   final long lease;
 
+  /** Provides the lease id at each use, because the group may have been replaced since. */
+  private final @Nullable Lease holder;
+
   Operation(Kind kind, String key, byte[] value, long lease) {
+    this(kind, key, value, lease, null);
+  }
+
+  private Operation(Kind kind, String key, byte[] value, long lease, @Nullable Lease holder) {
+    this.holder = holder;
     this.kind = kind;
     this.key = MapFormat.requireUnicode(key, "key");
     this.value = Objects.requireNonNull(value, "value");
@@ -56,7 +65,7 @@ public final class Operation {
    * @param lease the lease
    */
   public static Operation put(String key, byte[] value, Lease lease) {
-    return new Operation(Kind.PUT, key, value.clone(), lease.idInCurrentGroup());
+    return new Operation(Kind.PUT, key, value.clone(), lease.id(), lease);
   }
 
   /**
@@ -72,7 +81,7 @@ public final class Operation {
     out.writeByte(Fields.number(kind));
     out.writeText(key);
     out.writeArray(value);
-    out.writeVarint(lease);
+    out.writeVarint(holder == null ? lease : holder.idInCurrentGroup());
   }
 
   static Operation read(ByteInput in) {

@@ -32,7 +32,7 @@ public record Manifest(long id, long index, long term, List<Item> files) {
   /**
    * A file.
    *
-   * @param name its path in the folder, with slashes
+   * @param name its path in the folder, with slashes. A final slash marks an empty folder
    * @param size its size in bytes
    * @param checksum the CRC-32C of its bytes
    */

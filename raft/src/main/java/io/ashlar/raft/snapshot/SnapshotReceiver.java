@@ -89,7 +89,10 @@ public final class SnapshotReceiver {
     if (!path.startsWith(state.resolve("..").normalize())) {
       throw new CorruptionException("a snapshot has the file " + item.name() + " outside of it");
     }
-    if (fileOffset == 0) {
+    if (item.name().endsWith("/")) {
+      Files.createDirectories(path);
+      return;
+    } else if (fileOffset == 0) {
       Files.createDirectories(path.getParent());
     }
     ByteBuffer part = bytes.duplicate();

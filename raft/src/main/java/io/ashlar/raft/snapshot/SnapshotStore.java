@@ -126,16 +126,27 @@ public final class SnapshotStore {
     return complete(state, new Manifest(id, index, term, items(folder)));
   }
 
-  /** Reads all files of a snapshot except for its manifest. */
+  /** Reads all files of a snapshot except for its manifest, and lists its empty folders. */
   private static List<Manifest.Item> items(Path folder) throws IOException {
     List<Manifest.Item> files = new ArrayList<>();
     for (Path path : inside(folder)) {
-      String name = folder.relativize(path).toString().replace('\\', '/');
-      if (!Files.isDirectory(path) && !name.equals(MANIFEST)) {
-        files.add(new Manifest.Item(name, Files.size(path), checksum(path)));
+      String name =
+          folder.relativize(path).toString().replace(folder.getFileSystem().getSeparator(), "/");
+      if (!Files.isDirectory(path)) {
+        if (!name.equals(MANIFEST)) {
+          files.add(new Manifest.Item(name, Files.size(path), checksum(path)));
+        }
+      } else if (name.startsWith(STATE + "/") && isEmpty(path)) {
+        files.add(new Manifest.Item(name + "/", 0, 0));
       }
     }
     return List.copyOf(files);
+  }
+
+  private static boolean isEmpty(Path folder) throws IOException {
+    try (Stream<Path> content = Files.list(folder)) {
+      return content.findAny().isEmpty();
+    }
   }
 
   /** Makes a snapshot durable whose files are those of a manifest. */

@@ -38,6 +38,12 @@ public record Handshake(
     return progress.id();
   }
 
+  /** Returns this handshake without the claim that the sender's directory is new. */
+  public Handshake withoutFounders() {
+    return new Handshake(
+        progress, witness, address, version, List.of(), membershipIndex, membership, connected);
+  }
+
   @Override
   public byte kind() {
     return MessageKind.HANDSHAKE;

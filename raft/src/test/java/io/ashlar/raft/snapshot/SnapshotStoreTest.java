@@ -192,4 +192,22 @@ class SnapshotStoreTest {
     assertThat(Files.list(directory).map(path -> path.getFileName().toString()))
         .containsExactlyInAnyOrder("8", "10", "notes");
   }
+
+  /** A healed member silently lacked the empty folder, and could not get the file at all. */
+  @Test
+  void transfersEmptyFoldersAndNamesWithABackslash() throws IOException {
+    Path state = store.begin();
+    Files.createDirectories(state.resolve("buckets/photos"));
+    Files.writeString(state.resolve("CORP\\ada"), "Ada");
+    Snapshot sent = store.complete(state, 99, 7, 2);
+    SnapshotStore other = new SnapshotStore(CrashFileSystem.create().getPath("/other"));
+    SnapshotReceiver receiver = other.receive();
+
+    receiver.write(ByteBuffer.wrap(sent.read(0, (int) sent.length())));
+    receiver.complete();
+
+    Path received = other.open(7).state();
+    assertThat(received.resolve("buckets/photos")).isEmptyDirectory();
+    assertThat(received.resolve("CORP\\ada")).hasContent("Ada");
+  }
 }
