@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -284,5 +285,37 @@ class WorkLeftBehindTest {
               .result();
       assertThat(seen).isEqualTo("null");
     }
+  }
+
+  /** The client is guarded itself, and its response is lost. */
+  @Test
+  void cancellableCallStopsTheGuardsOfItsClient() {
+    Bulkhead bulkhead = Bulkhead.builder(1).build();
+    CompletableFuture<String> lost = new CompletableFuture<>();
+    Guard client = Retry.ofDefaults("client");
+    CompletableFuture<String> future =
+        bulkhead.callAsync(Call.cancellable(() -> client.callAsync(Call.cancellable(() -> lost))));
+
+    future.cancel(true);
+
+    assertThat(lost).isCancelled();
+    assertThat(bulkhead.inFlight()).isZero();
+  }
+
+  /** The client has applied {@code orTimeout} to the future of its own guard. */
+  @Test
+  void outerGuardSeesTheEarlyCompletionOfAnInnerGuardsFuture() {
+    Bulkhead bulkhead = Bulkhead.builder(1).build();
+    CompletableFuture<String> work = new CompletableFuture<>();
+    CompletableFuture<String> inner = Retry.ofDefaults("client").callAsync(() -> work);
+    CompletableFuture<String> outer = bulkhead.callAsync(() -> inner);
+    TimeoutException timeout = new TimeoutException();
+
+    inner.completeExceptionally(timeout);
+
+    assertThatThrownBy(() -> outer.getNow("pending")).hasCause(timeout);
+    assertThat(bulkhead.inFlight()).as("permits while the work goes on").isEqualTo(1);
+    work.complete("late");
+    assertThat(bulkhead.inFlight()).isZero();
   }
 }

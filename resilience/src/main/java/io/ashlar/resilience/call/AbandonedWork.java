@@ -32,7 +32,9 @@ public final class AbandonedWork {
 
   private final long number = NUMBERS.incrementAndGet();
   private final CompletableFuture<?> end;
-  private final @Nullable AbandonedWork earlier;
+
+  /** Confined to the thread that has abandoned the work. */
+  private @Nullable AbandonedWork earlier;
 
   private AbandonedWork(CompletableFuture<?> end, @Nullable AbandonedWork earlier) {
     this.end = end;
@@ -46,10 +48,14 @@ public final class AbandonedWork {
     }
     RUNNING.incrementAndGet();
     var unused = end.handle((nothing, failure) -> RUNNING.decrementAndGet());
-    LATEST.set(new AbandonedWork(end, running(LATEST.get())));
+    AbandonedWork latest = new AbandonedWork(end, LATEST.get());
+    for (AbandonedWork each = latest; each != null; each = each.earlier) {
+      each.earlier = running(each.earlier);
+    }
+    LATEST.set(latest);
   }
 
-  /** Drops work that has ended. */
+  /** Skips work that has ended. */
   private static @Nullable AbandonedWork running(@Nullable AbandonedWork latest) {
     AbandonedWork first = latest;
     while (first != null && first.end.isDone()) {

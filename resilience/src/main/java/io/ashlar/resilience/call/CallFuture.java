@@ -2,6 +2,7 @@ package io.ashlar.resilience.call;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -13,18 +14,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Unlike a plain future, it distinguishes two events:
  *
  * <ul>
- *   <li>the <em>result</em>: the guard knows the result. The caller gets it, unless it completed
- *       the future itself before;
+ *   <li>the <em>result</em>: the guard knows the result, or the caller has completed the future
+ *       itself;
  *   <li>the <em>end</em>: all work behind the future has ended. That may be much later, for example
  *       if a time limit has expired and the call runs on.
  * </ul>
  *
  * <p>A guard around this one watches both. It records outcomes at the result and returns permits at
- * the end. Completing or cancelling the future changes neither, because watchers do not look at the
- * future itself.
+ * the end. Completing or cancelling the future gives the watchers that result, as with any other
+ * stage, but it does not end the work.
  *
- * <p>Completing the future early tells the guard that the result is {@linkplain #onUnwanted
- * unwanted}. With several watchers it is unwanted when all of them have left.
+ * <p>Completing the future early also tells the guard that its own result is {@linkplain
+ * #onUnwanted unwanted}. So does the last watcher that leaves.
  *
  * <p><b>How it works.</b> One field holds an immutable {@link Progress}. Each event replaces it by
  * compare-and-set and then notifies the watchers that it found there, without a lock.
@@ -103,6 +104,9 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
     do {
       before = progress;
       if (before.hasResult) {
+        if (ended) {
+          end();
+        }
         return false;
       }
       boolean over = ended || before.ended;
@@ -219,8 +223,9 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
     return ending;
   }
 
-  private boolean unwanted(boolean completed) {
-    if (completed && wanted <= 0) {
+  private boolean passOn(boolean completed, @Nullable T result, @Nullable Throwable failure) {
+    if (completed) {
+      deliver(result, Calls.cause(failure), false);
       onUnwanted();
     }
     return completed;
@@ -228,20 +233,17 @@ public class CallFuture<T extends @Nullable Object> extends CompletableFuture<T>
 
   @Override
   public final boolean complete(T value) {
-    return unwanted(super.complete(value));
+    return passOn(super.complete(value), value, null);
   }
 
   @Override
   public final boolean completeExceptionally(Throwable failure) {
-    return unwanted(super.completeExceptionally(failure));
+    return passOn(super.completeExceptionally(failure), null, failure);
   }
 
   @Override
   public final boolean cancel(boolean mayInterruptIfRunning) {
-    boolean before = isDone();
-    boolean cancelled = super.cancel(mayInterruptIfRunning);
-    unwanted(!before && cancelled);
-    return cancelled;
+    return (!isDone() && completeExceptionally(new CancellationException())) || isCancelled();
   }
 
   @Override

@@ -92,7 +92,9 @@ public final class ThreadContext {
 
   private static boolean hasLibrary() {
     try {
-      Class.forName("io.micrometer.context.ContextSnapshotFactory");
+      Class<?> factory = Class.forName("io.micrometer.context.ContextSnapshotFactory");
+      // The library may be on the class path while this module is on the module path.
+      ThreadContext.class.getModule().addReads(factory.getModule());
       return true;
     } catch (ClassNotFoundException | LinkageError absent) {
       return false;

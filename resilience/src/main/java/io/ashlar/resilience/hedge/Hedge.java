@@ -105,10 +105,10 @@ public final class Hedge implements Guard {
           ? future.get()
           : future.get(deadline.leftNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      future.cancel(true);
+      abandon(future);
       throw Attempt.expiry(Deadline.current()).get();
     } catch (InterruptedException e) {
-      future.cancel(true);
+      abandon(future);
       throw Calls.interrupted(e);
     } catch (ExecutionException e) {
       throw Calls.<X>rethrow(e.getCause());
@@ -116,6 +116,14 @@ public final class Hedge implements Guard {
       if (future instanceof CallFuture<T> attempts) {
         AbandonedWork.add(attempts.ending());
       }
+    }
+  }
+
+  /** Stops the attempts of a caller that leaves. A result that has just arrived is unclaimed. */
+  <T extends @Nullable Object> void abandon(CompletableFuture<T> future) {
+    future.cancel(true);
+    if (!future.isCompletedExceptionally()) {
+      unclaimed.accept(future.join());
     }
   }
 

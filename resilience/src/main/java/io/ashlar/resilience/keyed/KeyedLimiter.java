@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * secret seed.
  *
  * <p>The interval between two permits is rounded up by less than 1 in 16,000, or to a nanosecond if
- * that is more. {@code KeyedTable} explains how it works.
+ * that is more. With a burst above eight million, the rate can be lower than configured by a
+ * fraction of up to {@code burst / 137,000,000,000}. {@code KeyedTable} explains how it works.
  *
  * <p>Thread-safe. A known key costs one compare-and-set; a new one takes a lock that seven keys
  * share. Only {@link #topConsumers} and {@link #forKey(CharSequence)} allocate memory.
@@ -246,8 +247,9 @@ public final class KeyedLimiter {
   }
 
   /**
-   * Changes the limit of all keys at run time. Permits that were taken stay taken, but not for
-   * longer than the new limit needs to refill, so a raised limit helps immediately.
+   * Changes the limit of all keys at run time. Each key keeps the time at which its bucket will be
+   * full again, unless the new limit refills an empty bucket sooner. In that case, this method
+   * scans the whole table and shortens those times, so that a raised limit helps immediately.
    *
    * @param limit a {@link Limit#tokenBucket}; at most about 256 times as fast as the first one
    * @throws IllegalArgumentException if the limit exceeds the supported range or precision; in that
@@ -260,7 +262,11 @@ public final class KeyedLimiter {
       LimitInTicks changed =
           LimitInTicks.of(limit, burst, terms.ticks.changedTo(limit.rate(), burst));
       table.expect(changed.tolerance);
+      boolean refillsSooner = changed.tolerance < terms.tolerance;
       terms = changed;
+      if (refillsSooner) {
+        table.capDebts(changed.tolerance, () -> changed.ticks.at(ticker.getAsLong() - origin));
+      }
     } finally {
       changing.unlock();
     }

@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,6 +151,34 @@ final class KeyedTable {
   }
 
   /**
+   * Shortens all debts to a lower tolerance. Requests must not do that themselves: to a request
+   * with an older timestamp, a regular debt also seems to exceed the tolerance.
+   *
+   * @param clock returns ticks; read after each cell, so that it is not older than the cell
+   */
+  void capDebts(long tolerance, LongSupplier clock) {
+    for (int index = 0; index < cells.length; index++) {
+      while (!tryCapDebt(index, tolerance, clock)) {
+        Thread.onSpinWait();
+      }
+    }
+  }
+
+  private boolean tryCapDebt(int index, long tolerance, LongSupplier clock) {
+    long content = cell(index);
+    if (content == 0) {
+      return true;
+    }
+    long now = advance(clock.getAsLong());
+    if (debt(content, now) <= tolerance) {
+      return true;
+    }
+    long unlocked = index % SET == KEYS ? content & ~LOCKED : content;
+    long capped = (unlocked & ~TIME_MASK) | ((now + tolerance) & TIME_MASK);
+    return CELLS.compareAndSet(cells, index, unlocked, capped);
+  }
+
+  /**
    * Charges a key.
    *
    * @param tolerance the ticks of debt that it may have, at most as many as {@linkplain #expect
@@ -169,15 +198,10 @@ final class KeyedTable {
       if ((cell & ~TIME_MASK) != tag) {
         continue;
       }
-      long debt = debt(cell, now);
-      long end = Math.min(debt, tolerance) + cost;
+      long end = debt(cell, now) + cost;
       if (end > tolerance) {
         if (cell(index) != cell) {
           continue; // perhaps it was a cycle old, and was cleared when the time moved on
-        }
-        if (debt
-            > tolerance) { // taken under a lower limit: counts only until this one has refilled
-          CELLS.compareAndSet(cells, index, cell, tag | ((now + tolerance) & TIME_MASK));
         }
         return end - tolerance;
       }
@@ -218,7 +242,7 @@ final class KeyedTable {
       long shared = cell(base + KEYS);
       content = shared == 0 || forgives(base, nowTicks) ? 0 : shared;
     }
-    long end = Math.min(debt(content, notBeforeLatest(nowTicks)), tolerance) + cost;
+    long end = debt(content, notBeforeLatest(nowTicks)) + cost;
     return end > tolerance ? end - tolerance : 0;
   }
 
@@ -280,12 +304,8 @@ final class KeyedTable {
           crowded.increment();
         }
         long inherited = forgives ? 0 : shared;
-        long debt = debt(own ? content : inherited, now);
-        long end = Math.min(debt, tolerance) + cost;
+        long end = debt(own ? content : inherited, now) + cost;
         if (end > tolerance) {
-          if (!own && debt > tolerance) { // as in request
-            left = USED | ((now + tolerance) & TIME_MASK);
-          }
           return end - tolerance;
         }
         long time = (now + end) & TIME_MASK;

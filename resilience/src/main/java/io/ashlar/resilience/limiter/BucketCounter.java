@@ -22,6 +22,11 @@ final class BucketCounter extends PermitCounter {
     this.asOf = nowNanos;
   }
 
+  /** Converts the debt of another bucket exactly, so that a partly refilled permit is not lost. */
+  void inheritDebt(BucketCounter old, long nowNanos) {
+    debt = old.terms.debtFor(terms, old.debt(0, nowNanos));
+  }
+
   private long debt(long lateNanos, long nowNanos) {
     debt = Math.max(debt - spacing.toUnits(nowNanos - asOf), -EmissionInterval.MAX_UNITS);
     asOf = nowNanos;

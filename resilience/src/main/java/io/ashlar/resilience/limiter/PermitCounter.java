@@ -64,6 +64,10 @@ abstract sealed class PermitCounter
       setLimit(after.rate().permits());
       return this;
     }
+    if (this instanceof BucketCounter old && fresh instanceof BucketCounter next) {
+      next.inheritDebt(old, nowNanos);
+      return next;
+    }
     long used = Math.min(used(nowNanos), after.most());
     if (used > 0) {
       fresh.charge(used, 0, nowNanos);

@@ -32,7 +32,9 @@ final class SingleLimiter extends WaitingLimiter {
   @Override
   public long request(long permits, long nowNanos) {
     checkPermits(permits);
-    return line.isEmpty() ? takeFrom(permits, nowNanos, nowNanos) : estimate(permits, nowNanos);
+    // An estimate of 0 means that the queue has just emptied. The permits are not taken yet.
+    long wait = line.isEmpty() ? 0 : estimate(permits, nowNanos);
+    return wait == 0 ? takeFrom(permits, nowNanos, nowNanos) : wait;
   }
 
   private long takeFrom(long permits, long sinceNanos, long nowNanos) {

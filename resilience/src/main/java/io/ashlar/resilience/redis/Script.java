@@ -77,11 +77,15 @@ final class Script {
               RedisFuture<Long> sent = redis.eval(text, ScriptOutputType.INTEGER, keys, arguments);
               return sent.handle((later, again) -> settle(response, later, again));
             }
-            return settle(response, result, failure);
+            // The timer reports a cancelled command as a timeout.
+            return known.isCancelled() || settle(response, result, failure);
           });
       Future<?> timer =
           SharedThreads.TIMER.schedule(
-              () -> settle(response, null, new RedisCommandTimeoutException("no response in time")),
+              () -> {
+                known.cancel(true); // Otherwise the client would send it after it has reconnected.
+                settle(response, null, new RedisCommandTimeoutException("no response in time"));
+              },
               timeoutNanos,
               TimeUnit.NANOSECONDS);
       var unusedToo = response.handle((result, failure) -> timer.cancel(false));

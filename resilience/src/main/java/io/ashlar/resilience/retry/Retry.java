@@ -377,13 +377,14 @@ public final class Retry implements Guard {
   }
 
   private long delay(int attempt, long lastNanos, AttemptResult<?> last) {
+    long wanted = lastNanos;
     try {
-      long wanted = Math.max(options.backoff().nanos(attempt, lastNanos, options.random()), 0);
+      wanted = Math.max(options.backoff().nanos(attempt, lastNanos, options.random()), 0);
       Duration hint = hint(last);
       return hint == null ? wanted : Math.max(wanted, nanos(hint));
     } catch (Throwable broken) {
-      logFailure("the backoff failed", broken);
-      return lastNanos;
+      logFailure("the backoff or the retry-after function failed", broken);
+      return wanted;
     }
   }
 

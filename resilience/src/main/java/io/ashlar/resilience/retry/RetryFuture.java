@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,9 @@ final class RetryFuture<T extends @Nullable Object> extends AttemptsFuture<T> {
 
   /** The wait for the next attempt. */
   private volatile @Nullable Future<?> timer;
+
+  /** Cleared by the timer or by the caller that leaves, whichever ends the wait first. */
+  private final AtomicBoolean isWaiting = new AtomicBoolean();
 
   RetryFuture(
       Retry retry,
@@ -82,12 +86,9 @@ final class RetryFuture<T extends @Nullable Object> extends AttemptsFuture<T> {
 
   /** Returns false if the scheduler is shut down. */
   private boolean isPlanned(int number, long delay) {
+    isWaiting.set(true);
     try {
-      timer =
-          scheduler.schedule(
-              () -> follow(number, delay, Calls.begin(() -> context.call(() -> tried.call(call)))),
-              delay,
-              TimeUnit.NANOSECONDS);
+      timer = scheduler.schedule(() -> attemptAgain(number, delay), delay, TimeUnit.NANOSECONDS);
     } catch (RuntimeException rejected) {
       return false;
     }
@@ -95,6 +96,15 @@ final class RetryFuture<T extends @Nullable Object> extends AttemptsFuture<T> {
       stopWaiting();
     }
     return true;
+  }
+
+  private void attemptAgain(int number, long delay) {
+    if (isWaiting.getAndSet(false)) {
+      follow(number, delay, Calls.begin(() -> context.call(() -> tried.call(call))));
+      if (unwanted) { // The caller left while the attempt was starting.
+        leaveAttempts();
+      }
+    }
   }
 
   @Override
@@ -106,7 +116,10 @@ final class RetryFuture<T extends @Nullable Object> extends AttemptsFuture<T> {
 
   private void stopWaiting() {
     Future<?> pending = timer;
-    if (pending != null && pending.cancel(false)) {
+    if (pending != null) {
+      pending.cancel(false);
+    }
+    if (isWaiting.getAndSet(false)) {
       finish(null, new CallAbandonedException("the caller left before the next attempt", null));
     }
   }

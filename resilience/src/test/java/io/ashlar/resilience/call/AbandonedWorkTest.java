@@ -8,6 +8,7 @@ import io.ashlar.resilience.Call;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class AbandonedWorkTest {
@@ -37,5 +38,32 @@ class AbandonedWorkTest {
 
     hangs.complete(1);
     assertThat(allocated).as("bytes for %d calls", CALLS).isLessThan(CALLS);
+  }
+
+  /** During an outage, each abandoned call is still running when the next one is abandoned. */
+  @Test
+  void forgetsEndedWorkBehindRunningWork() {
+    AtomicInteger visits = new AtomicInteger();
+    CompletableFuture<Integer> first =
+        new CompletableFuture<>() {
+          @Override
+          public boolean isDone() {
+            visits.incrementAndGet();
+            return super.isDone();
+          }
+        };
+    CompletableFuture<Integer> second = new CompletableFuture<>();
+    CompletableFuture<Integer> third = new CompletableFuture<>();
+    AbandonedWork.add(first);
+    AbandonedWork.add(second);
+    first.complete(1);
+    AbandonedWork.add(third);
+    second.complete(2);
+    third.complete(3);
+    visits.set(0);
+
+    AbandonedWork.after(0, () -> {});
+
+    assertThat(visits).hasValue(0);
   }
 }

@@ -2,7 +2,15 @@ package io.ashlar.resilience.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.resilience.Background;
 import io.micrometer.context.ContextRegistry;
+import java.lang.module.Configuration;
+import java.lang.module.ModuleFinder;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
@@ -50,5 +58,38 @@ class ThreadContextTest {
   private void assertUser(String name) {
     assertThat(user.get()).isEqualTo(name);
     assertThat(MDC.get("user")).isEqualTo(name);
+  }
+
+  /** A modular application does not require the library, so it ends up on the class path. */
+  @Test
+  void worksOnTheModulePathWithTheLibraryOnTheClassPath() throws Exception {
+    String name = "io.ashlar.resilience";
+    ModuleFinder modulePath =
+        ModuleFinder.of(
+            Path.of(locationOf(ThreadContext.class).toURI()),
+            Path.of(locationOf(MDC.class).toURI()));
+    Configuration modules =
+        ModuleLayer.boot().configuration().resolve(modulePath, ModuleFinder.of(), Set.of(name));
+    URL[] libraries = {locationOf(ContextRegistry.class), locationOf(MDC.class)};
+    try (URLClassLoader classPath =
+        new URLClassLoader(libraries, ClassLoader.getPlatformClassLoader())) {
+      ModuleLayer.Controller controller =
+          ModuleLayer.defineModulesWithOneLoader(modules, List.of(ModuleLayer.boot()), classPath);
+      Module module = controller.layer().findModule(name).orElseThrow();
+      controller.addExports(module, ThreadContext.class.getPackageName(), getClass().getModule());
+      Class<?> type = module.getClassLoader().loadClass(ThreadContext.class.getName());
+
+      Background<Object> application =
+          Background.run(() -> {
+            Thread.currentThread().setContextClassLoader(classPath);
+            return type.getMethod("capture").invoke(null);
+          });
+
+      assertThat(application.result()).isNotNull();
+    }
+  }
+
+  private static URL locationOf(Class<?> type) {
+    return type.getProtectionDomain().getCodeSource().getLocation();
   }
 }

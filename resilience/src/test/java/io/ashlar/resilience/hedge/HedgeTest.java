@@ -8,6 +8,7 @@ import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.VirtualTime;
+import io.ashlar.resilience.call.SharedThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -454,5 +455,17 @@ class HedgeTest {
         .hasMessageStartingWith("reserve=1000001");
     assertThatThrownBy(() -> builder.ticker(null)).hasMessage("ticker");
     assertThatThrownBy(() -> builder.build().callAsync(null)).hasMessage("call");
+  }
+
+  /** The result arrives after the caller's wait has timed out, but before the caller cancels. */
+  @Test
+  void resultThatArrivesWhileTheCallerLeavesIsUnclaimed() {
+    List<Object> closed = new ArrayList<>();
+    Hedge hedge = Hedge.builder(SharedThreads.TIMER).onUnclaimed(closed::add).build();
+
+    hedge.abandon(CompletableFuture.completedFuture("response"));
+    hedge.abandon(new CompletableFuture<String>());
+
+    assertThat(closed).containsExactly("response");
   }
 }

@@ -268,6 +268,46 @@ class KeyedLimiterTest {
     assertThat(limiter.tryAcquire(4)).isFalse();
   }
 
+  /** Threads read the clock, and reach the limiter only after later requests have been served. */
+  @Test
+  void delayedRequestsDoNotRefillABucket() {
+    KeyedLimiter limiter = limiter(Rate.perSecond(1_000), 1_000, 1);
+    long earlier = clock.now();
+    clock.advance(SECOND / 10);
+
+    for (long key = 0; key < KeyedTable.SET; key++) { // The last key gets the shared bucket.
+      assertThat(limiter.request(key, 1_000, clock.now())).isZero();
+      assertThat(limiter.request(key, 1, earlier)).isPositive();
+      assertThat(limiter.tryAcquire(key)).isFalse();
+    }
+  }
+
+  /** Exhausted keys owe ten minutes when the rate is raised sixty times. */
+  @Test
+  void raisedLimitHelpsExhaustedKeysWithinAParent() {
+    RateLimiter parent =
+        RateLimiter.builder().limit(Limit.fixedWindow(Rate.perSecond(1_000))).ticker(clock).build();
+    KeyedLimiter limiter =
+        KeyedLimiter.builder(Limit.tokenBucket(Rate.perMinute(1), 10))
+            .strict()
+            .capacity(1)
+            .within(parent)
+            .ticker(clock)
+            .seeds(SeededRandom.of(5))
+            .build();
+    for (long key = 0; key < KeyedTable.SET; key++) { // The last key gets the shared bucket.
+      assertThat(limiter.request(key, 10, clock.now())).isZero();
+    }
+
+    limiter.setLimit(Limit.tokenBucket(Rate.perSecond(1), 10));
+    clock.advance(SECOND + SECOND / 10);
+
+    for (long key = 0; key < KeyedTable.SET; key++) {
+      assertThat(limiter.tryAcquire(key)).isTrue();
+      assertThat(limiter.tryAcquire(key)).isFalse();
+    }
+  }
+
   @Test
   void rejectsALimitOutsideTheTickRange() {
     KeyedLimiter limiter = limiter(Rate.perSecond(1), 1, 10);

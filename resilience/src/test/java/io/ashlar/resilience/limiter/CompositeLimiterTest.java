@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Callers join and leave the queue of two limits, and a list of all grants judges the result. */
 @Tag("jdk")
@@ -26,6 +27,26 @@ class CompositeLimiterTest {
   private final List<Long> grants = new ArrayList<>();
   private final List<Caller> waiting = new ArrayList<>();
   private long numbers;
+
+  /** A controller adjusts the rate more often than the bucket gains a whole permit. */
+  @Test
+  void frequentRateChangesDoNotStopTheRefill() {
+    Limit window = Limit.fixedWindow(Rate.perSecond(1_000));
+    RateLimiter adjusted =
+        RateLimiter.builder()
+            .limit(Limit.tokenBucket(Rate.perMinute(30), 5))
+            .limit(window)
+            .ticker(time)
+            .build();
+    assertThat(adjusted.tryAcquire(5)).isTrue();
+
+    for (int second = 0; second < 6; second++) {
+      time.advance(Duration.ofSeconds(1));
+      adjusted.setLimits(Limit.tokenBucket(Rate.perMinute(31 + second), 5), window);
+    }
+
+    assertThat(adjusted.availablePermits()).isEqualTo(3);
+  }
 
   @Seeds(200)
   void servesEveryCallerAsSoonAsItsPermitsAreFree(SeededRandom random) {

@@ -2,6 +2,11 @@ package io.ashlar.resilience.limiter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** A caller reads the clock, and reaches the limiter only after later callers have been served. */
@@ -31,5 +36,36 @@ class DelayedCallerTest {
       @Override
       void wake() {}
     };
+  }
+
+  /** The last waiting caller leaves after a request has seen it, but before that gets the lock. */
+  @Test
+  void requestIsChargedIfTheQueueEmptiesMeanwhile() {
+    Limit limit = Limit.tokenBucket(Rate.perSecond(1), 1);
+    AtomicReference<Runnable> onClockRead = new AtomicReference<>(() -> {});
+    LongSupplier ticker =
+        () -> {
+          onClockRead.getAndSet(() -> {}).run();
+          return 0;
+        };
+    SingleLimiter single =
+        new SingleLimiter("line", limit, new PermitWaitStrategy(ticker, nanos -> {}), null);
+    Waiter waiting = caller(1);
+    assertThat(single.request(1, 0)).isZero();
+    assertThat(single.take(waiting, 0)).isEqualTo(SECOND);
+    FutureTask<Long> delayed = new FutureTask<>(() -> single.request(1, SECOND));
+    Thread thread = new Thread(delayed);
+    onClockRead.set(() -> {
+      thread.start();
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> thread.getState() == Thread.State.WAITING);
+      single.leave(waiting);
+    });
+
+    single.setLimits(limit); // reads the clock while it holds the lock
+
+    assertThat(delayed).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(0L);
+    assertThat(single.request(1, SECOND)).isEqualTo(SECOND);
   }
 }

@@ -271,6 +271,28 @@ class RedisLimiterTest {
     }
   }
 
+  /** The client buffers commands during an outage, although the local limit has decided them. */
+  @Test
+  @Tag("ci")
+  void asynchronousRequestsOfAnOutageAreNotChargedLater() {
+    try (RedisServer mortal = RedisServer.startOrSkip();
+        RedisClient client = RedisClient.create(mortal.uri())) {
+      StatefulRedisConnection<String, String> redis = client.connect();
+      RedisLimiter limiter =
+          RedisLimiter.builder(redis.async(), "limiter", Limit.tokenBucket(Rate.of(1, DAY), 3))
+              .build();
+      mortal.kill();
+      Awaitility.await().atMost(PATIENCE).until(() -> !redis.isOpen());
+      assertThat(limiter.forKey("key").callAsync(() -> CompletableFuture.completedFuture(1)))
+          .succeedsWithin(PATIENCE);
+
+      mortal.restart();
+
+      assertThat(redis.sync().ping()).isEqualTo("PONG");
+      assertThat(redis.sync().keys("*")).isEmpty();
+    }
+  }
+
   /** Red when limiters with different names use the same bucket. */
   @Test
   void countsLimitersWithDifferentNamesApart() {

@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -168,5 +169,30 @@ class RetryStageTest {
     assertThat(future).succeedsWithin(Duration.ofSeconds(20)).asString().startsWith("ashlar-call-");
     assertThatThrownBy(() -> builder().scheduler(null)).hasMessage("scheduler");
     assertThatThrownBy(() -> builder().build().callAsync(null)).hasMessage("call");
+  }
+
+  /** The caller leaves after the wait has ended, but before the client has returned its future. */
+  @Test
+  void cancelsAnAttemptThatIsJustStarting() {
+    CompletableFuture<String> first = new CompletableFuture<>();
+    CompletableFuture<String> second = new CompletableFuture<>();
+    AtomicReference<CompletableFuture<String>> future = new AtomicReference<>();
+    future.set(
+        Retry.builder()
+            .backoff(Backoff.none())
+            .build()
+            .callAsync(
+                Call.cancellable(() -> {
+                  if (!first.isDone()) {
+                    return first;
+                  }
+                  future.get().cancel(true);
+                  return second;
+                })));
+
+    first.completeExceptionally(new IOException("down"));
+
+    assertThat(second.exceptionally(failure -> "cancelled")).succeedsWithin(Duration.ofSeconds(20));
+    assertThat(second).isCancelled();
   }
 }

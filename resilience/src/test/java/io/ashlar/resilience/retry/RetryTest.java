@@ -63,6 +63,21 @@ class RetryTest {
     assertThat(retry.name()).isEqualTo("stock");
   }
 
+  /** The function expects seconds, but the {@code Retry-After} header holds a date. */
+  @Test
+  void keepsTheBackoffIfTheRetryAfterFunctionThrows() throws Exception {
+    List<Duration> delays = new ArrayList<>();
+    Retry retry =
+        builder()
+            .retryAfter(failure -> Duration.ofSeconds(Long.parseLong(failure.getMessage())))
+            .onRetry(event -> delays.add(event.delay()))
+            .build();
+
+    retry.call(failing(2, new IOException("Wed, 21 Oct 2026 07:28:00 GMT")));
+
+    assertThat(delays).containsExactly(SECOND, Duration.ofSeconds(2));
+  }
+
   @Test
   void continuesAfterAFirstAttemptMadeByTheCaller() throws Exception {
     Retry retry = builder().maxElapsed(Duration.ofSeconds(2)).build();
