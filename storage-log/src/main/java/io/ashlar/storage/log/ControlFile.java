@@ -22,7 +22,8 @@ import java.util.zip.CRC32C;
  *
  * <p>Without the oldest segment's number, a power loss could bring back some of the released
  * segments but not others, and recovery would mistake the gap for corruption. Without a durable
- * position, a log that has lost its end would look complete.
+ * position, a log that has lost its end would look complete. Without the number of a deleted last
+ * segment, the log could continue before a position that a follower has saved.
  *
  * <p>A release must work on a full disk, so the file is overwritten in place. It has two copies of
  * its content, in different sectors. The first is fsynced before the second is written, so a power
@@ -43,6 +44,9 @@ final class ControlFile implements AutoCloseable {
   private ReleasedRange released = ReleasedRange.before(1);
 
   private long durable;
+
+  /** The highest segment number that earlier runs are known to have used, or 0. */
+  private int used;
 
   /**
    * Reads the file, or writes it if the directory contains no log.
@@ -78,7 +82,8 @@ final class ControlFile implements AutoCloseable {
     }
     for (int at : new int[] {0, SECOND_COPY}) {
       if (bytes.getInt(at + 3 * Long.BYTES) == checksum(bytes.array(), at)) {
-        released = new ReleasedRange(bytes.position(at).getLong(), bytes.getLong());
+        used = bytes.position(at).getInt();
+        released = new ReleasedRange(bytes.getInt(), bytes.getLong());
         durable = bytes.getLong();
         if (!directory.isReadOnly()) {
           repair(at == 0 ? SECOND_COPY : 0);
@@ -113,6 +118,11 @@ final class ControlFile implements AutoCloseable {
     return durable;
   }
 
+  /** Returns a segment number that later segments must exceed, even if its file is gone. */
+  long used() {
+    return used;
+  }
+
   /** Stores a release durably, unless this or a later one is stored already. */
   void advance(ReleasedRange next) {
     writing.lock();
@@ -144,10 +154,15 @@ final class ControlFile implements AutoCloseable {
     }
   }
 
-  /** Stores durably that the log may end at a position. Called while opening. */
-  void lowerDurable(long position) {
-    if (position < durable) {
-      store(released, position, true);
+  /**
+   * Stores durably that the log may end at a position, and that the segment numbers up to the given
+   * one must not be used again. Called while opening, before any segment is deleted.
+   */
+  void endAt(long position, long lastUsed) {
+    boolean hasGap = lastUsed > Math.max(LogPosition.segment(position), released.below() - 1);
+    if (position < durable || hasGap) {
+      used = (int) Math.min(lastUsed, Integer.MAX_VALUE - 1);
+      store(released, Math.min(position, durable), true);
     }
   }
 
@@ -186,9 +201,9 @@ final class ControlFile implements AutoCloseable {
     directory.force();
   }
 
-  private static byte[] encode(ReleasedRange released, long durable) {
+  private byte[] encode(ReleasedRange released, long durable) {
     ByteBuffer copy = ByteBuffer.allocate(COPY_BYTES);
-    copy.putLong(released.below()).putLong(released.end()).putLong(durable);
+    copy.putInt(used).putInt((int) released.below()).putLong(released.end()).putLong(durable);
     return copy.putInt(checksum(copy.array(), 0)).array();
   }
 

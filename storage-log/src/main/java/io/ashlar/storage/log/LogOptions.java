@@ -16,7 +16,7 @@ package io.ashlar.storage.log;
  *     or {@link #NO_ROLLING}. A larger record gets a segment of its own
  */
 public record LogOptions(boolean mapped, int stepBytes, int spares, long segmentBytes) {
-  /** The segment size of a log that rolls only when {@link WriteAheadLog#roll} is called. */
+  /** The segment size of a log that rolls only on request, or after a failed append. */
   public static final long NO_ROLLING = Long.MAX_VALUE;
 
   private static final long DEFAULT_SEGMENT = 64 << 20;
@@ -55,7 +55,7 @@ public record LogOptions(boolean mapped, int stepBytes, int spares, long segment
 
   /**
    * Creates options for a log that starts a new segment only when {@link WriteAheadLog#roll} is
-   * called.
+   * called, or after a failed append.
    *
    * @param mapped whether to write through mapped memory
    * @param stepBytes the number of bytes by which a full segment grows, from 512 bytes to 1 GiB

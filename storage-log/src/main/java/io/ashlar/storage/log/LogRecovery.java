@@ -203,7 +203,10 @@ public final class LogRecovery {
         SegmentHeader header = i < replayed ? null : reader.header();
         if (header != null) {
           followed = true;
-          synced = Math.max(synced, header.synced());
+          // Until its first fsync, a run names the start of its first segment, which may be lost.
+          if (LogPosition.offset(header.synced()) > 0) {
+            synced = Math.max(synced, header.synced());
+          }
         } else if (i >= replayed && isText(file)) {
           throw new StorageException(
               file + " is a text file with the name of a segment; move it out of the directory",
@@ -260,6 +263,9 @@ public final class LogRecovery {
     for (long number : numbers.subList(0, replayed)) {
       if (number < LogPosition.segment(knownDurable) && number != lastSegment()) {
         continue;
+      }
+      if (number == LogPosition.segment(end)) {
+        SegmentFiles.unshareIfLonger(directory.log(number), LogPosition.offset(end));
       }
       try (UninterruptibleChannel file =
           UninterruptibleChannel.openToWrite(directory.log(number))) {

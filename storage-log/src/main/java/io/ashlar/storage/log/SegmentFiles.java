@@ -119,6 +119,26 @@ final class SegmentFiles {
   }
 
   /**
+   * Replaces a file with a copy if it has another hard link and is about to be truncated. The other
+   * link may belong to a log that is still appending to it.
+   */
+  static void unshareIfLonger(Path file, long length) {
+    Path copy = file.resolveSibling("SEGMENT.next");
+    try {
+      if (!hasLinkCount(file) || !isLinkedElsewhere(file) || Files.size(file) <= length) {
+        return;
+      }
+      Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      throw new StorageException("cannot copy " + file + ", which a hard link shares", e);
+    }
+    try (UninterruptibleChannel copied = UninterruptibleChannel.openToWrite(copy)) {
+      copied.force(true);
+    }
+    move(copy, file);
+  }
+
+  /**
    * Closes an obsolete segment and keeps its file as a spare, or deletes it if there are enough
    * spares.
    */

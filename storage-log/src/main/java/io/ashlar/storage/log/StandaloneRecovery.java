@@ -43,7 +43,8 @@ final class StandaloneRecovery {
     List<Long> numbers = directory.numbers(FileKind.LOG);
     long last = numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1);
     long newest = LogPosition.segment(control.durable());
-    nextSegment = Math.max(released.below(), Math.max(last, newest) + 1);
+    long used = Math.max(control.used(), Math.max(last, newest));
+    nextSegment = Math.max(released.below(), used + 1);
     if (from != 0) {
       released.requireKept(from);
     }
@@ -107,7 +108,7 @@ final class StandaloneRecovery {
     if (last > 0 && !lastRecords.containsKey(last) && mode != RecoveryMode.SKIP_CORRUPT) {
       recovery.dropLastSegment();
     }
-    control.lowerDurable(recovery.end());
+    control.endAt(recovery.end(), nextSegment - 1);
     recovery.putInOrder();
     if (!lastRecords.isEmpty() && mode != RecoveryMode.SKIP_CORRUPT) {
       control.raiseDurable(lastRecords.lastEntry().getValue()); // They have just been fsynced.

@@ -332,12 +332,13 @@ public final class WriteAheadLog implements AutoCloseable {
    */
   public void reserve(int length) {
     commits.requireUsable();
-    rollIfFull(length);
+    rollIfNeeded(length);
     allocate(length);
   }
 
-  private void rollIfFull(int length) {
-    if (current.end() + length > options.segmentBytes() && hasRecords()) {
+  /** A record never overwrites a failed one, because a power loss could join parts of both. */
+  private void rollIfNeeded(int length) {
+    if (hasFailedRecord || (current.end() + length > options.segmentBytes() && hasRecords())) {
       roll();
     }
   }
@@ -384,13 +385,13 @@ public final class WriteAheadLog implements AutoCloseable {
    * @return the position after the record, for {@link #sync}. It increases with each record
    * @throws StorageException if the record cannot be written, or an earlier fsync failed. In the
    *     first case recovery may still find the record if the process is killed before the next
-   *     append overwrites it, or {@link #roll} erases it
+   *     append or {@link #roll}, which erases it and starts a new segment
    * @throws IllegalStateException if the log is closed
    */
   public long append(byte[] record, int offset, int length) {
     commits.requireUsable();
     Objects.checkFromIndexSize(offset, length, record.length);
-    rollIfFull(length);
+    rollIfNeeded(length);
     Segment segment = current;
     if (control != null) {
       allocate(length); // A store calls reserve itself.
@@ -404,7 +405,7 @@ public final class WriteAheadLog implements AutoCloseable {
       hasFailedRecord = true;
       throw e;
     } catch (Throwable e) {
-      commits.fail(e); // The record may be complete, and the next one might not overwrite it.
+      commits.fail(e); // The record may be complete, and might not be erased.
       throw e;
     }
   }
@@ -430,7 +431,7 @@ public final class WriteAheadLog implements AutoCloseable {
     }
     if (hasRecords()) {
       lastRecords.put(current.number(), written());
-    } else if (control != null) {
+    } else if (control != null && !hasFailedRecord) {
       return current.number();
     }
     SegmentHeader header = new SegmentHeader(current.number(), current.end(), commits.synced());
@@ -516,7 +517,7 @@ public final class WriteAheadLog implements AutoCloseable {
     requireNotNegative(position);
     requireWritten(position);
     return new LogReader(
-        end, this::released, directory, position == 0 ? released.start() : position);
+        end, () -> released, directory, position == 0 ? released.start() : position);
   }
 
   /**
@@ -526,10 +527,6 @@ public final class WriteAheadLog implements AutoCloseable {
    */
   public long written() {
     return end.position();
-  }
-
-  private ReleasedRange released() {
-    return released;
   }
 
   /**

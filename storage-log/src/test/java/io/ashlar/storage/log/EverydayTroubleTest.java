@@ -481,4 +481,89 @@ class EverydayTroubleTest {
 
     assertThat(lengths).containsExactly(10);
   }
+
+  // Power losses soon after a restart or an error
+
+  /** The second segment's header seemed to prove that the first one had been durable. */
+  @Test
+  void lossOfTheUnsyncedFirstSegmentOfARunIsATornTail() throws IOException {
+    try (WriteAheadLog log = open()) {
+      log.sync(append(log, "synced"));
+    }
+    try (WriteAheadLog log = open()) {
+      append(log, "lost");
+      log.roll();
+      append(log, "after the gap");
+    }
+    Files.write(path.resolve("000002.log"), new byte[0]);
+
+    open().close();
+
+    assertThat(recovered).containsExactly("synced");
+  }
+
+  /** The log continued before the saved position, so the follower skipped the next record. */
+  @Test
+  void syncedPositionInAnEmptySegmentSurvivesAPowerLoss() {
+    try (WriteAheadLog log = open()) {
+      log.sync(append(log, "old"));
+    }
+    open().close();
+    long saved;
+    Path restarted;
+    try (WriteAheadLog log = open()) {
+      saved = log.synced();
+      restarted = disk.crash(CrashPolicy.LOSE_UNSYNCED, new SplittableRandom(1)).getPath("/log");
+    }
+
+    try (WriteAheadLog log = open(restarted, SMALL, saved, RecoveryMode.POINT_IN_TIME)) {
+      append(log, "new");
+    }
+    open(restarted, SMALL, saved, RecoveryMode.POINT_IN_TIME).close();
+
+    assertThat(recovered).containsExactly("new");
+  }
+
+  /** Both records had valid fragments at the same offsets, and recovery joined them. */
+  @Test
+  void powerLossDoesNotJoinAFailedRecordWithTheNextOne() {
+    String next = "y".repeat(150_000);
+    try (WriteAheadLog log = open()) {
+      log.reserve(2 * next.length());
+      log.sync(log.written());
+      disk.injectAt(2, FileFault.ioError(), OperationKind.WRITE);
+      assertThatThrownBy(() -> append(log, "x".repeat(150_000)))
+          .isInstanceOf(StorageException.class);
+      disk.sync();
+      long position = append(log, next);
+
+      assertThat(LogPosition.segment(position)).isEqualTo(2);
+      for (int seed = 0; seed < 8; seed++) {
+        CrashFileSystem after = disk.crash(CrashPolicy.RANDOM_SUBSET, new SplittableRandom(seed));
+        open(after.getPath("/log"), SMALL, 0, RecoveryMode.POINT_IN_TIME).close();
+        assertThat(recovered).allMatch(next::equals);
+      }
+    }
+  }
+
+  /** The backup's recovery truncated the segment to which the original was still appending. */
+  @Test
+  void openingAHardLinkedBackupDoesNotChangeTheOriginal(@TempDir Path real) throws IOException {
+    Path original = real.resolve("log");
+    Path backup = Files.createDirectory(real.resolve("backup"));
+    try (WriteAheadLog log = open(original, LogOptions.buffered(), 0, RecoveryMode.ABSOLUTE)) {
+      append(log, "a");
+      for (String name : List.of("OLDEST", "000001.log")) {
+        Files.createLink(backup.resolve(name), original.resolve(name));
+      }
+
+      open(backup, SMALL, 0, RecoveryMode.POINT_IN_TIME).close();
+      log.sync(append(log, "b"));
+    }
+
+    open(original, SMALL, 0, RecoveryMode.ABSOLUTE).close();
+    assertThat(recovered).containsExactly("a", "b");
+    open(backup, SMALL, 0, RecoveryMode.ABSOLUTE).close();
+    assertThat(recovered).containsExactly("a");
+  }
 }

@@ -487,7 +487,7 @@ class WriteAheadLogTest {
   // Errors
 
   @Test
-  void appendThatFailsOnAFullDiskIsOverwrittenByTheNext() {
+  void appendThatFailsOnAFullDiskIsErasedByTheNext() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
       append(log, "before");
       disk.injectAt(2, FileFault.noSpace(), OperationKind.WRITE);
