@@ -243,11 +243,13 @@ public final class LsmTool implements Runnable {
   }
 
   @Command(name = "dump-wal", description = "Shows each change in the log that can be read.")
-  void dumpLog(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory) {
+  int dumpLog(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory) {
     LogRecovery.Result result = readLog(directory, this::print);
     if (result.corruption() != null) {
       out().println(result.corruption());
+      return 1;
     }
+    return 0;
   }
 
   private void print(byte[] record, int offset, int length) {

@@ -223,4 +223,15 @@ class LsmToolTest {
     assertThat(run(1, "verify", packed.toString())).contains("codec 64");
     run(0, "verify", packed.toString(), "--codec", DeflateCodec.class.getName());
   }
+
+  /** Scripts could not tell a corrupted log from an intact one. */
+  @Test
+  void dumpOfACorruptedLogEndsWithExitCodeOne() throws IOException {
+    Path log = directory.resolve("000002.log");
+    byte[] bytes = Files.readAllBytes(log);
+    bytes[60] ^= 1;
+    Files.write(log, bytes);
+
+    assertThat(run(1, "dump-wal", directory.toString())).contains("is not valid");
+  }
 }
