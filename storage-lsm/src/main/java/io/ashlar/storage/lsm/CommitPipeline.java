@@ -69,6 +69,9 @@ final class CommitPipeline {
   /** Runs, without the lock, after memtables have been frozen. */
   private final Runnable whenFrozen;
 
+  /** Returns once all writes that have bypassed the log are in tables. */
+  private final Runnable flushUnlogged;
+
   /** Guards the end of the log and the fields below. */
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -93,6 +96,9 @@ final class CommitPipeline {
   /** The position after the last write in the log, or 0 if there is none. */
   private long lastPosition;
 
+  /** The position after the last write that is acknowledged without an fsync, or 0. */
+  private long lastBuffered;
+
   private boolean closed;
 
   CommitPipeline(
@@ -106,7 +112,8 @@ final class CommitPipeline {
       Maintenance maintenance,
       Flushes flushes,
       DiskReserve reserve,
-      Runnable whenFrozen) {
+      Runnable whenFrozen,
+      Runnable flushUnlogged) {
     this.tree = tree;
     this.log = log;
     this.publication = publication;
@@ -119,6 +126,7 @@ final class CommitPipeline {
     this.flushes = flushes;
     this.reserve = reserve;
     this.whenFrozen = whenFrozen;
+    this.flushUnlogged = flushUnlogged;
     lastSequence = publication.visible();
     activeSince = lastSequence;
   }
@@ -142,6 +150,10 @@ final class CommitPipeline {
       boolean needsMemTable = lockWhenThereIsRoom(large, options.onStall());
       try {
         requireUsable();
+        if (options.durability() != Durability.NONE) {
+          // The caller has done this without the lock, but another write may have come since.
+          flushUnlogged.run();
+        }
         if (condition != null && !isFulfilled(condition)) {
           return false;
         }
@@ -310,6 +322,9 @@ final class CommitPipeline {
     log.reserve(batch.sizeBytes()); // If the disk is full, only this write fails.
     try {
       lastPosition = log.append(batch.bytes(), 0, batch.sizeBytes());
+      if (durability == Durability.OS_BUFFERED) {
+        lastBuffered = lastPosition;
+      }
       return lastPosition;
     } catch (Throwable e) {
       health.fail("a write may have reached the log in part", e);
@@ -425,7 +440,7 @@ final class CommitPipeline {
   /**
    * Rejects further writes, waits until those in progress are in the memtable, and makes all of
    * them durable. Writes in the log are synced immediately. The others become durable when they are
-   * flushed, so their memtable is frozen. If the store has failed, nothing more can become durable.
+   * flushed, so their memtable is frozen. If the store has failed, only the log is synced.
    */
   void close() {
     lock.lock();
@@ -435,6 +450,7 @@ final class CommitPipeline {
       lock.unlock();
     }
     if (health.failure() != null) {
+      log.sync(lastBuffered); // Throws if the log itself has failed before it was durable.
       return;
     }
     publication.awaitVisible(lastSequence);

@@ -40,7 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +84,9 @@ final class Engine implements AutoCloseable {
   private final @Nullable WriteSide writeSide;
 
   private final ResourceStack parts = new ResourceStack();
-  private final AtomicBoolean closed = new AtomicBoolean();
+
+  /** Guards {@link #parts} once the store is open. */
+  private final ReentrantLock closing = new ReentrantLock();
 
   /** Opens a store: its tables, and the writes in its log that are not in tables yet. */
   Engine(Path path, LsmOptions options) {
@@ -331,17 +333,17 @@ final class Engine implements AutoCloseable {
     return levels;
   }
 
-  /** Closes all components in reverse order. Idempotent. */
+  /** Closes all components in reverse order, or waits until another thread has done so. */
   @Override
   public void close() {
-    if (closed.compareAndSet(false, true)) {
-      boolean interrupted = Thread.interrupted(); // Otherwise close would not wait for flushes.
-      try {
-        parts.close();
-      } finally {
-        if (interrupted) {
-          Thread.currentThread().interrupt();
-        }
+    boolean interrupted = Thread.interrupted(); // Otherwise close would not wait for flushes.
+    closing.lock();
+    try {
+      parts.close();
+    } finally {
+      closing.unlock();
+      if (interrupted) {
+        Thread.currentThread().interrupt();
       }
     }
   }

@@ -13,6 +13,7 @@ import io.ashlar.storage.lsm.compaction.CompactionJob;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.memtable.ChunkPool;
+import io.ashlar.storage.lsm.spi.MergeOperator;
 import io.ashlar.storage.lsm.state.FrozenMemTable;
 import io.ashlar.storage.lsm.state.MemTables;
 import io.ashlar.storage.lsm.state.Replay;
@@ -24,7 +25,6 @@ import io.ashlar.storage.lsm.table.TableOptions;
 import io.ashlar.storage.lsm.table.TableReader;
 import io.ashlar.storage.lsm.table.TableSalvage;
 import io.ashlar.storage.lsm.table.TableWriter;
-import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.ManifestState;
 import io.ashlar.storage.lsm.version.VersionEdit;
 import java.io.IOException;
@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers the readable data of a corrupted store into a new one. The corrupted store is not
@@ -73,7 +74,12 @@ final class Repair {
     UnfinishedCopy.write(target, StoreKind.LSM, () -> copy(from, sources, target));
   }
 
-  private record Sources(List<Long> tables, long oldestLog, long durableLog) {}
+  /**
+   * A table to save, with the unique id that the manifest lists for it, or 0 if that is unknown.
+   */
+  private record Table(long number, long uniqueId) {}
+
+  private record Sources(List<Table> tables, long oldestLog, long durableLog) {}
 
   private Sources findSources(StoreDirectory from) {
     List<Long> logs = from.numbers(FileKind.LOG);
@@ -81,7 +87,9 @@ final class Repair {
       ManifestState state = Engine.readManifest(corrupted, options);
       if (logs.contains(state.logNumber()) || (logs.isEmpty() && state.logNumber() == 0)) {
         return new Sources(
-            state.version().files().stream().map(FileMetadata::number).toList(),
+            state.version().files().stream()
+                .map(file -> new Table(file.number(), file.uniqueId()))
+                .toList(),
             Math.max(1, state.logNumber()),
             state.logEnd());
       }
@@ -92,15 +100,17 @@ final class Repair {
     }
     report.accept(
         "the manifest was not used: if a crash has left obsolete files behind, deleted keys may reappear and merge operands may be applied twice");
-    return new Sources(from.numbers(FileKind.TABLE), logs.isEmpty() ? 1 : logs.get(0), 0);
+    List<Table> all =
+        from.numbers(FileKind.TABLE).stream().map(number -> new Table(number, 0)).toList();
+    return new Sources(all, logs.isEmpty() ? 1 : logs.get(0), 0);
   }
 
   private void copy(StoreDirectory from, Sources sources, Path target) {
     try (ResourceStack parts = new ResourceStack()) {
       Engine store = parts.add(new Engine(target, options));
       readLog(from, sources);
-      for (long number : sources.tables) {
-        readTable(parts, from.table(number), store);
+      for (Table table : sources.tables) {
+        readTable(parts, from.table(table.number), table.uniqueId, store);
       }
       CompactionJob job =
           new CompactionJob(
@@ -108,12 +118,20 @@ final class Repair {
               store.files,
               () -> new long[0],
               options.clock::millis,
-              options.mergeOperator,
+              options.mergeOperator == null ? new MissingOperator("none") : options.mergeOperator,
               bytes -> {});
       VersionEdit saved =
           job.flush(cursors, deletions, () -> false).lastSequence(lastSequence).build();
       store.tree.prepare(saved);
       store.tree.install(saved, List.of());
+    }
+  }
+
+  /** Keeps operands as they are. Without a manifest, nothing tells whether a store has any. */
+  private record MissingOperator(String name) implements MergeOperator {
+    @Override
+    public byte[] merge(byte[] key, byte @Nullable [] older, byte[] newer) {
+      throw new UnsupportedOperationException("the repair was started without a merge operator");
     }
   }
 
@@ -134,9 +152,13 @@ final class Repair {
     }
   }
 
-  private void readTable(ResourceStack parts, Path file, Engine store) {
+  private void readTable(ResourceStack parts, Path file, long uniqueId, Engine store) {
     try {
       TableReader table = parts.add(open(file));
+      if (uniqueId != 0 && table.uniqueId() != uniqueId) {
+        report.accept(file + " is lost: a table of another store has taken its place");
+        return;
+      }
       table.verifyChecksums();
       take(table);
     } catch (StorageException e) {

@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.log.StorageCodec;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +90,9 @@ public final class TypedStore<K, V> {
             keys.encode(key),
             present -> {
               V next = function.apply(decode(present));
-              return next == null ? null : values.encode(next);
+              return next == null
+                  ? null
+                  : Objects.requireNonNull(values.encode(next), "the codec returned null");
             }));
   }
 

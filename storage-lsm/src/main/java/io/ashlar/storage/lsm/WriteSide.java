@@ -61,6 +61,9 @@ final class WriteSide implements AutoCloseable {
   private final CommitPipeline pipeline;
   private final Compactions compactions;
 
+  /** Null for the default comparator, which accepts every key. */
+  private final @Nullable KeyCheck keyCheck;
+
   /**
    * The compaction strategy for the current size of flushes. Replaced by the flush in progress, of
    * which there is only one.
@@ -139,7 +142,12 @@ final class WriteSide implements AutoCloseable {
             maintenance,
             flushes,
             reserve,
-            this::frozen);
+            this::frozen,
+            this::flushUnlogged);
+    keyCheck =
+        options.comparator instanceof GuardedComparator order
+            ? new KeyCheck(order.order(), engine.reads.greatestKey())
+            : null;
     treeChanged();
   }
 
@@ -288,8 +296,8 @@ final class WriteSide implements AutoCloseable {
 
   /** Writes a batch if a condition is fulfilled: see {@link CommitPipeline#commit}. */
   boolean write(WriteBatch batch, WriteOptions options, @Nullable BooleanSupplier condition) {
-    if (options.durability() != Durability.NONE && pipeline.hasUnloggedAfter(flushedSequence)) {
-      flushUsingReserve(); // A crash must not keep this write and lose an earlier one.
+    if (options.durability() != Durability.NONE) {
+      flushUnlogged();
     }
     if (batch.count() == 0) {
       if (options.durability() == Durability.SYNC) {
@@ -297,10 +305,15 @@ final class WriteSide implements AutoCloseable {
       }
       return condition == null || condition.getAsBoolean();
     }
-    if (engine.options.comparator instanceof GuardedComparator order) {
-      order.check(batch);
+    if (keyCheck != null) {
+      keyCheck.check(batch);
     }
-    pace.await(batch.sizeBytes(), options.onStall());
+    try {
+      pace.await(batch.sizeBytes(), options.onStall());
+    } catch (WriteStallException e) {
+      frozen(); // With an executor, only writes retry the failed work that causes the pressure.
+      throw e;
+    }
     try {
       return pipeline.commit(batch, options, condition);
     } catch (StorageException e) {
@@ -309,6 +322,13 @@ final class WriteSide implements AutoCloseable {
         return pipeline.commit(batch, options, condition);
       }
       throw e;
+    }
+  }
+
+  /** Precedes each logged write, because a crash must not keep it and lose an earlier write. */
+  private void flushUnlogged() {
+    if (pipeline.hasUnloggedAfter(flushedSequence)) {
+      flushUsingReserve();
     }
   }
 

@@ -263,4 +263,32 @@ class DamagedDirectoryTest {
       assertThat(store.get(KEY)).containsExactly(11);
     }
   }
+
+  /** The repair reported no loss, and returned the other store's value. */
+  @Test
+  void repairReportsAndSkipsATableOfAnotherStore() throws IOException {
+    for (String directory : List.of("/db", "/other")) {
+      try (LsmStore store = open(directory)) {
+        store.put(KEY, KEY);
+        store.flush();
+      }
+    }
+    Files.write(files("/db", ".sst").get(0), Files.readAllBytes(files("/other", ".sst").get(0)));
+
+    assertThat(repair()).singleElement().asString().contains("a table of another store");
+    try (LsmStore store = open("/copy")) {
+      assertThat(store.get(KEY)).isNull();
+    }
+  }
+
+  /** The command-line tool takes the operator's name from the manifest, and failed without one. */
+  @Test
+  void repairKeepsOperandsWithoutTheManifestAndTheOperator() throws IOException {
+    fill().close();
+    Files.delete(disk.getPath("/db/CURRENT"));
+
+    LsmStore.repair(disk.getPath("/db"), disk.getPath("/copy"), LsmOptions.ofDefaults());
+
+    assertValue("/copy", 3);
+  }
 }

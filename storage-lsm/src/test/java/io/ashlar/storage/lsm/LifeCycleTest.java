@@ -251,6 +251,9 @@ class LifeCycleTest {
           .hasMessageEndingWith(": Input/output error");
       assertThat(store.get(KEY)).isEqualTo(VALUE);
       assertThat(store.stats().isWritable()).isFalse();
+      assertThatThrownBy(store::close)
+          .as("the first write was acknowledged, and is not durable")
+          .hasRootCauseMessage("Input/output error");
     }
 
     try (LsmStore store = LsmStore.open(directory, small().build())) {
@@ -481,6 +484,76 @@ class LifeCycleTest {
       assertThat(store.get(longest)).hasSize(300_000);
       store.flush();
       assertThat(store.get(longest)).hasSize(300_000);
+    }
+  }
+
+  /** Closing returned normally without an fsync, and a power loss then removed the write. */
+  @Test
+  void closeSyncsTheLogOfAFailedStore() {
+    try (LsmStore store = LsmStore.open(directory, small().build())) {
+      store.put(KEY, VALUE);
+      disk.inject(FileFault.noSpace(), operation -> operation.path().contains("MANIFEST"));
+      assertThatThrownBy(store::flush).isInstanceOf(StorageException.class);
+      assertThat(store.stats().isWritable()).isFalse();
+    }
+
+    CrashFileSystem after = disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(1));
+    try (LsmStore store = LsmStore.open(after.getPath("/db"), small().build())) {
+      assertThat(store.get(KEY)).isEqualTo(VALUE);
+    }
+  }
+
+  /** A shutdown hook's close returned while another thread's close was still flushing. */
+  @Test
+  void closeWaitsForACloseInProgress() throws Exception {
+    AtomicReference<Runnable> beforeTask = new AtomicReference<>(() -> {});
+    Executor executor =
+        task -> {
+          beforeTask.getAndSet(() -> {}).run();
+          task.run();
+        };
+    LsmStore store = LsmStore.open(directory, small().executor(executor).build());
+    store.write(batch(1), WriteOptions.ofDefaults().with(Durability.NONE));
+    FutureTask<CrashFileSystem> hook =
+        new FutureTask<>(() -> {
+          store.close();
+          return disk.crash(CrashPolicy.PROCESS_KILL, SeededRandom.of(1));
+        });
+    beforeTask.set(() -> {
+      Thread thread = new Thread(hook);
+      thread.start();
+      while (thread.isAlive() && thread.getState() != Thread.State.WAITING) {
+        Thread.onSpinWait();
+      }
+    });
+
+    store.close();
+
+    try (LsmStore again = LsmStore.open(hook.get().getPath("/db"), small().build())) {
+      assertThat(again.get(new byte[] {1})).isEqualTo(VALUE);
+    }
+  }
+
+  /** The failed flush was retried only after a write, and the throttle rejected every write. */
+  @Test
+  void rejectedWriteRetriesTheFailedFlush() {
+    AtomicLong nanos = new AtomicLong();
+    LsmOptions options =
+        small().memoryBytes(16 << 20).memTableBytes(1 << 20).ticker(nanos::get).build();
+    WriteBatch large = new WriteBatch().put(KEY, new byte[600_000]);
+    WriteOptions failFast = WriteOptions.ofDefaults().with(StallPolicy.failFast());
+    try (LsmStore store = LsmStore.open(directory, options)) {
+      disk.inject(
+          FileFault.ioError(),
+          operation ->
+              operation.path().endsWith(".sst") && operation.kind() == OperationKind.WRITE);
+      store.write(large, failFast);
+      disk.clearFaults();
+      nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
+      assertThatThrownBy(() -> store.write(large, failFast))
+          .isInstanceOf(WriteStallException.class);
+
+      store.write(large, failFast);
     }
   }
 }

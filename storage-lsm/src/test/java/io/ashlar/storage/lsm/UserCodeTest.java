@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.storage.log.Durability;
+import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.random.SeededRandom;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,7 +28,7 @@ class UserCodeTest {
   private final CrashFileSystem disk = CrashFileSystem.create();
   private final Path directory = disk.getPath("/db");
 
-  /** Fails for keys of less than four bytes, and for all that it has to tell apart when told to. */
+  /** Fails for keys of less than four bytes, and for the number 199 when told to. */
   private static final class ByNumber implements KeyComparator {
     private boolean fails;
 
@@ -33,9 +38,8 @@ class UserCodeTest {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality")
     public int compare(byte[] a, int aOffset, int aLength, byte[] b, int bOffset, int bLength) {
-      if (fails && a != b) {
+      if (fails && number(a, aOffset, aLength) == 199) {
         throw new IllegalStateException("told to fail");
       }
       return Integer.compare(number(a, aOffset, aLength), number(b, bOffset, bLength));
@@ -175,6 +179,69 @@ class UserCodeTest {
       store.put(number(2), number(22));
       store.compactMajor();
       assertThat(store.get(number(2))).isEqualTo(number(22));
+    }
+  }
+
+  /** Runs an action before each comparison, and does not parse keys that are equal. */
+  private record WithShortcut(String name, Runnable action) implements KeyComparator {
+    @Override
+    public int compare(byte[] a, int aOffset, int aLength, byte[] b, int bOffset, int bLength) {
+      action.run();
+      return Arrays.equals(a, aOffset, aOffset + aLength, b, bOffset, bOffset + bLength)
+          ? 0
+          : new ByNumber().compare(a, aOffset, aLength, b, bOffset, bLength);
+    }
+  }
+
+  /** The key was equal to itself, so it reached the log, and the store could not be opened. */
+  @Test
+  void invalidKeyIsRejectedEvenIfTheComparatorSkipsEqualKeys() {
+    LsmOptions options = small().comparator(new WithShortcut("shortcut.v1", () -> {})).build();
+    try (LsmStore store = LsmStore.open(directory, options)) {
+      store.put(number(1), number(1));
+
+      assertThatIllegalArgumentException().isThrownBy(() -> store.put(new byte[3], number(2)));
+    }
+
+    try (LsmStore store = LsmStore.open(directory, options)) {
+      assertThatIllegalArgumentException().isThrownBy(() -> store.put(new byte[3], number(2)));
+      assertThat(store.get(number(1))).isEqualTo(number(1));
+    }
+  }
+
+  /**
+   * The unlogged write came while the synced one was on its way to the log, and was not flushed.
+   */
+  @Test
+  void syncedWriteDoesNotOutliveAnUnloggedWriteThatOvertookIt() {
+    AtomicReference<Runnable> once = new AtomicReference<>(() -> {});
+    KeyComparator order = new WithShortcut("shortcut.v1", () -> once.getAndSet(() -> {}).run());
+    LsmOptions options = small().comparator(order).mergeOperator(SUM).build();
+    WriteOptions unlogged = WriteOptions.ofDefaults().with(Durability.NONE);
+    CrashFileSystem after;
+    try (LsmStore store = LsmStore.open(directory, options)) {
+      once.set(() -> store.write(new WriteBatch().put(number(1), number(10)), unlogged));
+
+      store.write(new WriteBatch().merge(number(1), number(1)), WriteOptions.sync());
+
+      after = disk.crash(CrashPolicy.PROCESS_KILL, SeededRandom.of(1));
+    }
+    try (LsmStore store = LsmStore.open(after.getPath("/db"), options)) {
+      assertThat(store.get(number(1))).isEqualTo(number(11));
+    }
+  }
+
+  /** The codec's null was taken for the function's, and deleted the key. */
+  @Test
+  void updateDoesNotDeleteAKeyWhenTheCodecReturnsNull() {
+    try (LsmStore store = LsmStore.open(directory, small().build())) {
+      store.put(number(1), number(1));
+      TypedStore<byte[], byte[]> typed =
+          store.typed(StorageCodec.bytes(), StorageCodec.of(value -> null, bytes -> bytes));
+
+      assertThatThrownBy(() -> typed.update(number(1), value -> value))
+          .hasMessage("the codec returned null");
+      assertThat(store.get(number(1))).isEqualTo(number(1));
     }
   }
 }

@@ -25,9 +25,10 @@ final class EntryBytes {
 
   /**
    * The maximum size of an entry that shares a chunk. Larger entries get a chunk of their own,
-   * which limits the unused space at the end of chunks.
+   * which limits the unused space at the end of chunks. Addresses allow 32,768 chunks, so this
+   * limit lets a memtable hold 2 GiB: its largest size plus the largest batch.
    */
-  static final int MAXIMUM_SHARED = ChunkPool.CHUNK_BYTES / 4;
+  static final int MAXIMUM_SHARED = ChunkPool.CHUNK_BYTES / 2;
 
   private final ChunkPool pool;
   private final ChunkSpace space = new ChunkSpace(CHUNK_BITS, this::addChunk);

@@ -53,7 +53,7 @@ public final class MemTable implements MemoryRun {
    * @param keyLength its length in bytes
    * @param valueOffset the index of the value's first byte
    * @param valueLength its length in bytes, 0 if there is no value
-   * @throws IllegalStateException if the memtable was retired, or is full, which happens at 1 GiB
+   * @throws IllegalStateException if the memtable was retired, or is full, which happens at 2 GiB
    *     at the earliest
    */
   public void add(

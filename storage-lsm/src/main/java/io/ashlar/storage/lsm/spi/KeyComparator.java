@@ -8,7 +8,8 @@ package io.ashlar.storage.lsm.spi;
  *
  * <p>If it returns 0 for keys with different bytes, as a case-insensitive comparator does, the
  * store still treats them as different keys and orders them by their bytes. If it throws an
- * exception for a key, writes of that key are rejected.
+ * exception for a key, writes of that key are rejected. The first key of an empty store can only be
+ * compared with itself, so validate keys before any shortcut for equal ones.
  */
 public interface KeyComparator {
   /**

@@ -236,4 +236,21 @@ class MemTableTest {
     assertThat(reversed.get(new byte[] {'a'}, 0, 1, 0, Trailer.seek(9), found)).isTrue();
     assertThat(forwards(reversed)).containsExactly("b@2=2", "a@1=1");
   }
+
+  /** Values of 32 KiB each took a chunk, so a memtable of 1 GiB ran out of addresses. */
+  @Test
+  void addressesSufficeForTwoGibibytesOfAnyEntrySize() {
+    long chunksPerMemTable = (1L << 32) / ChunkPool.CHUNK_BYTES;
+    for (int length : new int[] {32 << 10, 44 << 10, 64 << 10}) {
+      EntryBytes entries = new EntryBytes(pool);
+      byte[] value = new byte[length];
+      int last = 0;
+      for (int i = 0; i < 12; i++) {
+        last = entries.add(value, 0, 0, 0, length);
+      }
+
+      long bytesPerChunk = 12L * length / (last / ChunkPool.CHUNK_BYTES + 1);
+      assertThat(bytesPerChunk * chunksPerMemTable).isGreaterThanOrEqualTo(2L << 30);
+    }
+  }
 }
