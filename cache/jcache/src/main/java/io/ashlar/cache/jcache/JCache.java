@@ -403,21 +403,30 @@ final class JCache<K, V> implements Cache<K, V> {
         key,
         slot -> {
           statistics.asked(slot.isPresent(), start);
-          ProcessedEntry<K, V> entry = new ProcessedEntry<>(key, slot.value(), source, slots);
-          T result;
-          try {
-            result = processor.process(entry, arguments);
-          } catch (EntryProcessorException e) {
-            throw e;
-          } catch (RuntimeException e) {
-            throw new EntryProcessorException("key=" + key + ", the processor failed", e);
+          if (slot.isPresent() || !source.readsThrough()) {
+            return process(slot, processor, arguments, start, null);
           }
-          apply(entry, slot, start);
-          return result;
+          return slots.loading(
+              Set.of(key), load -> process(slot, processor, arguments, start, load));
         });
   }
 
-  private void apply(ProcessedEntry<K, V> entry, JCacheEntryStore<K, V>.Slot slot, long start) {
+  /** Runs a processor and applies its change. The load is null if the processor cannot load. */
+  private <T> T process(
+      JCacheEntryStore<K, V>.Slot slot,
+      EntryProcessor<K, V, T> processor,
+      Object[] arguments,
+      long start,
+      LoadRegistry.@Nullable Load<K> load) {
+    ProcessedEntry<K, V> entry = new ProcessedEntry<>(slot.key, slot.value(), source, slots);
+    T result;
+    try {
+      result = processor.process(entry, arguments);
+    } catch (EntryProcessorException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new EntryProcessorException("key=" + slot.key + ", the processor failed", e);
+    }
     V value = entry.value();
     if (entry.change() == Change.REMOVED) {
       remove(slot, start);
@@ -426,8 +435,9 @@ final class JCache<K, V> implements Cache<K, V> {
     } else if (value != null && entry.change() == Change.SET) {
       set(slot, value, start);
     } else if (value != null && entry.change() == Change.LOADED) {
-      slot.set(value);
+      slot.setLoaded(value, Objects.requireNonNull(load));
     }
+    return result;
   }
 
   @Override

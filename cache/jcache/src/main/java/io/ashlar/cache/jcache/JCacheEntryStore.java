@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -49,6 +50,15 @@ final class JCacheEntryStore<K, V> {
   /** Stores nothing. It lets threads share the load of a key, and detects cycles of loads. */
   private final LocalCache<K, V> sharedLoads;
 
+  /**
+   * The calls of {@link #clear}, which locks no keys. An operation that overlaps such a call
+   * removes what it has stored, as if it had come first. Otherwise it could bring back a cleared
+   * value.
+   */
+  private final AtomicLong clearsBegun = new AtomicLong();
+
+  private final AtomicLong clearsEnded = new AtomicLong();
+
   JCacheEntryStore(
       JCache<K, V> owner,
       long maximumSize,
@@ -77,7 +87,14 @@ final class JCacheEntryStore<K, V> {
   /** Removes all entries without notifying listeners. */
   void clear() {
     supersedeLoads();
-    change(entries::invalidateAll);
+    change(() -> {
+      clearsBegun.incrementAndGet();
+      try {
+        entries.invalidateAll();
+      } finally {
+        clearsEnded.incrementAndGet();
+      }
+    });
   }
 
   /** Discards the results of all loads that have begun. */
@@ -175,14 +192,13 @@ final class JCacheEntryStore<K, V> {
       if (locks.acquireUnless(key, loadingUnderLock::contains)) {
         return applyAndRelease(key, step);
       }
-      return step.apply(new Slot(key, null, false));
+      return step.apply(new Slot(key, false));
     });
   }
 
   private <T extends @Nullable Object> T applyAndRelease(K key, Function<Slot, T> operation) {
     try {
-      return operation.apply(
-          new Slot(key, this.<@Nullable ExpiringValue<V>>access(() -> find(key)), true));
+      return operation.apply(new Slot(key, true));
     } finally {
       locks.release(key);
     }
@@ -238,12 +254,15 @@ final class JCacheEntryStore<K, V> {
   final class Slot {
     final K key;
     private final boolean locked;
+    private final long earlierClears = clearsEnded.get();
     private @Nullable ExpiringValue<V> held;
 
-    private Slot(K key, @Nullable ExpiringValue<V> held, boolean locked) {
+    private Slot(K key, boolean locked) {
       this.locked = locked;
       this.key = key;
-      this.held = held;
+      if (locked) {
+        held = JCacheEntryStore.this.<@Nullable ExpiringValue<V>>access(() -> find(key));
+      }
     }
 
     boolean isPresent() {
@@ -298,13 +317,9 @@ final class JCacheEntryStore<K, V> {
       }
       Duration lifetime = expirations.afterUpdate();
       keep(
-          new ExpiringValue<>(copied, lifetime == null ? rest(old) : lifetime),
+          new ExpiringValue<>(copied, lifetime == null ? old.remainingLifetime() : lifetime),
           event(EventType.UPDATED, key, copied, old.value()));
       return true;
-    }
-
-    private Duration rest(ExpiringValue<V> old) {
-      return entries.inspection().remainingTimeToLive(key).orElse(old.lifetime());
     }
 
     private void keep(ExpiringValue<V> next, @Nullable Event<K, V> event) {
@@ -318,6 +333,9 @@ final class JCacheEntryStore<K, V> {
         change(() -> {
           entries.put(copied, next);
           publish(event);
+          if (clearsBegun.get() != earlierClears) {
+            entries.invalidate(key);
+          }
         });
         held = next;
       }

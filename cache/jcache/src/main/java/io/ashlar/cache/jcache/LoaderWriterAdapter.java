@@ -50,7 +50,7 @@ final class LoaderWriterAdapter<K, V> {
       return load.get();
     } catch (CacheLoaderException e) {
       throw e;
-    } catch (RuntimeException e) {
+    } catch (Exception e) { // Kotlin, for example, throws undeclared checked exceptions.
       throw new CacheLoaderException("the loader failed", e);
     }
   }
@@ -110,7 +110,7 @@ final class LoaderWriterAdapter<K, V> {
       write.run();
     } catch (CacheWriterException e) {
       throw e;
-    } catch (RuntimeException e) {
+    } catch (Exception e) { // Kotlin, for example, throws undeclared checked exceptions.
       throw new CacheWriterException("the writer failed", e);
     }
   }

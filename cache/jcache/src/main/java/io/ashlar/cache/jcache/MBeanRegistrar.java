@@ -73,6 +73,6 @@ final class MBeanRegistrar {
   }
 
   private static String safe(String text) {
-    return text.replaceAll("[,:=\n]", ".");
+    return text.replaceAll("[,:=\n\"*?]", ".");
   }
 }

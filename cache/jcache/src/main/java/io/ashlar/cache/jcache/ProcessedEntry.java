@@ -19,7 +19,10 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
   private final K key;
   private final LoaderWriterAdapter<K, V> source;
   private final JCacheEntryStore<K, V> store;
-  private final boolean wasPresent;
+
+  /** Whether the key had a value in the cache or the store, or was removed as if it had one. */
+  private boolean existed;
+
   private @Nullable V value;
   private Change change = Change.NONE;
 
@@ -27,7 +30,7 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
       K key, @Nullable V value, LoaderWriterAdapter<K, V> source, JCacheEntryStore<K, V> store) {
     this.key = key;
     this.value = value;
-    this.wasPresent = value != null;
+    this.existed = value != null;
     this.source = source;
     this.store = store;
   }
@@ -48,7 +51,8 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
   @Override
   public void remove() {
     // An entry that was made here and removed again has never been.
-    change = change == Change.SET && !wasPresent ? Change.NONE : Change.REMOVED;
+    change = change == Change.SET && !existed ? Change.NONE : Change.REMOVED;
+    existed |= change == Change.REMOVED;
     value = null;
   }
 
@@ -74,7 +78,8 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
         change = Change.READ;
       } else if (source.readsThrough()) {
         value = store.loadUnderLock(key, source);
-        change = value == null ? Change.NONE : Change.LOADED;
+        existed = value != null;
+        change = existed ? Change.LOADED : Change.NONE;
       }
     }
     return value;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.cache.LocalCache;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,12 +29,15 @@ import javax.cache.event.CacheEntryExpiredListener;
 import javax.cache.event.CacheEntryUpdatedListener;
 import javax.cache.expiry.CreatedExpiryPolicy;
 import javax.cache.expiry.Duration;
+import javax.cache.expiry.ExpiryPolicy;
 import javax.cache.integration.CacheLoader;
 import javax.cache.integration.CacheWriter;
 import javax.cache.processor.EntryProcessorException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * In each race, the first operation pauses in user code until the second one has ended or waits.
@@ -282,5 +286,95 @@ class ConcurrentChangesTest {
             await().pollInSameThread().until(() -> !cache.containsKey("other") && paused.isDone()),
         () -> cache.put("k", 2));
     assertThat(seen).startsWith("created", "expired", "created");
+  }
+
+  /** A read stores its value again to extend the lifetime. Red when that undoes the clear. */
+  @Test
+  void accessDoesNotBringBackAClearedValue() throws InterruptedException {
+    ExpiryPolicy policy =
+        new ExpiryPolicy() {
+          @Override
+          public Duration getExpiryForCreation() {
+            return Duration.ONE_DAY;
+          }
+
+          @Override
+          public Duration getExpiryForAccess() {
+            pauseOnce();
+            return Duration.ONE_DAY;
+          }
+
+          @Override
+          public Duration getExpiryForUpdate() {
+            return Duration.ONE_DAY;
+          }
+        };
+    Cache<String, Object> cache =
+        manager.createCache(
+            "c", new MutableConfiguration<String, Object>().setExpiryPolicyFactory(() -> policy));
+    cache.put("k", 1);
+
+    race(() -> cache.get("k"), cache::clear);
+
+    assertThat(cache.containsKey("k")).isFalse();
+    cache.put("k", 2);
+    assertThat(cache.get("k")).isEqualTo(2);
+  }
+
+  /** The store changes and the cache is emptied while a processor loads the old value. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void loadOfAProcessorSurvivesNeitherClearNorRemoveAll(boolean clears)
+      throws InterruptedException {
+    Cache<String, Object> cache = overDatabase();
+    store.put("k", 1);
+    Runnable emptying = clears ? cache::clear : cache::removeAll;
+
+    race(() -> cache.invoke("k", (entry, arguments) -> entry.getValue()), emptying);
+
+    assertThat(cache.containsKey("k")).isFalse();
+  }
+
+  /** A processor decrements a count that is not cached, and removes the entry at zero. */
+  @Test
+  void processorDeletesAnEntryThatItHasLoadedAndSet() {
+    resumed.complete(null);
+    Cache<String, Object> cache = overDatabase();
+    store.put("k", 1);
+
+    cache.invoke(
+        "k",
+        (entry, arguments) -> {
+          entry.setValue((Integer) entry.getValue() - 1);
+          entry.remove();
+          return true;
+        });
+
+    assertThat(store).isEmpty();
+  }
+
+  /** A counter expires while a processor runs. Red when its count starts a new lifetime. */
+  @Test
+  void updateExpiresWithTheEntryThatItWasDerivedFrom() {
+    Cache<String, Object> cache =
+        manager.createCache(
+            "c",
+            new MutableConfiguration<String, Object>()
+                .setExpiryPolicyFactory(
+                    CreatedExpiryPolicy.factoryOf(new Duration(TimeUnit.MILLISECONDS, 100))));
+    LocalCache<?, ?> entries = cache.unwrap(LocalCache.class);
+    cache.put("k", 1);
+
+    cache.invoke(
+        "k",
+        (entry, arguments) -> {
+          await().until(() -> entries.size() == 0);
+          if (entry.exists()) {
+            entry.setValue(2);
+          }
+          return true;
+        });
+
+    assertThat(cache.containsKey("k")).isFalse();
   }
 }

@@ -3,6 +3,7 @@ package io.ashlar.cache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,7 @@ import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.integration.CacheLoader;
 import javax.cache.integration.CacheLoaderException;
+import javax.cache.integration.CompletionListenerFuture;
 import javax.cache.spi.CachingProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -221,5 +223,34 @@ class LoadingTest {
         .hasStackTraceContaining("Deadlock: the thread that has locked the key");
     cache.put("a", "still usable");
     assertThat(cache.get("a")).isEqualTo("still usable");
+  }
+
+  /** A loader written in Kotlin throws an IOException. Red when the listener is never called. */
+  @Test
+  void loadAllReportsAnUndeclaredCheckedException() {
+    Cache<String, String> cache = readThrough(key -> throwUndeclared(new IOException("down")));
+    CompletionListenerFuture loaded = new CompletionListenerFuture();
+
+    cache.loadAll(Set.of("a"), true, loaded);
+
+    assertThatThrownBy(() -> loaded.get(20, TimeUnit.SECONDS))
+        .hasCauseInstanceOf(CacheLoaderException.class)
+        .hasRootCauseMessage("down");
+  }
+
+  @SuppressWarnings("unchecked")
+  private static <X extends Exception> String throwUndeclared(Exception failure) throws X {
+    throw (X) failure;
+  }
+
+  /** Red when the name of a management bean contains characters that JMX reserves. */
+  @Test
+  void cacheNameMayContainQuotesAndWildcards() {
+    MutableConfiguration<String, String> configuration = new MutableConfiguration<>();
+
+    Cache<String, String> cache =
+        provider.getCacheManager().createCache("\"a\"*?", configuration.setStatisticsEnabled(true));
+
+    assertThat(cache.getName()).isEqualTo("\"a\"*?");
   }
 }
