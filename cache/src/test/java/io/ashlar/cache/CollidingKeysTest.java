@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -124,6 +127,34 @@ class CollidingKeysTest {
     @Override
     public int compareTo(Ranked other) {
       comparisons++;
+      return Integer.compare(id, other.id);
+    }
+  }
+
+  /** Red when keys without a common order share a tree, whose search then takes wrong turns. */
+  @Test
+  void findsAndInvalidatesCollidingKeysOfDifferentClasses() {
+    List<Object> keys = new ArrayList<>();
+    IntStream.range(0, 200).forEach(i -> keys.addAll(List.of(new Ranked(i), new OtherRanked(i))));
+    Collections.shuffle(keys, new Random(1));
+    BoundedCache<Object, Integer> cache = cache();
+    keys.forEach(key -> cache.put(key, 1));
+    keys.forEach(key -> cache.put(key, 2));
+
+    assertThat(cache.getAll(keys)).hasSameSizeAs(keys);
+    cache.verify();
+    keys.forEach(cache::invalidate);
+    assertThat(cache.size()).isZero();
+  }
+
+  private record OtherRanked(int id) implements Comparable<OtherRanked> {
+    @Override
+    public int hashCode() {
+      return 1;
+    }
+
+    @Override
+    public int compareTo(OtherRanked other) {
       return Integer.compare(id, other.id);
     }
   }

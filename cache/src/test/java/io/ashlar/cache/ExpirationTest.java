@@ -444,4 +444,28 @@ class ExpirationTest {
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("expireAfterCreate=PT2S contradicts expireAfterWrite=PT1S");
   }
+
+  /** A counter expires during a merge. Red when its count is carried into a new time window. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void resultOfAMergeExpiresWithTheEntryThatItWasDerivedFrom(int secondsInTheFunction) {
+    cache = build(Cache.builder().expireAfterCreate(Duration.ofSeconds(10)));
+    cache.put(1, "a");
+    nanos.addAndGet(8 * SECOND);
+
+    cache
+        .asMap()
+        .merge(
+            1,
+            "b",
+            (old, added) -> {
+              nanos.addAndGet(secondsInTheFunction * SECOND);
+              return old + added;
+            });
+
+    assertThat(cache.getIfPresent(1)).isEqualTo(secondsInTheFunction == 1 ? "ab" : null);
+    nanos.addAndGet(SECOND);
+    assertThat(cache.asMap().merge(1, "c", String::concat)).isEqualTo("c");
+    assertThat(cache.getIfPresent(1)).isEqualTo("c");
+  }
 }

@@ -143,4 +143,36 @@ class MaximumTest {
       cache.put(key, key);
     }
   }
+
+  /** Red when W-TinyLFU looks for a victim in its main part while that is still empty. */
+  @Test
+  void wTinyLfuMakesRoomForAHeavyEntryInAnAlmostEmptyCache() {
+    LocalCache<String, Integer> weights =
+        Cache.builder()
+            .policy(PolicyFactory.W_TINY_LFU)
+            .maximumWeight(1_000)
+            .weigher((String key, Integer weight) -> weight)
+            .build();
+    weights.put("light", 5);
+    weights.put("growing", 1);
+
+    weights.put("growing", 999);
+
+    assertThat(weights.asMap()).containsOnlyKeys("growing");
+    assertThat(weights.weightedSize()).isEqualTo(999);
+  }
+
+  /** Red when the size of the protected segment overflows. */
+  @Test
+  void wTinyLfuServesHitsAfterItsBoundIsLifted() {
+    LocalCache<Integer, Integer> numbers =
+        Cache.builder().policy(PolicyFactory.W_TINY_LFU).maximumSize(10).build();
+    for (int key = 0; key < 20; key++) {
+      numbers.put(key, key);
+    }
+
+    numbers.setMaximum(Long.MAX_VALUE);
+
+    assertThat(numbers.getAll(numbers.inspection().coldest(10))).hasSize(10);
+  }
 }

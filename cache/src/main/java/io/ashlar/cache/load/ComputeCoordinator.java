@@ -53,6 +53,9 @@ public final class ComputeCoordinator<K, V extends @Nullable Object> {
           underWay = null;
         }
         if (underWay == null) {
+          if (before != null) {
+            mine.expireNoLaterThan(store.inheritedEnd(key, hash));
+          }
           loadRegistry.add(mine, hash);
         }
       } finally {

@@ -92,6 +92,9 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
   /** The thread that runs a function of the map view; null if this flight runs a loader. */
   private final @Nullable Thread updater;
 
+  /** The expiration time that the function's result inherits. Guarded by the cache's lock. */
+  private long latestEnd = Long.MAX_VALUE;
+
   /** Whether the outcome concerns only the thread that runs this flight. */
   private boolean isPrivate;
 
@@ -376,9 +379,21 @@ final class InFlightLoad<K, V extends @Nullable Object> extends LoadNode {
     return weight;
   }
 
-  /** Returns how long {@link #loaded} may live. */
-  Lifetime lifetime() {
-    return lifetime;
+  /**
+   * Limits the lifetime of the function's result. The entry from which the result is derived may be
+   * gone when the function returns. Called with the cache locked.
+   */
+  void expireNoLaterThan(long end) {
+    latestEnd = end;
+  }
+
+  /** Returns how long {@link #loaded} may live from now on. */
+  Lifetime lifetime(long now) {
+    return latestEnd == Long.MAX_VALUE
+        ? lifetime
+        : new Lifetime(
+            Math.min(lifetime.nanosToLive(), Math.max(0, latestEnd - now)),
+            lifetime.nanosToRefresh());
   }
 
   /** Returns the tags of {@link #loaded}. */

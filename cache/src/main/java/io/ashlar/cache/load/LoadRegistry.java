@@ -209,7 +209,7 @@ public final class LoadRegistry<K, V extends @Nullable Object> {
     recordChange(hash);
     V value = flight.loaded();
     if (value != null && !outdated) {
-      store.store(key, hash, value, flight.weight(), flight.tags(), now, flight.lifetime());
+      store.store(key, hash, value, flight.weight(), flight.tags(), now, flight.lifetime(now));
     } else if (flight.refreshes() || flight.updates()) {
       store.removeUnderLock(key, hash, now); // there is no value any more
     }

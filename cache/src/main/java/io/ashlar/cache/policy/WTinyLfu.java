@@ -73,7 +73,7 @@ final class WTinyLfu implements EvictionPolicy {
   private void divide(long capacity) {
     maximumWindow = Math.max(1, (long) (capacity * windowShare));
     maximumMain = Math.max(0, capacity - maximumWindow);
-    maximumProtected = maximumMain * 4 / 5;
+    maximumProtected = maximumMain / 5 * 4 + maximumMain % 5 * 4 / 5; // 80 %, without overflow
   }
 
   @Override
@@ -109,7 +109,8 @@ final class WTinyLfu implements EvictionPolicy {
         return contest(candidate);
       }
     }
-    int victim = oldestOfMain();
+    // A heavy entry can need space before the window is full and anything has moved to main.
+    int victim = mainWeight() > 0 ? oldestOfMain() : lists.oldest(WINDOW);
     remove(victim);
     return victim;
   }

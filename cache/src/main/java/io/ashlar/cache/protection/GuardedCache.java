@@ -385,8 +385,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   public void put(K key, V value) {
     Objects.requireNonNull(value, "value");
     TimestampedValue<V> kept = kept(value, ticker.getAsLong(), 0);
-    forgetLoadsAndAbsence(key);
-    values.put(key, kept);
+    change(key, () -> values.put(key, kept));
   }
 
   /**
@@ -398,26 +397,26 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
    */
   @Override
   public void invalidate(K key) {
-    forgetLoadsAndAbsence(key);
-    values.invalidate(key);
+    change(key, () -> values.invalidate(key));
   }
 
-  private void forgetLoadsAndAbsence(K key) {
+  private void change(K key, Runnable changeOfValue) {
     changes.changed(key);
-    loads.invalidate(key);
     if (absences != null) {
       absences.invalidate(key);
     }
+    changeOfValue.run();
+    loads.invalidate(key); // last, because a load that finds the old value shares it
   }
 
   /** Removes all keys, with the guarantees of {@link #invalidate}. O(n). */
   public void invalidateAll() {
     changes.changedAll();
-    loads.invalidateAll();
     if (absences != null) {
       absences.invalidateAll();
     }
     values.invalidateAll();
+    loads.invalidateAll();
   }
 
   /**

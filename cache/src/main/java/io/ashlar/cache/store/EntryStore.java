@@ -161,6 +161,17 @@ public final class EntryStore<K, V> {
     return lifetimes == null ? Lifetime.FOREVER : lifetimes.lifetime(key, value);
   }
 
+  /**
+   * Returns the expiration time that a new value of a key inherits from the present one, or {@link
+   * ExpirationPolicy#FOREVER}. Called with the lock held.
+   */
+  public long inheritedEnd(K key, int hash) {
+    if (lifetimes == null) {
+      return ExpirationPolicy.FOREVER;
+    }
+    return lifetimes.inheritedEnd(Objects.requireNonNull(table.findUnderLock(key, hash)));
+  }
+
   /** Returns the tags of a value. Runs a user function, so it is called without the lock. */
   public Set<?> tags(K key, V value) {
     return tagger == null ? Set.of() : Set.copyOf(tagger.tags(key, value));

@@ -136,6 +136,11 @@ public final class ExpirationPolicy<K, V> {
         : lifetime;
   }
 
+  /** Returns the expiration time that a new value of the entry inherits, or {@link #FOREVER}. */
+  long inheritedEnd(Entry<K, V> entry) {
+    return fromCreation ? endOfWrite(entry) : FOREVER;
+  }
+
   static long expiry(long now, long nanosToLive) {
     return nanosToLive > Long.MAX_VALUE - now ? Long.MAX_VALUE : now + nanosToLive;
   }

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * HashTable#MAX_IN_CHAIN} keys with one hash, further ones are kept here, in one {@link
  * ConcurrentHashMap} for each such hash. It distinguishes the keys in two ways: by a second hash
  * that mixes the parts of collections better than their {@code hashCode}, and by the order of
- * comparable keys, in which it searches a tree.
+ * comparable keys, in which it searches a tree. Keys of different classes have no common order, and
+ * a tree that mixed them would miss keys. So each map holds comparable keys of one class only, or
+ * none, and other keys stay in the chain.
  *
  * <p>Any thread may call {@link #find}. All other methods are called with the table's lock held.
  *
@@ -27,14 +29,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class CollisionIndex<K, V> {
   /** By the bits of the hash that an entry stores, so that they can be collected in that order. */
-  private final ConcurrentSkipListMap<Integer, ConcurrentHashMap<Ranked, Entry<K, V>>> byHash =
-      new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<Integer, Crowd<K, V>> byHash = new ConcurrentSkipListMap<>();
 
   /** The position of the last hash that had too many keys in its chain, or -1. */
   private int crowded = -1;
 
   /** The entry whose place was taken by the last one added, or null. */
   private @Nullable Entry<K, V> replaced;
+
+  /** The entries with one hash, and the class whose order they share. */
+  private record Crowd<K, V>(Class<?> order, Map<Ranked, Entry<K, V>> entries) {}
+
+  private static Class<?> orderOf(Object key) {
+    return key instanceof Comparable ? key.getClass() : Object.class;
+  }
 
   /** Returns whether keys like this one can be told apart faster than one by one. */
   static boolean ranks(Object key) {
@@ -50,8 +58,8 @@ final class CollisionIndex<K, V> {
   }
 
   @Nullable Entry<K, V> find(K key, int hash) {
-    Map<Ranked, Entry<K, V>> crowd = byHash.get(position(hash));
-    return crowd == null || !ranks(key) ? null : crowd.get(new Ranked(key));
+    Crowd<K, V> crowd = byHash.get(position(hash));
+    return crowd == null || !ranks(key) ? null : crowd.entries.get(new Ranked(key));
   }
 
   /**
@@ -61,15 +69,15 @@ final class CollisionIndex<K, V> {
    */
   boolean add(Entry<K, V> entry, K key) {
     int position = position(entry.hash());
-    ConcurrentHashMap<Ranked, Entry<K, V>> crowd = byHash.get(position);
-    if (!ranks(key) || (crowd == null && position != crowded)) {
+    Crowd<K, V> crowd = byHash.get(position);
+    if (!ranks(key) || (crowd == null ? position != crowded : crowd.order != orderOf(key))) {
       return false;
     }
     if (crowd == null) {
-      crowd = new ConcurrentHashMap<>();
+      crowd = new Crowd<>(orderOf(key), new ConcurrentHashMap<>());
       byHash.put(position, crowd);
     }
-    replaced = crowd.put(new Ranked(key), entry);
+    replaced = crowd.entries.put(new Ranked(key), entry);
     return true;
   }
 
@@ -85,14 +93,14 @@ final class CollisionIndex<K, V> {
       return true;
     }
     int position = position(entry.hash());
-    Map<Ranked, Entry<K, V>> crowd = byHash.get(position);
+    Crowd<K, V> crowd = byHash.get(position);
     if (crowd == null || !ranks(key)) {
       return false;
     }
     boolean removed =
-        crowd.remove(new Ranked(key), entry)
-            || crowd.values().remove(entry); // the key has changed since it was added
-    if (crowd.isEmpty()) {
+        crowd.entries.remove(new Ranked(key), entry)
+            || crowd.entries.values().remove(entry); // the key has changed since it was added
+    if (crowd.entries.isEmpty()) {
       // Otherwise a cache through which many keys pass would keep a map for each hash.
       byHash.remove(position);
     }
@@ -109,11 +117,11 @@ final class CollisionIndex<K, V> {
     byHash
         .subMap((int) from, true, (int) to, false)
         .values()
-        .forEach(crowd -> into.addAll(crowd.values()));
+        .forEach(crowd -> into.addAll(crowd.entries.values()));
   }
 
   void forEach(Consumer<Entry<K, V>> visitor) {
-    byHash.values().forEach(crowd -> crowd.values().forEach(visitor));
+    byHash.values().forEach(crowd -> crowd.entries.values().forEach(visitor));
   }
 
   private static int position(int hash) {

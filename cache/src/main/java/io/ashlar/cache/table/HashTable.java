@@ -216,7 +216,8 @@ public final class HashTable<K, V> {
         collisions = present;
       }
       present.gather(hash);
-    } else if (others >= SLOW_CHAIN && !warned) {
+    }
+    if (others >= SLOW_CHAIN && !warned) {
       warned = true;
       LOG.atWarn()
           .addKeyValue("keys", others)

@@ -173,15 +173,27 @@ final class ClusterRoutes implements RedisRoutes {
         : owner.send(request);
   }
 
-  /** Reads the topology from the first server that is up, and applies it. */
+  /** Reads the topology from the first server that is up and knows it, and applies it. */
   private CompletionStage<Void> readMap() {
+    CompletionStage<Void> read =
+        CompletableFuture.failedFuture(new IllegalStateException("no server of the cluster"));
     for (TrackingConnection link : informants()) {
       if (link.isUp()) {
-        return link.send(RedisAsyncCommands::clusterSlots)
-            .thenAccept(slots -> apply(ClusterSlotsParser.parse((List<?>) texts(slots))));
+        read = read.exceptionallyCompose(failure -> readMap(link));
       }
     }
-    return CompletableFuture.failedFuture(new IllegalStateException("no server of the cluster"));
+    return read;
+  }
+
+  private CompletionStage<Void> readMap(TrackingConnection link) {
+    return link.send(RedisAsyncCommands::clusterSlots)
+        .thenAccept(slots -> {
+          if (slots.isEmpty()) {
+            throw new IllegalStateException(
+                link + " knows no slots: it is not part of a cluster yet");
+          }
+          apply(ClusterSlotsParser.parse((List<?>) texts(slots)));
+        });
   }
 
   /** Converts the byte arrays in a response to strings, as the parser requires. */

@@ -51,8 +51,17 @@ final class ConnectionStateTracker implements TrackingConnection.Owner {
     }
   }
 
+  /** Ends a store's notifications, and tells its listener that changes go unnoticed from now on. */
   void stopListening(Object store) {
-    subscriptions.remove(store);
+    lock.lock();
+    try {
+      Subscription ended = subscriptions.remove(store);
+      if (ended != null) {
+        ended.listener.lost();
+      }
+    } finally {
+      lock.unlock();
+    }
   }
 
   private void notifyListeners(Consumer<RemoteListener> event) {

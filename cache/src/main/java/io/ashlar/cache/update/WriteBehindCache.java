@@ -119,14 +119,14 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
   private State state = State.OPEN;
   private @Nullable Future<?> timeLimit;
 
-  /** The number of tasks that are currently writing. */
-  private int writing;
-
   /**
-   * The threads that are in the dead-letter handler. They must not wait for space, which they would
-   * have to free themselves.
+   * The threads that are currently writing. If one of them changes a key, in the dead-letter
+   * handler or in a listener of the cache, it must not wait for space that it has to free itself.
    */
-  private final List<Thread> handlers = new ArrayList<>();
+  private final List<Thread> writing = new ArrayList<>();
+
+  /** The number of calls of the dead-letter handler that are in progress. */
+  private int handlers;
 
   /** Whether a task is scheduled, and for when. */
   private boolean scheduled;
@@ -245,7 +245,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
       requireOpen();
       boolean accepted = coalesce(change);
       while (!accepted) {
-        if (dirty.size() < maxDirty || handlers.contains(Thread.currentThread())) {
+        if (dirty.size() < maxDirty || writing.contains(Thread.currentThread())) {
           dirty.add(change, due);
           accepted = true;
         } else {
@@ -300,7 +300,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
   /** Ensures that a task runs when the next key is due. Called with the lock held. */
   @SuppressWarnings("FutureReturnValueIgnored") // the task's result is not needed
   private void arrange() {
-    if (writing == writers || state == State.CLOSED) {
+    if (writing.size() == writers || state == State.CLOSED) {
       return; // a writer checks again when it has finished
     }
     long now = ticker.getAsLong();
@@ -332,7 +332,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
         return; // superseded by a task scheduled for an earlier time
       }
       scheduled = false;
-      writing++;
+      writing.add(Thread.currentThread());
     } finally {
       lock.unlock();
     }
@@ -341,7 +341,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
     } finally {
       lock.lock();
       try {
-        writing--;
+        writing.remove(Thread.currentThread());
         arrange();
       } finally {
         lock.unlock();
@@ -478,7 +478,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
       }
       deadLettered++;
       // Closing must not end, and the process with it, before the handler returns.
-      handlers.add(Thread.currentThread());
+      handlers++;
       if (state == State.CLOSING) {
         unwritten.add(change);
       }
@@ -495,7 +495,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
     } finally {
       lock.lock();
       try {
-        handlers.remove(Thread.currentThread());
+        handlers--;
       } finally {
         lock.unlock();
       }
@@ -630,7 +630,7 @@ public final class WriteBehindCache<K, V> implements Cache<K, V>, AutoCloseable 
     List<Change<K, V>> missing;
     lock.lock();
     try {
-      boolean idle = dirty.size() == 0 && handlers.isEmpty();
+      boolean idle = dirty.size() == 0 && handlers == 0;
       if (state != State.CLOSING || !(nowOrNever || idle)) {
         return;
       }

@@ -76,7 +76,8 @@ public final class WriteBehindCacheBuilder<K, V> {
 
   /**
    * Sets the maximum number of dirty keys. When it is reached, keys are written without waiting for
-   * their delay. Default: 10,000.
+   * their delay. Changes that a listener or the dead-letter handler makes in a writer's thread may
+   * exceed the limit. Default: 10,000.
    *
    * @param keys 1 or more
    * @return this builder

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.cache.Background;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheMetrics;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
@@ -652,5 +654,47 @@ class GuardedCacheTest {
     assertThat(values.get("x")).isNull();
     assertThat(values.get("x")).isNull();
     assertThat(asked).containsExactly("a", "x");
+  }
+
+  /**
+   * A slow caller begins its load during an invalidation, and finds the old value still present.
+   */
+  @Test
+  void getAfterInvalidateDoesNotJoinALoadThatFoundTheOldValue() {
+    CompletableFuture<Boolean> missed = new CompletableFuture<>();
+    CompletableFuture<Boolean> invalidating = new CompletableFuture<>();
+    CompletableFuture<Boolean> foundOldValue = new CompletableFuture<>();
+    CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    GuardedCache<String, Integer> guarded =
+        builder()
+            .mightExist(key -> !missed.complete(true) || invalidating.join())
+            .ticker(() -> {
+              if (store.containsValue(2) && invalidating.complete(true)) {
+                foundOldValue.orTimeout(20, TimeUnit.SECONDS).join();
+              } else if (isCalledByLoadAndKeep() && foundOldValue.complete(true)) {
+                finished.join();
+              }
+              return 0;
+            })
+            .build(this::find);
+    Background<Integer> slow = Background.run(() -> guarded.get("a"));
+    missed.join();
+    guarded.put("a", 1);
+
+    store.put("a", 2);
+    guarded.invalidate("a");
+
+    try {
+      assertThat(Background.run(() -> guarded.get("a")).result()).isEqualTo(2);
+    } finally {
+      finished.complete(true);
+    }
+    assertThat(slow.result()).isEqualTo(1);
+  }
+
+  private static boolean isCalledByLoadAndKeep() {
+    return StackWalker.getInstance()
+        .walk(frames ->
+            frames.skip(2).limit(1).anyMatch(frame -> frame.getMethodName().equals("loadAndKeep")));
   }
 }

@@ -149,4 +149,23 @@ class ClusterTest {
           .hasMessageContaining("no known owner");
     }
   }
+
+  /** The first address leads to a node that was replaced and has not joined the cluster yet. */
+  @Test
+  void readsTheTopologyFromAnotherSeedIfTheFirstKnowsNoSlots() {
+    try (RedisServer blank = RedisServer.startOrSkip("--cluster-enabled", "yes")) {
+      cache.close();
+      cache =
+          TieredCache.of(
+              Cache.builder().maximumSize(100),
+              RedisStore.builder(blank.uri(), servers.get(0).uri())
+                  .cluster()
+                  .timeout(RedisServer.TIME_LIMIT)
+                  .connect(),
+              new Texts());
+      Commands.to(servers.get(0)).set(OF_FIRST, "1");
+
+      awaitValue(OF_FIRST, "1");
+    }
+  }
 }

@@ -69,4 +69,16 @@ class ConnectionStateTrackerTest {
 
     assertThat(heard).containsExactly("invalidated", "invalidated", "invalidated all");
   }
+
+  /** A store is closed before its cache. Red when the cache keeps serving untracked copies. */
+  @Test
+  void closedStoreReportsThatChangesGoUnnoticed() {
+    states.listen("store", new byte[0], new Ears());
+
+    states.stopListening("store");
+    states.stopListening("store");
+    states.up(one);
+
+    assertThat(heard).containsExactly("lost");
+  }
 }

@@ -7,8 +7,10 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.RemovalCause;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -236,5 +238,33 @@ class WriteBehindThreadsTest {
 
     assertThat(values.stats().deadLettered()).as("writes out of order").isZero();
     assertThat(last).containsExactly(5_000, 4_999, 5_000, 4_999, 5_000, 4_999, 5_000, 4_999);
+  }
+
+  /**
+   * A listener deletes evicted keys. Red when the writer waits in it for space that it must free.
+   */
+  @Test
+  void removalListenerMayChangeKeysWhileTheLimitIsReached() throws Exception {
+    CompletableFuture<WriteBehindCache<String, Integer>> self = new CompletableFuture<>();
+    CountDownLatch deleted = new CountDownLatch(1);
+    LocalCache<String, Integer> local =
+        Cache.builder()
+            .maximumSize(1)
+            .removalListener((String key, Integer value, RemovalCause cause) -> {
+              self.join().delete(key);
+              deleted.countDown();
+            })
+            .build();
+    store.values.put("old", 1);
+    try (WriteBehindCache<String, Integer> values =
+        WriteBehindCache.builder(local, store::load, store::write).maxDirty(1).build()) {
+      self.complete(values);
+      assertThat(values.get("old")).isEqualTo(1);
+
+      values.put("new", 2);
+
+      assertThat(deleted.await(20, TimeUnit.SECONDS)).isTrue();
+    }
+    assertThat(store.values).containsOnlyKeys("new");
   }
 }
