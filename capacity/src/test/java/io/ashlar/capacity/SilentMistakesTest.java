@@ -201,6 +201,7 @@ prices:
   @ParameterizedTest
   @CsvSource({
     "'0.01 USD/min, free: 2000', needs a unit",
+    "'0.005 USD/IOPS/month, free: 3000', needs a unit",
     "120 USD per user-year, period of its own"
   })
   void ambiguousPriceIsRejected(String price, String message) throws IOException {
@@ -216,7 +217,12 @@ prices:
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"$ taskset -c 3 hey -c 8 http://a", "$ hey -z 10s \\\n -c 8 http://a"})
+  @ValueSource(
+      strings = {
+        "$ taskset -c 3 hey -c 8 http://a",
+        "$ hey -z 10s \\\n -c 8 http://a",
+        "$ hey --c 8 http://a"
+      })
   void loadOfHeyComesFromItsOwnArguments(String command) throws IOException {
     Path report =
         Files.writeString(
@@ -250,5 +256,129 @@ prices:
     assertThat(LoadTestFile.read(Files.writeString(folder.resolve("log.jtl"), log)))
         .hasSize(3)
         .allSatisfy(point -> assertThat(point.throughput()).isEqualTo(point.load()));
+  }
+
+  /** Days were once converted with a twelfth of a year, but billed with the model's month. */
+  @Test
+  void periodInDaysUsesTheMonthOfTheModel() throws IOException {
+    CapacityModel model =
+        model(
+            "ownership: 90 days",
+            "inputs: {visitors: {value: 1, growth: 1 %/day}}",
+            "costs: {rent: 100 USD/day}");
+
+    assertThat(model.value("cost_of_ownership")).hasToString("9,000.00 USD");
+    assertThat(model.forecast("visitors").get(2).median()).isBetween(1.8166, 1.8168); // 1.01^60
+  }
+
+  /** With months of 720 hours, three salaries of 120,000 USD once added up to 355,068 USD. */
+  @Test
+  void yearlyCostMustAddUpToTwelveBills() throws IOException {
+    assertThatThrownBy(() -> model("costs: {salary: 120000 USD/year}"))
+        .hasMessageContaining("per 12 months");
+    assertThat(model("costs: {salary: 120000 USD per 12 months}").value("cost_of_ownership"))
+        .hasToString("360,000 USD");
+  }
+
+  /** The word once bypassed the checks of the sign. */
+  @Test
+  void wordPercentIsCheckedLikeItsSign() throws IOException {
+    String growing = "inputs: {a: {value: 1, growth: %s}}\nresults: {b: a}";
+    CapacityModel model = model(growing.formatted("20 percent/year"));
+
+    assertThatThrownBy(() -> model.with("a_growth", "0.3")).hasMessageContaining("a fraction");
+    assertThatThrownBy(() -> model(growing.formatted("5 percent/month to 100 percent/year")))
+        .hasMessageContaining("the same period");
+  }
+
+  /** Removing the prefix once left the unknown unit Bps. */
+  @Test
+  void resultInheritsMegabytesPerSecond() throws IOException {
+    assertThat(model("inputs: {disk: 200 MBps}", "results: {all: disk * 3}").value("all"))
+        .hasToString("600 MBps");
+  }
+
+  /** With four threads, wrk reports seven connections but opens four. */
+  @Test
+  void loadOfWrkIsTheConnectionsThatItOpens() throws IOException {
+    assertThat(read("Running 1s test @ x\n 4 threads and 7 connections\nRequests/sec: 190\n"))
+        .containsExactly(new LoadPoint(4, 190));
+  }
+
+  /** Each of these was once fitted as one series. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "kB,vus,rps~1,1,9~1,2,17~1,4,30~1,8,50~64,1,1~64,2,2~64,4,3 | several systems, with kB",
+        "hey http://a~Slowest:~Requests/sec: 9~hey http://b~Requests/sec: 1 | several systems, with url",
+        "users\trps~1\t950~2\t1.064 | a decimal mark or a thousands separator"
+      })
+  void loadTestWithTwoReadingsIsRejected(String text, String problem) {
+    assertThatThrownBy(() -> read(text.replace('~', '\n'))).hasMessageContaining(problem);
+  }
+
+  /** Threads write their rows one by one, so those of another thread can come between them. */
+  @Test
+  void interleavedSubResultsAreNotRequests() throws IOException {
+    String log =
+        jmeterLog(
+            1,
+            "home,Users 1-1,2",
+            "home,Users 1-2,2",
+            "home-0,Users 1-1,2",
+            "home-0,Users 1-2,2",
+            "home-1,Users 1-1,2");
+
+    assertThat(read(log)).containsExactly(new LoadPoint(2, 2));
+  }
+
+  /** Sub-results are numbered from zero. */
+  @Test
+  void numberedSamplerIsNotASubResult() throws IOException {
+    assertThat(read(jmeterLog(1, "page,Users 1-1,1", "page-2,Users 1-1,1")))
+        .containsExactly(new LoadPoint(1, 2));
+  }
+
+  /** The load was once that of one worker. */
+  @Test
+  void workersWithoutAPortAreRejected() throws IOException {
+    assertThatThrownBy(() -> read(jmeterLog(1, "a,west-Users 1-1,1", "a,east-Users 1-1,1")))
+        .hasMessageContaining("name each worker with its port");
+    assertThat(read(jmeterLog(1, "a,web-users 1-1,2", "a,api-users 2-1,2")))
+        .containsExactly(new LoadPoint(2, 2));
+  }
+
+  /** One request every 15 seconds was once read as one per second. */
+  @Test
+  void thinkTimeIsNotAPauseBetweenRuns() throws IOException {
+    assertThat(read(jmeterLog(15, "home,Users 1-1,1")).get(0).throughput()).isBetween(0.06, 0.07);
+  }
+
+  /** Workers report every three seconds, so 100 requests per second were read as 75 or 150. */
+  @Test
+  void totalOfDistributedLocustIsSpreadOverItsInterval() throws IOException {
+    StringBuilder log =
+        new StringBuilder("Timestamp,User Count,Name,Requests/s,Total Request Count\n");
+    for (int second = 0; second < 30; second++) {
+      log.append("%s,%s,Aggregated,100,%s\n".formatted(second, 1 + second / 10, second / 3 * 300));
+    }
+
+    assertThat(read(log.toString())).hasSize(3).allMatch(point -> point.throughput() == 100);
+  }
+
+  /** Repeats rows of a label, a thread name and a thread count thirty times. */
+  private static String jmeterLog(int intervalSeconds, String... rows) {
+    StringBuilder log = new StringBuilder("timeStamp,elapsed,label,threadName,allThreads\n");
+    for (int i = 0; i < 30; i++) {
+      for (String row : rows) {
+        log.append("%s000,9,%s\n".formatted(1_700_000_000 + i * intervalSeconds, row));
+      }
+    }
+    return log.toString();
+  }
+
+  private List<LoadPoint> read(String text) throws IOException {
+    return LoadTestFile.read(Files.writeString(folder.resolve("test.txt"), text));
   }
 }

@@ -11,6 +11,7 @@ import io.ashlar.capacity.reliability.Availability;
 import io.ashlar.capacity.text.NumberFormatter;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.time.Duration;
 import java.util.Currency;
 import java.util.Locale;
@@ -141,7 +142,9 @@ final class ScaleCommand implements Runnable {
           spec.commandLine(),
           option + "=" + text + ": the price must be money for a time, such as 2.10 USD/h");
     }
-    BigDecimal monthly = BigDecimal.valueOf(price.value() * MONTH.toSeconds());
+    // Without the rounding errors of the conversion, so that a multiple of a price stays one.
+    BigDecimal monthly =
+        BigDecimal.valueOf(price.value() * MONTH.toSeconds()).round(new MathContext(12));
     return new Machine(
         Rate.perSecond(QuantityOption.parse(spec.commandLine(), option, limit, Dimension.RATE)),
         new Money(monthly, Currency.getInstance(currency)),

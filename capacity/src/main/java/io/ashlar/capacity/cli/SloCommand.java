@@ -21,6 +21,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = "Prints the downtime that an availability allows, and whether parts reach it.")
 final class SloCommand implements Runnable {
+  /** The share by which rounding errors may let the parts miss an objective that they meet. */
+  private static final double NOISE = 1e-9;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(paramLabel = "PERCENT", description = "The objective, such as 99.9.")
@@ -55,7 +58,9 @@ final class SloCommand implements Runnable {
               + ") reach "
               + chain
               + " together: "
-              + (chain.compareTo(promised) >= 0 ? "enough." : "too little."));
+              + (chain.unavailability() <= promised.unavailability() * (1 + NOISE)
+                  ? "enough."
+                  : "too little."));
     }
     out.flush();
   }

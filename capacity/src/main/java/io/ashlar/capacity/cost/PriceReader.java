@@ -216,11 +216,10 @@ final class PriceReader {
         if (hasPeriod) {
           throw value.error(name + ": '" + value.text() + "' has two periods, must have one");
         }
-        hasPeriod = true; // A year has twelve bills, however many hours a month is billed with.
-        boolean isYearly = term.unit().factor() == 12 * Units.MONTH_OF_YEAR;
+        hasPeriod = true;
         amount =
             amount
-                .multiply(BigDecimal.valueOf(isYearly ? Units.MONTH_OF_YEAR : units.month()))
+                .multiply(BigDecimal.valueOf(units.monthIn(term.unit())))
                 .divide(BigDecimal.valueOf(term.unit().factor()), MathContext.DECIMAL64);
       } else if (!term.unit().text().isEmpty()) {
         sold.add(term.unit().text());
@@ -270,7 +269,8 @@ final class PriceReader {
         throw limit.error(
             name + ": the limit '" + limit.text() + "' must be " + expected.dimension().describe());
       }
-      if (!isPerMonth && stated.unit().text().isEmpty()) {
+      boolean countsUses = isPerMonth && Math.abs(expected.factor() * units.month() - 1) < 1e-12;
+      if (!countsUses && stated.unit().text().isEmpty()) {
         throw limit.error(
             name + ": the limit '" + limit.text() + "' needs a unit, as in 2000 min or 5 users");
       }

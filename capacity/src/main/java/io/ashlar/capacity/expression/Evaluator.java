@@ -9,18 +9,19 @@ import io.ashlar.capacity.expression.Expression.Reference;
 import io.ashlar.capacity.expression.Expression.Visitor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToDoubleBiFunction;
 
 /**
  * Computes an expression and checks its dimensions on the way.
  *
  * @param values the value of an entry by its name
  * @param tariffs the tariff of an item of the price book
- * @param month seconds of the first month of a forecast, for which values are computed
+ * @param sums the accumulated amount of a rate, by its name and its retention in seconds
  */
 public record Evaluator(
     java.util.function.Function<String, Quantity> values,
     java.util.function.Function<String, Tariff> tariffs,
-    double month)
+    ToDoubleBiFunction<String, Double> sums)
     implements Visitor<Quantity> {
 
   @Override
@@ -54,8 +55,8 @@ public record Evaluator(
     }
     Quantity result = call.function().apply(arguments);
     if (call.function() == Function.ACCUMULATED) {
-      double kept = arguments.size() > 1 ? arguments.get(1).value() : month;
-      return result.with(result.value() * Math.min(month, kept));
+      double kept = arguments.size() > 1 ? arguments.get(1).value() : Double.POSITIVE_INFINITY;
+      return result.with(sums.applyAsDouble(((Reference) call.arguments().get(0)).name(), kept));
     }
     return result;
   }

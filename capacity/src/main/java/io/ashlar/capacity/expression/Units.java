@@ -213,6 +213,14 @@ public final class Units {
     return month > 0 ? month : MONTH_OF_YEAR;
   }
 
+  /**
+   * {@return the seconds of one month of a period that is stated in the given unit} A year has
+   * twelve months, however long the model's month is.
+   */
+  public double monthIn(Unit period) {
+    return period.factor() == 12 * MONTH_OF_YEAR ? MONTH_OF_YEAR : step();
+  }
+
   /** {@return whether a word is a unit, or the name of a month or a currency} */
   public boolean isUnit(String word) {
     return units.containsKey(word) || isMonth(word) || currency(word) != null;

@@ -212,7 +212,7 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
     for (int i = text.indexOf('('); i >= 0 && i < text.length(); i++) {
       depth += text.charAt(i) == '(' ? 1 : text.charAt(i) == ')' ? -1 : 0;
       if (depth == 0) {
-        return i == text.length() - 1 && Character.isLetter(text.charAt(0));
+        return i == text.length() - 1 && text.matches("[A-Z]+\\(.*");
       }
     }
     return false;

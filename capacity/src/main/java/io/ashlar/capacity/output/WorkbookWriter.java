@@ -170,13 +170,21 @@ public final class WorkbookWriter {
             SheetFormula.number(1 / growth.periodsPerMonth()));
   }
 
-  /** {@return the cell of a growing entry in a month from 0} */
-  private String monthCell(String name, int month) {
+  /**
+   * {@return the cells of a growing entry in a span of months from 0} The reference names its
+   * sheet, because a part of a month's formula may be moved to the sheet of samples.
+   */
+  private String monthCells(String name, int first, int last) {
     StringBuilder letters = new StringBuilder();
     for (int rest = columns.getOrDefault(name, 0) + 1; rest > 0; rest = (rest - 1) / 26) {
       letters.insert(0, (char) ('A' + (rest - 1) % 26));
     }
-    return letters.toString() + (FIRST_ROW + 2 + month);
+    return monthRows(letters.toString(), first, last);
+  }
+
+  private static String monthRows(String column, int first, int last) {
+    String start = MONTHS + "!" + column + (FIRST_ROW + 2 + first);
+    return first == last ? start : start + ":" + column + (FIRST_ROW + 2 + last);
   }
 
   private void writeRanges(Worksheet sheet) {
@@ -265,7 +273,7 @@ public final class WorkbookWriter {
       int month = plan.reportedMonth(name);
       String formula =
           month > 0
-              ? MONTHS + "!" + monthCell(name, month)
+              ? monthCells(name, month, month)
               : SheetFormula.translate(
                   value.entry().formula(), value.shown().factor(), new Cells(Cells.NAMED));
       formula(sheet, row, 1, formula, value.shown().number());
@@ -306,21 +314,20 @@ public final class WorkbookWriter {
       Value value = plan.value(item.name());
       String cell = names.getOrDefault(item.name(), item.name());
       boolean grows = plan.isGrowing(item.name());
-      String last = grows ? monthCell(item.name(), plan.months() - 1) : "";
+      int last = plan.months() - 1;
       if (item.isOnce()) {
         formula(
             sheet,
             row,
             3,
-            scaled(grows ? MONTHS + "!" + last : cell, value.shown().factor()),
+            scaled(grows ? monthCells(item.name(), last, last) : cell, value.shown().factor()),
             item.total());
       } else {
         double monthly = value.shown().factor() * plan.units().month();
         String months = SheetFormula.number(costs.months());
         String sum =
             grows
-                ? scaled(
-                    "SUM(%s!%s:%s)".formatted(MONTHS, monthCell(item.name(), 0), last), monthly)
+                ? scaled("SUM(" + monthCells(item.name(), 0, last) + ")", monthly)
                 : "B" + (row + 1) + "*" + months;
         formula(sheet, row, 1, scaled(cell, monthly), item.monthly());
         formula(
@@ -491,7 +498,7 @@ public final class WorkbookWriter {
     public Scaled entry(String name) {
       String cell =
           month != NAMED && plan.isGrowing(name)
-              ? monthCell(name, month)
+              ? monthCells(name, month, month)
               : names.getOrDefault(name, name);
       return Scaled.atom(cell, plan.value(name).shown().factor());
     }
@@ -503,16 +510,15 @@ public final class WorkbookWriter {
       double factor = plan.value(name).shown().factor() * step;
       String keptMonths = "(" + kept + ")/" + SheetFormula.number(step);
       if (month == NAMED || !plan.isGrowing(name)) {
-        String elapsed = month == NAMED ? "1" : "A" + (FIRST_ROW + 2 + month);
+        String elapsed = month == NAMED ? "1" : monthRows("A", month, month);
         String time = kept.isEmpty() ? elapsed : "MIN(" + elapsed + "," + keptMonths + ")";
         return new Scaled(entry(name).text() + "*" + time, factor, Operator.TIMES.precedence());
       }
-      String rates = monthCell(name, 0) + ":" + monthCell(name, month);
+      String rates = monthCells(name, 0, month);
       if (kept.isEmpty()) {
         return Scaled.atom("SUM(" + rates + ")", factor);
       }
-      String left =
-          "(%s-%s+A%s:A%s)".formatted(keptMonths, month + 1, FIRST_ROW + 2, FIRST_ROW + 2 + month);
+      String left = "(%s-%s+%s)".formatted(keptMonths, month + 1, monthRows("A", 0, month));
       return Scaled.atom(
           "SUMPRODUCT(%1$s*((%2$s>=1)+(%2$s>0)*(%2$s<1)*%2$s))".formatted(rates, left), factor);
     }

@@ -72,8 +72,7 @@ record InputValue(Expression formula, @Nullable Unit unit, @Nullable Range range
           "could be in " + written.text() + " or in " + unit.text() + "; write it with its unit");
     }
     String withUnit = Unit.join(text, unit.text());
-    boolean isPercent = unit.text().startsWith("%") || unit.isPercent();
-    if (isPercent && number.value() != 0) {
+    if (isInPercent(unit) && number.value() != 0) {
       throw new ExpressionException(
           "could be a fraction or a percentage; write it with its unit, as in "
               + Unit.join(
@@ -109,7 +108,7 @@ record InputValue(Expression formula, @Nullable Unit unit, @Nullable Range range
       low *= unit.factor() * sharedMultiplier(lowText, highText);
     } else if (unit.text().isEmpty() || !first.unit().dimension().sameMeasures(unit.dimension())) {
       throw new ExpressionException("both ends of a range need the same kind of unit");
-    } else if (unit.text().startsWith("%")
+    } else if (isInPercent(unit)
         && unit.dimension().sameMeasures(Dimension.RATE)
         && first.unit().factor() != unit.factor()) {
       throw new ExpressionException(
@@ -129,6 +128,11 @@ record InputValue(Expression formula, @Nullable Unit unit, @Nullable Range range
         new Literal(range.median(), unit, text),
         unit.text().isEmpty() ? null : unit,
         low < high ? range : null);
+  }
+
+  /** {@return whether the unit is a percentage, or a percentage per period} */
+  private static boolean isInPercent(Unit unit) {
+    return unit.text().startsWith("%") || unit.text().startsWith("percent");
   }
 
   /** {@return a million for "1 to 2 million", and 1 for "500 to 2k" or "800k to 2M"} */

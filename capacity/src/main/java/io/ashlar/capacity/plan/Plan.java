@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.ToDoubleBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -255,7 +256,7 @@ public final class Plan {
       InputValue input =
           InputValue.replacing(before.entry(), value.strip(), units, entries.keySet());
       Quantity changed =
-          input.formula().accept(new Evaluator(Plan::noReference, this::tariff, units.step()));
+          input.formula().accept(new Evaluator(Plan::noReference, this::tariff, sumsUntil(0)));
       if (!changed.dimension().sameMeasures(before.quantity().dimension())) {
         throw new ExpressionException(
             "must be %s, as %s is, not %s"
@@ -275,7 +276,7 @@ public final class Plan {
   /** Computes an expression with the values of this plan. */
   public Quantity evaluate(Expression expression) {
     return expression.accept(
-        new Evaluator(name -> value(name).quantity(), this::tariff, units.step()));
+        new Evaluator(name -> value(name).quantity(), this::tariff, sumsUntil(0)));
   }
 
   /** Computes an expression with the values of a month from 0, in base units. */
@@ -284,8 +285,20 @@ public final class Plan {
         new Evaluator(
             name -> value(name).quantity().with(inMonth(name, month)),
             this::tariff,
-            units.step() * (month + 1));
+            sumsUntil(month));
     return expression.accept(evaluator).value();
+  }
+
+  /** Weighs the rate of each month with the seconds of that month that are still retained. */
+  private ToDoubleBiFunction<String, Double> sumsUntil(int month) {
+    double step = units.step();
+    return (name, kept) -> {
+      double sum = 0;
+      for (int age = 0; age <= month && age * step < kept; age++) {
+        sum += inMonth(name, month - age) * Math.min(step, kept - age * step);
+      }
+      return sum;
+    };
   }
 
   /** {@return the tariff of an item of the price book} */
@@ -320,8 +333,7 @@ public final class Plan {
           heading.file(), growth.name() + " is a growth: write it as 20 %/year or 2 %/month");
     }
     double period = terms.get(0).unit().factor() / unit.factor();
-    boolean isInMonths = terms.get(1).unit().text().startsWith("mo");
-    return new Growth(period, (isInMonths ? units.month() : Units.MONTH_OF_YEAR) / period);
+    return new Growth(period, units.monthIn(terms.get(1).unit()) / period);
   }
 
   /**
@@ -391,10 +403,23 @@ public final class Plan {
     try {
       Quantity quantity = evaluate(entry.formula());
       check(entry, quantity);
+      if (entries.containsKey(Costs.TOTAL)
+          && entry.formula().parts().anyMatch(this::isNotTwelveBills)) {
+        throw new ExpressionException(
+            "twelve of this model's months are not 365 days, so write a yearly amount per 12 months, as in 1200 USD per 12 months");
+      }
       return valueOf(entry, quantity);
     } catch (ExpressionException e) {
       throw error(entry, e.problem());
     }
+  }
+
+  /** {@return whether this is an amount per year that twelve monthly bills would not add up to} */
+  private boolean isNotTwelveBills(Expression part) {
+    return part instanceof Expression.Literal amount
+        && !amount.unit().dimension().currency().isEmpty()
+        && units.terms(amount.unit().text()).stream()
+            .anyMatch(term -> units.monthIn(term.unit()) != units.step());
   }
 
   private Value valueOf(Entry entry, Quantity quantity) {
@@ -444,7 +469,7 @@ public final class Plan {
     for (String name : entry.formula().references()) {
       Value operand = value(name);
       if (operand.quantity().dimension().sameMeasures(Dimension.BANDWIDTH)) {
-        return units.parse(operand.shown().unit().replaceFirst("^[kMGTPE](?=B|bit|bps)", ""));
+        return units.parse(operand.shown().unit().replaceFirst("^[kMGTPE](?=B(?!ps)|bit|bps)", ""));
       }
     }
     return null;

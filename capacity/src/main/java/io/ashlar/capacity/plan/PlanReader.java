@@ -183,8 +183,7 @@ public final class PlanReader {
     try {
       Literal time = ExpressionParser.literal(text, units);
       if (time.unit().dimension().equals(Dimension.TIME) && time.value() > 0) {
-        boolean isInMonths = time.unit().text().startsWith("mo");
-        return time.value() / (isInMonths ? units.month() : Units.MONTH_OF_YEAR);
+        return time.value() / units.monthIn(time.unit());
       }
     } catch (ExpressionException e) {
       throw error(where, "ownership: " + e.problem());

@@ -78,7 +78,7 @@ final class CellParser {
     String cell = row.cell(column);
     boolean hasComma = cell.contains(",");
     if (!marks.isEmpty()
-        || (table.hasSemicolons()
+        || ((table.hasSemicolons() || (table.hasTabs() && !hasComma))
             && rows.stream().anyMatch(other -> other.cell(column).matches("[^.,]*")))) {
       throw row.error(
           "'"

@@ -7,17 +7,14 @@ import de.siegmar.fastcsv.reader.CsvRecord;
 import io.ashlar.capacity.InputFileException;
 import java.io.Reader;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Reads CSV files: those of k6, JMeter, Locust and JMH, and any other table with a heading. */
 final class CsvResults {
-  /** An address, or a host with its port, in front of the name of a JMeter thread. */
-  private static final Pattern WORKER = Pattern.compile("[\\w.-]+:\\d+-|\\d+(\\.\\d+){3}-");
 
   private final String file;
   private final Iterator<CsvRecord> records;
@@ -49,7 +46,7 @@ final class CsvResults {
                 .ofCsvRecord(reader)
                 .iterator());
     try {
-      return results.read(separator == ';');
+      return results.read(separator);
     } catch (CsvParseException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new InputFileException(
@@ -57,7 +54,7 @@ final class CsvResults {
     }
   }
 
-  private Table read(boolean hasSemicolons) {
+  private Table read(char separator) {
     if (advance()) {
       names.addAll(cells);
     }
@@ -87,17 +84,17 @@ final class CsvResults {
           line,
           "Locust's summary has no user count; use the file that ends in _stats_history.csv");
     }
-    return table(hasSemicolons);
+    return table(separator);
   }
 
-  private Table table(boolean hasSemicolons) {
+  private Table table(char separator) {
     Table table = new Table(file, "CSV", null);
     for (int i = 0; i < names.size(); i++) {
       if (!names.get(i).isEmpty() && names.indexOf(names.get(i)) < i) {
         throw new InputFileException(file, line, "two columns are named '" + names.get(i) + "'");
       }
     }
-    table.setHeading(line, names.stream().filter(name -> !name.isEmpty()).toList(), hasSemicolons);
+    table.setHeading(line, names.stream().filter(name -> !name.isEmpty()).toList(), separator);
     while (next()) {
       if (cells.stream().anyMatch(cell -> cell.contains("\n"))) {
         throw new InputFileException(
@@ -127,27 +124,18 @@ final class CsvResults {
     }
     Table table = new Table(file, "JMeter", new Table.Layout("allThreads", "samples/s"));
     TimeSeries series = new TimeSeries(table);
-    JmeterThreads threads = new JmeterThreads();
-    String parent = "";
+    JmeterThreads threads = new JmeterThreads(table);
     boolean hasSamples = false;
     while (next()) {
-      String label = cell("threadName") + " " + cell("label");
-      if (label.startsWith(parent + "-") && label.substring(parent.length()).matches("[-\\d]+")) {
+      if (threads.isSubResult(cell("threadName"), cell("label"))) {
         table.note("Sub-results, such as redirects and embedded resources, were skipped.");
         continue;
       }
-      parent = label;
       // A transaction controller logs a row of its own in addition to those of its requests.
       if (!cell("responseMessage").startsWith("Number of samples in transaction")) {
         hasSamples = true;
-        // In a distributed test, each worker counts its own threads and prefixes their names.
-        Matcher worker = WORKER.matcher(cell("threadName"));
         long second = K6Samples.second(file, line, cell("timeStamp"));
-        threads.add(
-            worker.lookingAt() ? worker.group() : "",
-            second,
-            number("allThreads"),
-            number("elapsed") / 1_000);
+        threads.add(cell("threadName"), second, number("allThreads"), number("elapsed") / 1_000);
         series.requests(second, has("SampleCount") ? number("SampleCount") : 1);
         series.duration(second, number("elapsed") / 1_000);
         series.failed(second, cell("success").equalsIgnoreCase("false") ? 1 : 0);
@@ -168,23 +156,32 @@ final class CsvResults {
     TimeSeries series =
         new TimeSeries(new Table(file, "Locust", new Table.Layout("User Count", "Requests/s")));
     // Rows are numbered, because Locust sometimes writes two within one second.
-    long row = 0;
+    List<Double> rates = new ArrayList<>();
+    int counted = 0;
     double lastTotal = Double.NaN;
     double lastTime = Double.NaN;
     while (next()) {
       if (cell("Name").equals("Aggregated")) {
-        series.load(++row, number("User Count"));
-        // Requests/s is a mean over ten seconds, which lags behind a short step. The total does
-        // not.
+        series.load(rates.size(), number("User Count"));
+        series.failed(rates.size(), has("Failures/s") ? number("Failures/s") : 0);
+        rates.add(number("Requests/s"));
+        // Requests/s is a mean over ten seconds, which lags behind a short step, so the total is
+        // better. Workers report it only every three seconds, so an increase can span several rows.
         double total = has("Total Request Count") ? number("Total Request Count") : Double.NaN;
         double time = number("Timestamp");
-        boolean isCounted = total >= lastTotal && time > lastTime;
-        series.requests(
-            row, isCounted ? (total - lastTotal) / (time - lastTime) : number("Requests/s"));
+        if (total > lastTotal && time > lastTime) {
+          Collections.fill(
+              rates.subList(counted, rates.size()), (total - lastTotal) / (time - lastTime));
+        } else if (total >= lastTotal) {
+          continue;
+        }
+        counted = rates.size();
         lastTotal = total;
         lastTime = time;
-        series.failed(row, has("Failures/s") ? number("Failures/s") : 0);
       }
+    }
+    for (int row = 0; row < rates.size(); row++) {
+      series.requests(row, rates.get(row));
     }
     return series.ofRates();
   }

@@ -188,7 +188,7 @@ final class MeasurementSelector {
             .allMatch(value -> value.isEmpty() || Numeral.at(value, 0) != null);
     boolean splits =
         isNumeric
-            ? series.size() == loadsByValue.size() && new HashSet<>(series).size() == 1
+            ? series.size() == loadsByValue.size() && formGrid(series)
             : series.size() > 1 || (series.size() == 1 && loadsByValue.size() == 2);
     if (isLabel || splits) {
       throw table.error(
@@ -200,6 +200,13 @@ final class MeasurementSelector {
                   loadsByValue.keySet().iterator().next(),
                   isNumeric ? ", or make it the load with --load " + column : ""));
     }
+  }
+
+  /** {@return whether the series have the same loads, or at least three loads in common} */
+  private static boolean formGrid(List<Set<String>> series) {
+    Set<String> shared = new HashSet<>(series.get(0));
+    series.forEach(shared::retainAll);
+    return shared.size() >= 3 || series.stream().allMatch(shared::equals);
   }
 
   private List<String> named(Pattern names) {

@@ -24,7 +24,7 @@ final class Table {
   private final Set<String> notes = new LinkedHashSet<>();
   private final @Nullable Layout layout;
   private int headingLine = 1;
-  private boolean hasSemicolons;
+  private char separator = ',';
 
   /** The columns of a known tool. All its other columns describe the system under test. */
   record Layout(String load, String throughput) {}
@@ -55,9 +55,9 @@ final class Table {
     this.layout = layout;
   }
 
-  void setHeading(int line, List<String> names, boolean hasSemicolons) {
+  void setHeading(int line, List<String> names, char separator) {
     this.headingLine = line;
-    this.hasSemicolons = hasSemicolons;
+    this.separator = separator;
     columns.addAll(names);
   }
 
@@ -121,6 +121,11 @@ final class Table {
 
   /** {@return whether semicolons separate the cells, as they do where decimals have commas} */
   boolean hasSemicolons() {
-    return hasSemicolons;
+    return separator == ';';
+  }
+
+  /** {@return whether tabs separate the cells, as they do in text copied from a spreadsheet} */
+  boolean hasTabs() {
+    return separator == '\t';
   }
 }

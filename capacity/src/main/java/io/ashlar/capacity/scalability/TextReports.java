@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class TextReports {
   private static final Pattern WRK_START = Pattern.compile("Running \\S+ test @ (\\S+)");
   private static final Pattern WRK_LOAD = Pattern.compile("\\S+ threads and (\\S+) connections");
+  private static final Pattern WRK_THREADS = Pattern.compile("(\\S+) threads and ");
   private static final Pattern WRK_TOTAL = Pattern.compile("(\\S+) requests in \\S+, ");
   private static final Pattern WRK_FAILED = Pattern.compile("Non-2xx or 3xx responses: (\\S+)");
   private static final Pattern WRK_SOCKETS =
@@ -24,7 +25,8 @@ final class TextReports {
   private static final Pattern RATE = Pattern.compile("^\\s*Requests/sec:\\s*(.*)");
 
   private static final Pattern HEY_COMMAND = Pattern.compile("(?:^|[\\s/$])hey\\s+(?=-|\\S*http)");
-  private static final Pattern HEY_LOAD = Pattern.compile("\\s-c[\\s=]+(\\S+)");
+  private static final Pattern HEY_LOAD = Pattern.compile("\\s--?c[\\s=]+(\\S+)");
+  private static final Pattern HEY_URL = Pattern.compile(".*(https?://[^\\s'\"]+)");
   private static final Pattern HEY_AVERAGE = Pattern.compile("^\\s*Average:\\s*(\\S+) sec");
   private static final Pattern HEY_STATUS =
       Pattern.compile("^\\s*\\[(\\d{3})]\\s+(\\d+) responses");
@@ -51,6 +53,7 @@ final class TextReports {
     private final int line;
     private double load = Double.NaN;
     private double rate = Double.NaN;
+    private String url = "";
     private double requests;
     private double failed;
 
@@ -58,8 +61,12 @@ final class TextReports {
       this.line = line;
     }
 
-    double failures() {
-      return requests == 0 ? 0 : failed / requests;
+    void addTo(Table table, String loadColumn) {
+      Map<String, String> cells = new LinkedHashMap<>();
+      cells.put("url", url);
+      cells.put(loadColumn, String.valueOf(load));
+      cells.put("Requests/sec", String.valueOf(rate));
+      table.add(line, cells, requests == 0 ? 0 : failed / requests);
     }
   }
 
@@ -82,15 +89,21 @@ final class TextReports {
   private Table wrk() throws IOException {
     Table table = new Table(file, "wrk", new Table.Layout("connections", "Requests/sec"));
     Run run = null;
-    String url = "";
     while (next()) {
       Matcher start = WRK_START.matcher(line);
       if (start.find()) {
         checkEnded(run);
         run = new Run(number);
-        url = start.group(1);
+        run.url = start.group(1);
       } else if (run != null) {
-        run.load = find(WRK_LOAD, run.load);
+        double requested = find(WRK_LOAD, Double.NaN);
+        if (!Double.isNaN(requested)) {
+          run.load = requested - requested % find(WRK_THREADS, 1);
+          if (run.load < requested) {
+            table.note(
+                "wrk opens the same number of connections for each thread, so the connections were rounded down to a multiple of the threads.");
+          }
+        }
         run.requests = find(WRK_TOTAL, run.requests);
         run.failed += find(WRK_FAILED, 0);
         Matcher sockets = WRK_SOCKETS.matcher(line);
@@ -105,11 +118,7 @@ final class TextReports {
         run.rate = find(RATE, run.rate);
         if (!Double.isNaN(run.rate) && !Double.isNaN(run.load)) {
           checkSucceeded(run);
-          Map<String, String> cells = new LinkedHashMap<>();
-          cells.put("url", url);
-          cells.put("connections", String.valueOf(run.load));
-          cells.put("Requests/sec", String.valueOf(run.rate));
-          table.add(run.line, cells, run.failures());
+          run.addTo(table, "connections");
           run = null;
         }
       }
@@ -135,6 +144,7 @@ final class TextReports {
   private Table hey() throws IOException {
     Table table = new Table(file, "hey", new Table.Layout("concurrency", "Requests/sec"));
     List<Run> runs = new ArrayList<>();
+    String url = "";
     double commanded = Double.NaN;
     double average = 0;
     boolean isInErrors = false;
@@ -143,11 +153,14 @@ final class TextReports {
       if (command.find()) {
         line = " " + line.substring(command.end()); // A wrapper such as taskset has its own -c.
         commanded = find(HEY_LOAD, HEY_DEFAULT_LOAD);
+        Matcher target = HEY_URL.matcher(line);
+        url = target.lookingAt() ? target.group(1) : url;
       }
       average = find(HEY_AVERAGE, average);
       double rate = find(RATE, Double.NaN);
       if (!Double.isNaN(rate)) {
         Run run = new Run(number);
+        run.url = url;
         run.rate = rate;
         run.load = Double.isNaN(commanded) ? concurrency(table, rate, average) : commanded;
         checkSucceeded(run);
@@ -160,7 +173,7 @@ final class TextReports {
         countResponses(runs.get(runs.size() - 1), isInErrors);
       }
     }
-    runs.forEach(run -> table.add(run.line, run.load, run.rate, run.failures()));
+    runs.forEach(run -> run.addTo(table, "concurrency"));
     return table;
   }
 

@@ -16,6 +16,10 @@ import java.util.TreeMap;
  */
 final class TimeSeries {
   private static final int MIN_STEP = 4;
+
+  /** The seconds that a run, and a pause between two runs with the same load, last at least. */
+  private static final int MIN_RUN = 10;
+
   private static final int MAX_SECONDS = 7 * 86_400;
 
   private final Table table;
@@ -67,15 +71,20 @@ final class TimeSeries {
       }
       double load = 0;
       long known = first;
+      long runStart = first;
       double busyUntil = first;
       for (long second = first; second <= last; second++) {
         Sample sample = at(second);
-        known = Double.isNaN(sample.load) ? known : second;
+        if (!Double.isNaN(sample.load)) {
+          runStart = second - known > MIN_RUN ? second : runStart;
+          known = second;
+        }
         load = Double.isNaN(sample.load) ? load : sample.load;
         if (known == second) {
           busyUntil = Math.max(busyUntil, second + sample.longestSeconds);
         }
-        sample.load = known != second && isPause(second, load, busyUntil) ? 0 : load;
+        sample.load =
+            known != second && isPause(second, load, busyUntil, known - runStart) ? 0 : load;
       }
       if (busyUntil - last > MIN_STEP) {
         table.note(
@@ -90,18 +99,23 @@ final class TimeSeries {
   /**
    * Returns whether an empty second lies between two runs that were appended to one file. It is a
    * stall instead if a request spans it, whether the log has the start of each request or its end.
+   * It is think time if the requests before it were too brief for a run.
    */
-  private boolean isPause(long second, double load, double busyUntil) {
+  private boolean isPause(long second, double load, double busyUntil, long runSeconds) {
     Long next = samples.higherKey(second);
     if (next == null) {
       return false;
     }
     double idleSeconds = next - at(next).longestSeconds - busyUntil;
     boolean loadChanges = Math.abs(at(next).load - load) > 0;
-    boolean isPause = idleSeconds > (loadChanges ? 2 : 10);
-    if (isPause) {
-      table.note("A gap without requests was skipped as a pause between runs.");
+    if (idleSeconds <= (loadChanges ? 2 : MIN_RUN)) {
+      return false;
     }
+    boolean isPause = loadChanges || runSeconds >= MIN_RUN;
+    table.note(
+        isPause
+            ? "A gap without requests was skipped as a pause between runs."
+            : "Long gaps between brief bursts of requests were counted as think time.");
     return isPause;
   }
 

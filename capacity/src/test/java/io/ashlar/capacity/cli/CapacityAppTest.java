@@ -163,6 +163,22 @@ class CapacityAppTest {
     assertThat(err.toString()).contains("must have one currency");
   }
 
+  /** A rounding error once made six small machines cost more than one at six times the price. */
+  @Test
+  void breakEvenIncludesMachinesThatCostExactlyTheSame() {
+    run("scale", "--load=9/s", "--large=90/s@0.576USD/h", "--small=10/s@0.096USD/h", "--spares=0");
+
+    assertThat(out.toString()).contains("up to a load of 60/s");
+  }
+
+  /** A rounding error once made the verdict "too little". */
+  @Test
+  void partsThatExactlyReachTheObjectiveAreEnough() {
+    run("slo", "98.01", "--parts", "99,99");
+
+    assertThat(out.toString()).contains("together: enough.");
+  }
+
   @Test
   void printsErrorBudgets() {
     assertThat(run("slo", "99.9", "--parts", "99.95,99.9")).isZero();

@@ -109,6 +109,49 @@ class WorkbookTest {
         .contains("<f>size*1.7*1000/1024</f>");
   }
 
+  /** Red when a product that ends in a parenthesis is taken for one call: pool/load*(wait/1000). */
+  @Test
+  void divisionByAFunctionKeepsItsParentheses() throws IOException {
+    CapacityModel model =
+        CapacityModel.parse(
+            "a",
+            "inputs: {pool: 200, load: 1000/s, wait: 50 ms}\nresults:\n  a: pool / in_flight(load, wait)");
+
+    assertThat(files(model).get("xl/worksheets/sheet1.xml"))
+        .contains("<f>pool/(load*(wait/1000))</f>");
+  }
+
+  /** A reference without its sheet once pointed to another cell of the sheet of samples. */
+  @Test
+  void samplesOfAGrowingPercentileReferToTheSheetOfMonths() throws IOException {
+    CapacityModel model =
+        CapacityModel.parse(
+            "a",
+            "inputs: {a: {value: 10, growth: 9 %/year}}\nresults:\n  p: percentile_r7(50 %, a, 1, 99)");
+
+    assertThat(files(model).get("xl/worksheets/sheet4.xml")).contains("<f>Months!C6</f>");
+  }
+
+  /** The sum of a growing rate was once taken as its latest value times the elapsed time. */
+  @Test
+  void fixedValueAccumulatesEachMonthAtItsOwnRate() throws IOException {
+    CapacityModel model =
+        CapacityModel.parse(
+            "a",
+            """
+            month: 730 h
+            ownership: 4 months
+            inputs: {added: {value: 1000/month, growth: 100 %/month}}
+            results:
+              hits: 1000 * top_share(accumulated(added, 2.5 months), 0, 13)
+            """);
+
+    // The last month retains 8,000 + 4,000 + 1,000 objects, of which 13 are a thousandth.
+    Matcher formulas = FORMULA.matcher(files(model).get("xl/worksheets/sheet3.xml"));
+    String last = formulas.results().reduce((first, second) -> second).orElseThrow().group(1);
+    assertThat(Double.parseDouble(last.substring("1000*".length()))).isBetween(0.000999, 0.001001);
+  }
+
   static long results(CapacityModel model) {
     return model.toJson().lines().filter(line -> line.contains("\"kind\": \"result\"")).count();
   }
