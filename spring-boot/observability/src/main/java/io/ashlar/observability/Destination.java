@@ -21,10 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An appender whose failures are visible. Logback swallows the exceptions of encoders and of a full
- * disk, keeps writing to a deleted file, and never opens a file again that failed at the start.
- * Confined to the writer's thread, except for {@link #encode}.
+ * disk, keeps writing to a deleted file, and never opens a file again that failed at the start or
+ * at a rotation. Confined to the writer's thread, except for {@link #encode}.
  */
 final class Destination implements RecoveryListener {
+  private static final String MISSING = "missing";
+
   private final Appender<ILoggingEvent> appender;
   private final @Nullable Encoder<ILoggingEvent> encoder;
   private @Nullable ResilientOutputStreamBase stream;
@@ -39,6 +41,8 @@ final class Destination implements RecoveryListener {
         && writer.getEncoder() != null) {
       encoder = writer.getEncoder();
       writer.setEncoder(new EncodeOnce(encoder));
+      // Lines in a buffer would be lost at the exit without a count.
+      writer.setImmediateFlush(true);
       List<Filter<ILoggingEvent>> filters = writer.getCopyOfAttachedFiltersList();
       writer.clearAllFilters();
       writer.addFilter(new FilterOnce());
@@ -46,6 +50,7 @@ final class Destination implements RecoveryListener {
     } else {
       encoder = null;
     }
+    watchNewStream();
   }
 
   /**
@@ -65,11 +70,15 @@ final class Destination implements RecoveryListener {
   boolean write(ILoggingEvent event) {
     try {
       if (appender instanceof FileAppender<?> file && file.getFile() != null) {
-        prepare(file);
+        reopenIfNeeded(file);
+        watchNewStream();
       }
       boolean wasFailing = isFailing;
       appender.doAppend(event);
-      return appender.isStarted() && !wasFailing && !isFailing && !isNewConsoleFailure();
+      boolean hasFailed = wasFailing || isFailing;
+      watchNewStream();
+      boolean isClosed = appender instanceof FileAppender<?> file && file.getOutputStream() == null;
+      return appender.isStarted() && !isClosed && !hasFailed && !isNewConsoleFailure();
     } catch (Throwable e) { // The writer must survive any appender.
       appender.addError("cannot write a line", e);
       return false;
@@ -80,17 +89,32 @@ final class Destination implements RecoveryListener {
     appender.stop();
   }
 
-  @SuppressWarnings("ReferenceEquality") // Each rollover creates a new stream.
-  private void prepare(FileAppender<?> file) throws IOException {
+  private void reopenIfNeeded(FileAppender<?> file) throws IOException {
     if (!file.isStarted()) {
       failedStarts++;
       if (Long.bitCount(failedStarts) == 1 || failedStarts % 64 == 0) {
         file.start();
       }
-    } else if (file.getOutputStream() == stream && !fileKey.equals(keyOf(file))) {
-      file.openFile(file.getFile()); // It was deleted or renamed.
+    } else if (file.getOutputStream() == null || (isWatched(file) && hasMoved(file))) {
+      file.openFile(file.getFile());
     }
-    if (file.getOutputStream() instanceof ResilientOutputStreamBase current && current != stream) {
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Each rollover creates a new stream.
+  private boolean isWatched(FileAppender<?> file) {
+    return file.getOutputStream() == stream;
+  }
+
+  /** Returns whether the file was deleted or renamed since it was opened. */
+  private boolean hasMoved(FileAppender<?> file) {
+    return fileKey.equals(MISSING) || !fileKey.equals(keyOf(file));
+  }
+
+  /** Identifies a file as soon as it is open, because it may be gone before the next line. */
+  private void watchNewStream() {
+    if (appender instanceof FileAppender<?> file
+        && file.getOutputStream() instanceof ResilientOutputStreamBase current
+        && !isWatched(file)) {
       stream = current;
       fileKey = keyOf(file);
       isFailing = false;
@@ -106,7 +130,7 @@ final class Destination implements RecoveryListener {
       return String.valueOf(
           Files.readAttributes(Path.of(file.getFile()), BasicFileAttributes.class).fileKey());
     } catch (IOException missing) {
-      return "missing";
+      return MISSING;
     }
   }
 

@@ -75,14 +75,21 @@ final class LineQueue {
     return entry.line;
   }
 
-  /** Waits until the writer has finished all lines, and returns whether it has. */
+  /**
+   * Waits until the writer has finished all lines, and returns whether it has. An interrupt does
+   * not end the wait, because threads that a shutdown interrupts often log their last lines.
+   */
   synchronized boolean awaitWritten(long millis) {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-    try {
-      while ((bytes > 0 || isWriting) && end - System.nanoTime() > 0) {
+    boolean isInterrupted = false;
+    while ((bytes > 0 || isWriting) && end - System.nanoTime() > 0) {
+      try {
         TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+      } catch (InterruptedException e) {
+        isInterrupted = true;
       }
-    } catch (InterruptedException e) {
+    }
+    if (isInterrupted) {
       Thread.currentThread().interrupt();
     }
     return bytes == 0 && !isWriting;

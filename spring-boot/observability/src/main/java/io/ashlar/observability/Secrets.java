@@ -40,7 +40,7 @@ final class Secrets {
       Pattern.compile("(://[^\\s/:]{0,200}+:)[^\\s/]{1,500}(?=@)");
 
   private static final Pattern PRIVATE_KEY =
-      Pattern.compile("(PRIVATE KEY-----)[\\w\\s+/=\\\\]{16,}+");
+      Pattern.compile("(PRIVATE KEY(?: BLOCK)?-----)[\\w\\s+/=\\\\]{16,}+");
 
   private static final Pattern WORD = Pattern.compile("[\\w-]*+");
 
@@ -61,8 +61,12 @@ final class Secrets {
     // BadCredentialsException is followed by a message, not by a secret.
     String noClass = "(?!(?<=(?-i:Exception|Error)): )";
     String separator = "\\\\?[\"']?[ \\t]{0,40}+(?:=>|[=:]|%3D)(?:\\r?\\n {1,40}+| )?";
+    // Only before an equals sign, because TokenService.java:42 is not an assignment.
+    String path = "[\\w.-]{0,60}+(?:]|%5D)?(?==)";
     Pattern assignment =
-        Pattern.compile("(" + names + suffix + noClass + separator + ")" + value, flags);
+        Pattern.compile(
+            "(" + names + "(?:" + path + "|" + suffix + ")" + noClass + separator + ")" + value,
+            flags);
     Pattern element = Pattern.compile("(<[\\w:]{0,20}?" + names + "[^<>]{0,200}+>)[^<]++", flags);
     Pattern option = Pattern.compile("(--[\\w-]{0,20}?" + names + suffix + " )\\S++", flags);
     named = List.of(HEADER, element, option, assignment);

@@ -72,6 +72,10 @@ class JsonLineEncoderTest {
         "Login[password=correct horse hunter2, user=a]",
         "password=a&hunter2",
         "password => hunter2",
+        "user[password]=hunter2",
+        "user%5Bpassword%5D=hunter2",
+        "token.value=hunter2",
+        "-----BEGIN PGP PRIVATE KEY BLOCK-----\n\nlQOYBFlQOYBFlQOYBF\nhunter2\n",
         "<wsse:Password Type=\"x\">hunter2</wsse:Password>",
         "run --db-password hunter2",
         "next=%2Fa%3Ftoken%3Dhunter2"
@@ -96,6 +100,7 @@ class JsonLineEncoderTest {
         "https://shop:8443/users/ann@shop.example",
         "user=ann took 5 tokens",
         "fencing token=42",
+        "at a.TokenService.run(TokenService.java:42)",
         "shipping=express PING=3",
         "a.BadCredentialsException: expired at noon",
         "GET /reset?token=*** HTTP/1.1 500"

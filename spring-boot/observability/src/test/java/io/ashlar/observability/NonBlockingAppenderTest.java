@@ -17,11 +17,15 @@ import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.encoder.EchoEncoder;
 import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
+import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.TriggeringPolicyBase;
 import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.core.status.Status;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -31,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -286,6 +291,97 @@ class NonBlockingAppenderTest {
         .singleElement()
         .asString()
         .contains("renamed", "\"tags\":[\"AUDIT\"]");
+  }
+
+  /** Logback stays started without a stream, so all later lines were once lost without a count. */
+  @Test
+  void fileThatCannotBeOpenedAtARotationIsOpenedAgain(@TempDir Path folder) {
+    AtomicBoolean hasDescriptors = new AtomicBoolean(true);
+    RollingFileAppender<ILoggingEvent> file =
+        new RollingFileAppender<>() {
+          @Override
+          public void openFile(String name) throws IOException {
+            if (!hasDescriptors.get()) {
+              throw new IOException("Too many open files");
+            }
+            super.openFile(name);
+          }
+        };
+    file.setName("file");
+    file.setFile(folder.resolve("a.json").toString());
+    file.setEncoder(new JsonLineEncoder());
+    FixedWindowRollingPolicy archives = new FixedWindowRollingPolicy();
+    archives.setContext(context);
+    archives.setParent(file);
+    archives.setFileNamePattern(folder.resolve("a.%i").toString());
+    archives.start();
+    file.setRollingPolicy(archives);
+    TriggeringPolicyBase<ILoggingEvent> atAnError =
+        new TriggeringPolicyBase<>() {
+          @Override
+          public boolean isTriggeringEvent(File active, ILoggingEvent event) {
+            return event.getLevel().equals(Level.ERROR);
+          }
+        };
+    atAnError.start();
+    file.setTriggeringPolicy(atAnError);
+    start(file);
+    appender.onExit(); // From now on, each call waits for its line.
+
+    hasDescriptors.set(false);
+    log.error("rotates");
+    hasDescriptors.set(true);
+    log.info("recovered");
+
+    assertThat(folder.resolve("a.json")).content().contains("recovered", "1 log lines were lost");
+  }
+
+  /** The lines once went to the deleted file. */
+  @Test
+  void fileThatIsDeletedBeforeItsFirstLineIsOpenedAgain(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("a.json");
+    start(fileAppender(file));
+
+    Files.delete(file);
+    log.error("first");
+    appender.stop();
+
+    assertThat(file).content().contains("first");
+  }
+
+  /** Nothing stops the destination at the exit, so its buffer was once lost. */
+  @Test
+  void bufferedDestinationIsFlushedAtTheExit(@TempDir Path folder) {
+    FileAppender<ILoggingEvent> file = fileAppender(folder.resolve("a.json"));
+    file.setImmediateFlush(false);
+    start(file);
+
+    log.error("last");
+    appender.onExit();
+
+    assertThat(folder.resolve("a.json")).content().contains("last");
+  }
+
+  /** An interrupt was once taken for a hanging disk, after which no hook waited for its lines. */
+  @Test
+  void interruptedThreadWaitsForItsLineDuringTheExit() {
+    start(disk);
+    appender.onExit();
+    CompletableFuture<Boolean> keptItsFlag = new CompletableFuture<>();
+    Thread worker =
+        new Thread(() -> {
+          Thread.currentThread().interrupt();
+          log.warn("interrupted");
+          keptItsFlag.complete(Thread.interrupted());
+        });
+
+    worker.start();
+    await().until(() -> worker.getState() == Thread.State.TIMED_WAITING || !worker.isAlive());
+    assertThat(keptItsFlag).isNotDone();
+    disk.released.complete(null);
+
+    assertThat(keptItsFlag.join()).isTrue();
+    assertThat(disk.messages()).containsExactly("interrupted");
   }
 
   @Test
