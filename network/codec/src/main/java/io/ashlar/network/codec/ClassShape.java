@@ -40,6 +40,11 @@ final class ClassShape extends StructShape {
       }
       declared.addAll(0, Stream.of(owner.getDeclaredFields()).filter(ClassShape::isState).toList());
     }
+    if (serializesTransientState(type)) {
+      throw new IllegalArgumentException(
+          type.getName()
+              + " keeps its state in transient fields, which would be lost; use CompactCodec.withConverter");
+    }
     if (declared.stream().map(Field::getName).distinct().count() < declared.size()) {
       throw new IllegalArgumentException(type.getName() + " hides a field of its superclass");
     }
@@ -58,6 +63,18 @@ final class ClassShape extends StructShape {
   private static boolean isState(Field field) {
     return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
         && !field.isSynthetic();
+  }
+
+  /** A class that serializes itself, such as Guava's multimaps, marks its content as transient. */
+  private static boolean serializesTransientState(Class<?> type) {
+    List<Class<?>> hierarchy =
+        Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass).toList();
+    return hierarchy.stream()
+            .flatMap(each -> Stream.of(each.getDeclaredFields()))
+            .anyMatch(field -> Modifier.isTransient(field.getModifiers()))
+        && hierarchy.stream()
+            .flatMap(each -> Stream.of(each.getDeclaredMethods()))
+            .anyMatch(method -> method.getName().matches("write(Object|External|Replace)"));
   }
 
   private boolean takesFirstFields(Constructor<?> candidate) {

@@ -57,7 +57,7 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
       return null;
     }
     Collection<@Nullable Object> elements = factory.get();
-    HashCollisions collisions = elements instanceof HashSet ? new HashCollisions() : null;
+    HashCollisions collisions = elements instanceof HashSet ? new HashCollisions(element) : null;
     for (int i = 0; i < size; i++) {
       add(elements, decoder.read(in), collisions);
     }
@@ -86,6 +86,11 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
               + element
               + " in the receiver's version, which may lack a constant or a field");
     }
+  }
+
+  @Override
+  boolean isHashTable() {
+    return factory.get() instanceof HashSet;
   }
 
   @Override
@@ -123,7 +128,7 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
   @Override
   public Object fromElements(List<@Nullable Object> elements) {
     Collection<@Nullable Object> collection = factory.get();
-    HashCollisions collisions = collection instanceof HashSet ? new HashCollisions() : null;
+    HashCollisions collisions = collection instanceof HashSet ? new HashCollisions(element) : null;
     elements.forEach(each -> add(collection, each, collisions));
     return collection;
   }

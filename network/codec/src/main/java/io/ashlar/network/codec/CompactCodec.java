@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * BigDecimal}, the classes of {@code java.time}, {@code Date}, {@code URI}, {@code Locale}, {@code
  * Currency}, {@code Optional} and its primitive variants, and the JDK's usual collections and maps;
  * any other class {@linkplain #withConverter with a converter}. Null is a value of every type that
- * is not primitive. Decoded collections are mutable. A collection that is declared as sorted must
- * use natural ordering.
+ * is not primitive, but a null {@code Optional} is decoded as an empty one. Decoded collections are
+ * mutable. A collection that is declared as sorted must use natural ordering.
  *
  * <p><b>Versions.</b> Values carry no names. Instead, the writer passes on the {@linkplain
  * Format#description description} of its type once, and the reader {@linkplain Format#decoderOf
@@ -58,9 +58,10 @@ public final class CompactCodec implements Codec {
   private static final CompactCodec DEFAULTS =
       new CompactCodec(
           Stream.of(
-              Converter.of(Date.class, Instant.class, CompactCodec::instantOf, Date::from),
               Converter.of(
-                  Locale.class, String.class, CompactCodec::languageTagOf, Locale::forLanguageTag),
+                  Date.class, Instant.class, CompactCodec::instantOf, CompactCodec::dateOf),
+              Converter.of(
+                  Locale.class, String.class, CompactCodec::languageTagOf, CompactCodec::localeOf),
               Converter.ofText(Currency.class, Currency::getInstance),
               Converter.ofText(MonthDay.class, MonthDay::parse),
               Converter.ofText(OffsetTime.class, OffsetTime::parse),
@@ -206,5 +207,20 @@ public final class CompactCodec implements Codec {
           "the locale " + locale + " has no language tag; create it with Locale.forLanguageTag");
     }
     return tag;
+  }
+
+  private static Date dateOf(Instant instant) {
+    if (!Instant.ofEpochMilli(instant.toEpochMilli()).equals(instant)) {
+      throw new CodecException(instant + " is more precise than a Date; declare an Instant");
+    }
+    return Date.from(instant);
+  }
+
+  private static Locale localeOf(String tag) {
+    if (!tag.isEmpty()) {
+      // The builder rejects a malformed tag, which forLanguageTag would silently truncate.
+      Locale.Builder unused = new Locale.Builder().setLanguageTag(tag);
+    }
+    return Locale.forLanguageTag(tag);
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.network.codec;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -13,6 +14,7 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
@@ -32,7 +34,8 @@ import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.deser.std.StdValueInstantiator;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClassResolver;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -45,11 +48,16 @@ import io.ashlar.network.bytes.CodecException;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,9 +83,12 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
             .build();
     return new Jackson2Formats(
         JsonMapper.builder(factory)
-            .annotationIntrospector(new SealedTypes())
+            .annotationIntrospector(new DefaultNames())
             .findAndAddModules()
             .addModule(new StrictValues())
+            .withConfigOverride(
+                Date.class, dates -> dates.setFormat(JsonFormat.Value.forLeniency(false)))
+            .enable(MapperFeature.USE_STD_BEAN_NAMING)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
@@ -121,8 +132,18 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
       Predicate<Class<? extends Annotation>> propertyHas) {
     JavaType element = type;
     // The limit ends the search in a collection class whose elements are of that same class.
-    for (int depth = 0; depth < ByteOutput.MAX_DEPTH && element.getContentType() != null; depth++) {
-      element = element.getContentType();
+    for (int depth = 0; depth < ByteOutput.MAX_DEPTH; depth++) {
+      Class<?> raw = element.getRawClass();
+      JavaType content =
+          raw == Iterable.class ? element.containedType(0) : element.getContentType();
+      if (content == null) {
+        break;
+      }
+      Predicate<Class<? extends Annotation>> annotated = propertyHas.or(raw::isAnnotationPresent);
+      if (!annotated.test(JsonFormat.class) && !annotated.test(JsonDeserialize.class)) {
+        DroppedFields.checkContainer(raw);
+      }
+      element = content;
     }
     Annotated declared = AnnotatedClassResolver.resolve(config, element, config);
     return DeclaredClasses.needsCheck(
@@ -174,12 +195,15 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
   private static final class StrictValues extends SimpleModule {
     private static final long serialVersionUID = 1L;
 
-    private static int propertiesOf(BeanDescription bean) {
-      return (int)
-              bean.findProperties().stream()
-                  .filter(BeanPropertyDefinition::couldDeserialize)
-                  .count()
-          + bean.getIgnoredPropertyNames().size();
+    private static List<DroppedFields.Property> propertiesOf(BeanDescription bean) {
+      return bean.findProperties().stream()
+          .map(each ->
+              new DroppedFields.Property(
+                  each.getInternalName(),
+                  each.couldSerialize(),
+                  each.couldDeserialize() || each.hasField(),
+                  each.hasConstructorParameter()))
+          .toList();
     }
 
     @Override
@@ -192,7 +216,8 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
             public JsonDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> usual) {
               if (usual instanceof BeanDeserializerBase) {
-                DroppedFields.checkReadable(bean.getBeanClass(), propertiesOf(bean));
+                DroppedFields.checkReadable(
+                    bean.getBeanClass(), propertiesOf(bean), bean.getIgnoredPropertyNames().size());
               }
               Predicate<String> accepted = JsonDefaults.scalarsOf(bean.getBeanClass());
               return accepted == null ? usual : new CheckedScalars(usual, accepted);
@@ -217,12 +242,15 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
             @Override
             public List<BeanPropertyWriter> changeProperties(
                 SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> usual) {
-              DroppedFields.checkWritable(
-                  bean.getBeanClass(),
-                  bean.findProperties().stream()
-                      .filter(BeanPropertyDefinition::couldSerialize)
-                      .map(BeanPropertyDefinition::getInternalName));
-              usual.replaceAll(property -> CheckedProperty.of(config, property));
+              DroppedFields.checkWritable(bean.getBeanClass(), propertiesOf(bean));
+              for (BeanPropertyWriter property : List.copyOf(usual)) {
+                Class<?> declared =
+                    classToCheck(
+                        config, property.getType(), mark -> property.getAnnotation(mark) != null);
+                if (declared != null) {
+                  usual.add(new SubclassCheck(property, property.getFullName(), declared));
+                }
+              }
               return usual;
             }
           });
@@ -239,35 +267,34 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
     }
   }
 
-  /** A property whose value could be of a subclass. */
-  private static final class CheckedProperty extends BeanPropertyWriter {
+  /**
+   * Checks a property whose value could be of a subclass. It writes nothing, because the property
+   * keeps its own writer.
+   */
+  private static final class SubclassCheck extends BeanPropertyWriter {
     private static final long serialVersionUID = 1L;
     private final Class<?> declared;
 
-    private CheckedProperty(BeanPropertyWriter usual, PropertyName name, Class<?> declared) {
+    private SubclassCheck(BeanPropertyWriter usual, PropertyName name, Class<?> declared) {
       super(usual, name);
       this.declared = declared;
     }
 
-    static BeanPropertyWriter of(SerializationConfig config, BeanPropertyWriter usual) {
-      if (usual.getClass() != BeanPropertyWriter.class) {
-        return usual;
-      }
-      Class<?> declared =
-          classToCheck(config, usual.getType(), mark -> usual.getAnnotation(mark) != null);
-      return declared == null ? usual : new CheckedProperty(usual, usual.getFullName(), declared);
-    }
-
     @Override
     protected BeanPropertyWriter _new(PropertyName name) {
-      return new CheckedProperty(this, name, declared);
+      return new SubclassCheck(this, name, declared);
     }
 
     @Override
     public void serializeAsField(Object bean, JsonGenerator json, SerializerProvider context)
         throws Exception {
       DeclaredClasses.check(declared, get(bean));
-      super.serializeAsField(bean, json, context);
+    }
+
+    @Override
+    public void serializeAsElement(Object bean, JsonGenerator json, SerializerProvider context)
+        throws Exception {
+      DeclaredClasses.check(declared, get(bean));
     }
   }
 
@@ -352,9 +379,30 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
     }
   }
 
-  /** Names the variants of sealed types that have no annotations for that. */
-  private static final class SealedTypes extends JacksonAnnotationIntrospector {
+  /**
+   * Names the variants of sealed types that have no annotations for that, and names properties as
+   * Jackson 3 does.
+   */
+  private static final class DefaultNames extends JacksonAnnotationIntrospector {
     private static final long serialVersionUID = 1L;
+    private static final Pattern ACCESSOR = Pattern.compile("(?:get|set|is)(.+)");
+
+    /** The accessor {@code getXPos} belongs to the field {@code xPos}, and takes its name. */
+    @Override
+    public @Nullable String findImplicitPropertyName(AnnotatedMember member) {
+      Matcher accessor = ACCESSOR.matcher(member.getName());
+      if (member instanceof AnnotatedMethod && accessor.matches()) {
+        for (Field field : member.getDeclaringClass().getDeclaredFields()) {
+          String name = field.getName();
+          if (!Modifier.isStatic(field.getModifiers())
+              && name.equalsIgnoreCase(accessor.group(1))
+              && name.chars().limit(2).anyMatch(Character::isUpperCase)) {
+            return name;
+          }
+        }
+      }
+      return super.findImplicitPropertyName(member);
+    }
 
     @Override
     public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(

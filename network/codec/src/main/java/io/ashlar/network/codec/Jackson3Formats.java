@@ -1,5 +1,6 @@
 package io.ashlar.network.codec;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
@@ -7,6 +8,7 @@ import io.ashlar.network.bytes.CodecException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Type;
+import java.util.Date;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -46,7 +48,6 @@ import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.deser.std.StdValueInstantiator;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClassResolver;
-import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
@@ -80,6 +81,8 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
             .annotationIntrospector(new SealedTypes())
             .findAndAddModules()
             .addModule(new StrictValues())
+            .withConfigOverride(
+                Date.class, dates -> dates.setFormat(JsonFormat.Value.forLeniency(false)))
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
             .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
@@ -122,8 +125,18 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
       Predicate<Class<? extends Annotation>> propertyHas) {
     JavaType element = type;
     // The limit ends the search in a collection class whose elements are of that same class.
-    for (int depth = 0; depth < ByteOutput.MAX_DEPTH && element.getContentType() != null; depth++) {
-      element = element.getContentType();
+    for (int depth = 0; depth < ByteOutput.MAX_DEPTH; depth++) {
+      Class<?> raw = element.getRawClass();
+      JavaType content =
+          raw == Iterable.class ? element.containedType(0) : element.getContentType();
+      if (content == null) {
+        break;
+      }
+      Predicate<Class<? extends Annotation>> annotated = propertyHas.or(raw::isAnnotationPresent);
+      if (!annotated.test(JsonFormat.class) && !annotated.test(JsonDeserialize.class)) {
+        DroppedFields.checkContainer(raw);
+      }
+      element = content;
     }
     Annotated declared = AnnotatedClassResolver.resolve(config, element, config);
     return DeclaredClasses.needsCheck(
@@ -175,12 +188,15 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
   private static final class StrictValues extends SimpleModule {
     private static final long serialVersionUID = 1L;
 
-    private static int propertiesOf(BeanDescription bean) {
-      return (int)
-              bean.findProperties().stream()
-                  .filter(BeanPropertyDefinition::couldDeserialize)
-                  .count()
-          + bean.getIgnoredPropertyNames().size();
+    private static List<DroppedFields.Property> propertiesOf(BeanDescription bean) {
+      return bean.findProperties().stream()
+          .map(each ->
+              new DroppedFields.Property(
+                  each.getInternalName(),
+                  each.couldSerialize(),
+                  each.couldDeserialize() || each.hasField(),
+                  each.hasConstructorParameter()))
+          .toList();
     }
 
     @Override
@@ -195,7 +211,10 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
                 BeanDescription.Supplier bean,
                 ValueDeserializer<?> usual) {
               if (usual instanceof BeanDeserializerBase) {
-                DroppedFields.checkReadable(bean.getBeanClass(), propertiesOf(bean.get()));
+                DroppedFields.checkReadable(
+                    bean.getBeanClass(),
+                    propertiesOf(bean.get()),
+                    bean.get().getIgnoredPropertyNames().size());
               }
               Predicate<String> accepted = JsonDefaults.scalarsOf(bean.getBeanClass());
               return accepted == null ? usual : new CheckedScalars(usual, accepted);
@@ -222,12 +241,15 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
                 SerializationConfig config,
                 BeanDescription.Supplier bean,
                 List<BeanPropertyWriter> usual) {
-              DroppedFields.checkWritable(
-                  bean.getBeanClass(),
-                  bean.get().findProperties().stream()
-                      .filter(BeanPropertyDefinition::couldSerialize)
-                      .map(BeanPropertyDefinition::getInternalName));
-              usual.replaceAll(property -> CheckedProperty.of(config, property));
+              DroppedFields.checkWritable(bean.getBeanClass(), propertiesOf(bean.get()));
+              for (BeanPropertyWriter property : List.copyOf(usual)) {
+                Class<?> declared =
+                    classToCheck(
+                        config, property.getType(), mark -> property.getAnnotation(mark) != null);
+                if (declared != null) {
+                  usual.add(new SubclassCheck(property, property.getFullName(), declared));
+                }
+              }
               return usual;
             }
           });
@@ -246,35 +268,34 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
     }
   }
 
-  /** A property whose value could be of a subclass. */
-  private static final class CheckedProperty extends BeanPropertyWriter {
+  /**
+   * Checks a property whose value could be of a subclass. It writes nothing, because the property
+   * keeps its own writer.
+   */
+  private static final class SubclassCheck extends BeanPropertyWriter {
 
     private final Class<?> declared;
 
-    private CheckedProperty(BeanPropertyWriter usual, PropertyName name, Class<?> declared) {
+    private SubclassCheck(BeanPropertyWriter usual, PropertyName name, Class<?> declared) {
       super(usual, name);
       this.declared = declared;
     }
 
-    static BeanPropertyWriter of(SerializationConfig config, BeanPropertyWriter usual) {
-      if (usual.getClass() != BeanPropertyWriter.class) {
-        return usual;
-      }
-      Class<?> declared =
-          classToCheck(config, usual.getType(), mark -> usual.getAnnotation(mark) != null);
-      return declared == null ? usual : new CheckedProperty(usual, usual.getFullName(), declared);
-    }
-
     @Override
     protected BeanPropertyWriter _new(PropertyName name) {
-      return new CheckedProperty(this, name, declared);
+      return new SubclassCheck(this, name, declared);
     }
 
     @Override
     public void serializeAsProperty(Object bean, JsonGenerator json, SerializationContext context)
         throws Exception {
       DeclaredClasses.check(declared, get(bean));
-      super.serializeAsProperty(bean, json, context);
+    }
+
+    @Override
+    public void serializeAsElement(Object bean, JsonGenerator json, SerializationContext context)
+        throws Exception {
+      DeclaredClasses.check(declared, get(bean));
     }
   }
 

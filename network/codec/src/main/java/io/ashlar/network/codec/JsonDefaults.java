@@ -1,6 +1,8 @@
 package io.ashlar.network.codec;
 
+import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.ashlar.network.bytes.CodecException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.AnnotatedElement;
@@ -13,15 +15,20 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.Year;
 import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
 import java.util.Arrays;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.DoublePredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -40,7 +47,14 @@ final class JsonDefaults {
 
   private static final Map<Class<?>, Class<?>> BOXED_ARRAYS =
       Map.of(
-          byte[].class, Byte[].class, float[].class, Float[].class, double[].class, Double[].class);
+          boolean[].class,
+          Boolean[].class,
+          byte[].class,
+          Byte[].class,
+          float[].class,
+          Float[].class,
+          double[].class,
+          Double[].class);
   private static final Pattern NUMBER = Pattern.compile("[-+]?\\d+(\\.\\d*)?([eE][-+]?\\d+)?");
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "@type")
@@ -61,9 +75,26 @@ final class JsonDefaults {
 
   /** Returns how a sealed type names its variants, or null for other types. */
   static JsonTypeInfo.@Nullable Value tagOf(@Nullable AnnotatedElement element) {
-    return variantsOf(element).isEmpty()
-        ? null
-        : JsonTypeInfo.Value.from(Tagged.class.getAnnotation(JsonTypeInfo.class));
+    if (element == null || variantsOf(element).isEmpty()) {
+      return null;
+    }
+    List<String> names = leavesOf(element).distinct().map(JsonDefaults::nameOf).toList();
+    if (Set.copyOf(names).size() < names.size()
+        && !element.isAnnotationPresent(JsonSubTypes.class)) {
+      throw new IllegalArgumentException(
+          "the variants " + names + " of " + element + " need distinct names; add @JsonTypeName");
+    }
+    return JsonTypeInfo.Value.from(Tagged.class.getAnnotation(JsonTypeInfo.class));
+  }
+
+  private static Stream<Class<?>> leavesOf(AnnotatedElement sealed) {
+    return variantsOf(sealed).stream()
+        .flatMap(variant -> variantsOf(variant).isEmpty() ? Stream.of(variant) : leavesOf(variant));
+  }
+
+  private static String nameOf(Class<?> variant) {
+    JsonTypeName name = variant.getAnnotation(JsonTypeName.class);
+    return name == null || name.value().isEmpty() ? variant.getSimpleName() : name.value();
   }
 
   /**
@@ -84,17 +115,19 @@ final class JsonDefaults {
     if (type == Boolean.class) {
       return numbers(number -> false);
     }
-    if (type == Year.class || Number.class.isAssignableFrom(type)) {
+    if (type == Year.class || type == UUID.class || Number.class.isAssignableFrom(type)) {
       return text -> !text.isBlank();
     }
-    if (!TemporalAccessor.class.isAssignableFrom(type) || type.isEnum()) {
+    if (type.isEnum()
+        || Stream.of(TemporalAccessor.class, TemporalAmount.class, Date.class)
+            .noneMatch(time -> time.isAssignableFrom(type))) {
       return null;
     }
     // Jackson takes a number for a Unix time, and drops the time or zone that a type cannot hold.
     return text ->
         !text.isBlank()
             && !NUMBER.matcher(text.strip()).matches()
-            && !(type == LocalDate.class && text.contains("T"))
+            && !((type == LocalDate.class || type == LocalTime.class) && text.contains("T"))
             && !(type == LocalDateTime.class && text.contains("Z"));
   }
 

@@ -54,11 +54,16 @@ final class MapShape extends Shape implements TypeModel.Mapping {
       return null;
     }
     Map<@Nullable Object, @Nullable Object> entries = factory.get();
-    HashCollisions collisions = new HashCollisions();
+    HashCollisions collisions = new HashCollisions(key);
     for (int i = 0; i < size; i++) {
       put(entries, collisions, keys.read(in), values.read(in));
     }
     return entries;
+  }
+
+  @Override
+  boolean isHashTable() {
+    return true;
   }
 
   @Override
@@ -99,7 +104,7 @@ final class MapShape extends Shape implements TypeModel.Mapping {
   @Override
   public Object fromEntries(List<@Nullable Object> keys, List<@Nullable Object> values) {
     Map<@Nullable Object, @Nullable Object> entries = factory.get();
-    HashCollisions collisions = new HashCollisions();
+    HashCollisions collisions = new HashCollisions(key);
     for (int i = 0; i < keys.size(); i++) {
       put(entries, collisions, keys.get(i), values.get(i));
     }

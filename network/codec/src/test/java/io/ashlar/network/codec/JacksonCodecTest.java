@@ -3,19 +3,28 @@ package io.ashlar.network.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.network.bytes.CodecException;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.time.DayOfWeek;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -227,5 +236,95 @@ class JacksonCodecTest {
         .isInstanceOf(CardPayment.class);
     assertThat(codec.format(Invoice.class).encode(new Invoice(new Payment() {})))
         .isEqualTo(json("{\"payment\":{\"cents\":0}}"));
+  }
+
+  record Unwrapped(@JsonUnwrapped Payment payment) {}
+
+  @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+  record Tuple(Payment payment) {}
+
+  record Batch(Iterable<Payment> payments) {}
+
+  /** Jackson writes these properties in other ways, which bypassed the check. */
+  @Test
+  void subclassIsRejectedInEveryKindOfProperty() {
+    Payment card = new CardPayment();
+    for (Object value : List.of(new Unwrapped(card), new Tuple(card), new Batch(List.of(card)))) {
+      assertThatThrownBy(() -> codec.format((Type) value.getClass()).encode(value))
+          .hasMessageContaining("would drop the fields [card]");
+    }
+    assertThat(codec.format(Unwrapped.class).encode(new Unwrapped(new Payment())))
+        .isEqualTo(json("{\"cents\":0}"));
+    assertThat(codec.format(Tuple.class).encode(new Tuple(new Payment())))
+        .isEqualTo(json("[{\"cents\":0}]"));
+  }
+
+  sealed interface Event {
+    record Created() implements Event {}
+
+    sealed interface Refund extends Event {
+      record Created() implements Refund {}
+    }
+  }
+
+  sealed interface NamedEvent {
+    record Created() implements NamedEvent {}
+
+    interface Refund {
+      @JsonTypeName("RefundCreated")
+      record Created() implements NamedEvent {}
+    }
+  }
+
+  /** One variant arrived as the other. */
+  @Test
+  void variantsWithTheSameNameAreRejected() {
+    assertThatThrownBy(() -> codec.format(Event.class).encode(new Event.Created()))
+        .hasMessageContaining("need distinct names");
+
+    Format<NamedEvent> named = codec.format(NamedEvent.class);
+    for (NamedEvent event : List.of(new NamedEvent.Created(), new NamedEvent.Refund.Created())) {
+      assertThat(named.decode(named.encode(event))).isEqualTo(event);
+    }
+  }
+
+  @SuppressWarnings("serial")
+  static class Names extends ArrayList<String> {}
+
+  @SuppressWarnings("serial")
+  static final class Page extends Names {
+    public int total;
+  }
+
+  @SuppressWarnings("serial")
+  static final class Headers extends HashMap<String, String> {
+    public int status;
+  }
+
+  /** Jackson writes only the elements, so the total of a page arrived as zero. */
+  @Test
+  void collectionWithFieldsOfItsOwnIsRejected() {
+    assertThatThrownBy(() -> codec.format(Page.class)).hasMessageContaining("[total]");
+    assertThatThrownBy(() -> codec.format(Headers.class)).hasMessageContaining("[status]");
+    assertThat(codec.format(Names.class).decode(json("[\"a\"]"))).containsExactly("a");
+  }
+
+  /** Each of these became a value that the sender did not mean. */
+  @Test
+  void timesIdsAndBooleanArraysAreNotCoerced() {
+    Map.<String, Class<?>>of(
+            "1500", Duration.class,
+            "1700000000", Date.class,
+            "\"2024-02-31\"", Date.class,
+            "\"2024-01-01T10:00:00\"", LocalTime.class,
+            "\"\"", UUID.class,
+            "[7]", boolean[].class)
+        .forEach((text, type) ->
+            assertThatThrownBy(() -> codec.format(type).decode(json(text)), text)
+                .isInstanceOf(CodecException.class));
+
+    assertThat(codec.format(Date.class).decode(json("\"2024-02-29\"")))
+        .isEqualTo("2024-02-29T00:00:00Z");
+    assertThat(codec.format(boolean[].class).decode(json("[true]"))).containsExactly(true);
   }
 }

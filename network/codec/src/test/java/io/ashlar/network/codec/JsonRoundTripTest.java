@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
@@ -76,6 +77,8 @@ class JsonRoundTripTest {
         new Inherits(),
         new Derived(),
         new IgnoresSomethingElse(),
+        new IgnoresAnotherName(),
+        new OnlyIncludes(),
         List.of(new HalfVisible()));
   }
 
@@ -225,5 +228,69 @@ class JsonRoundTripTest {
     assertThatThrownBy(
             () -> reader.format(FlagWithoutSetter.class).decode("{\"paid\":true}".getBytes(UTF_8)))
         .hasMessageContaining("[isPaid]");
+  }
+
+  @JsonIgnoreProperties("legacy")
+  static final class IgnoresAnotherName extends HalfVisible {}
+
+  static final class OnlyIncludes {
+    public String id = "a";
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    Long cents = 5L;
+  }
+
+  /** Is written as "paid", but read as "isPaid". */
+  static final class FlagWithAnotherSetter {
+    boolean isPaid;
+
+    public boolean isPaid() {
+      return isPaid;
+    }
+
+    public void setIsPaid(boolean isPaid) {
+      this.isPaid = isPaid;
+    }
+  }
+
+  /** The class has as many setters as fields, and still lost its flag. */
+  @Test
+  void fieldThatIsWrittenAndReadUnderDifferentNamesIsRejected() {
+    assertThatThrownBy(() ->
+            reader.format(FlagWithAnotherSetter.class).decode(encode(new FlagWithAnotherSetter())))
+        .hasMessageContaining("[isPaid]");
+  }
+
+  static final class Marker {
+    private int xPos;
+    private String url;
+
+    public int getXPos() {
+      return xPos;
+    }
+
+    public void setXPos(int xPos) {
+      this.xPos = xPos;
+    }
+
+    public String getURL() {
+      return url;
+    }
+
+    public void setURL(String url) {
+      this.url = url;
+    }
+  }
+
+  /** Jackson 2 wrote "xpos" and "url", which Jackson 3 skipped as unknown members. */
+  @Test
+  void bothVersionsGiveAPropertyTheSameName() {
+    Marker marker = new Marker();
+    marker.setXPos(7);
+    marker.setURL("a");
+
+    assertThat(reader.format(Marker.class).decode(encode(marker)))
+        .usingRecursiveComparison()
+        .isEqualTo(marker);
   }
 }

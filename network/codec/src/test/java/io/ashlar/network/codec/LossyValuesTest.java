@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.bytes.CodecException;
+import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.sql.Timestamp;
@@ -73,5 +76,46 @@ class LossyValuesTest {
     format.decode(EMPTY_OBJECT).date().setTime(5);
 
     assertThat(format.decode(EMPTY_OBJECT).date().toInstant()).isEqualTo("2020-01-01T00:00:00Z");
+  }
+
+  /** Has the structure of Guava's multimaps and of many primitive collections. */
+  static final class Bag implements Serializable {
+    private static final long serialVersionUID = 1L;
+    transient List<String> items = List.of();
+
+    private void writeObject(ObjectOutputStream out) throws IOException {
+      out.writeObject(items);
+    }
+  }
+
+  /** Such a class arrived empty. */
+  @Test
+  void classThatSerializesItsTransientFieldsIsRejected() {
+    assertThatThrownBy(() -> CompactCodec.ofDefaults().format(Bag.class))
+        .hasMessageContaining("transient fields");
+  }
+
+  /** The sender has an Instant where the receiver has a Date. */
+  @Test
+  void instantIsNotTruncatedToADate() {
+    assertThat(convert(Instant.ofEpochMilli(5), Date.class)).isEqualTo(new Date(5));
+    assertThatThrownBy(() -> convert(Instant.EPOCH.plusNanos(1_000), Date.class))
+        .hasMessageContaining("more precise than a Date");
+  }
+
+  /** The sender has a string where the receiver has a Locale, which became the root locale. */
+  @Test
+  void malformedLanguageTagIsRejected() {
+    assertThat(convert("en-US", Locale.class)).isEqualTo(Locale.US);
+    assertThat(convert("", Locale.class)).isEqualTo(Locale.ROOT);
+    assertThatThrownBy(() -> convert("en_US", Locale.class)).isInstanceOf(CodecException.class);
+  }
+
+  private static <T> T convert(Object value, Class<T> type) {
+    Format<Object> sender = CompactCodec.ofDefaults().format((Type) value.getClass());
+    return CompactCodec.ofDefaults()
+        .format(type)
+        .decoderOf(sender.description())
+        .decode(sender.encode(value));
   }
 }
