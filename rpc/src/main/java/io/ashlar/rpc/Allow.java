@@ -14,7 +14,7 @@ import java.lang.annotation.Target;
  * <p>The annotation cannot be ignored by accident: unless it is anonymous, the method runs only
  * after an {@link Authenticator} has returned a principal, and a server rejects an implementation
  * that declares a different {@code @Allow}. It also rejects an interface that inherits a method
- * with conflicting annotations.
+ * with conflicting annotations, or that overrides a method and omits its annotation.
  */
 @Documented
 @Target({ElementType.TYPE, ElementType.METHOD})

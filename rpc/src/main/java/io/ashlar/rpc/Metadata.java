@@ -72,6 +72,10 @@ public final class Metadata {
       if (value.chars().anyMatch(Character::isISOControl)) {
         throw new IllegalArgumentException("the value of " + key + " has a control character");
       }
+      if (value.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
+        throw new IllegalArgumentException(
+            "the value of " + key + " has half of a surrogate pair, which UTF-8 cannot encode");
+      }
       encoded.writeText(key);
       encoded.writeText(value);
     });

@@ -55,7 +55,7 @@ public final class RpcClient implements AutoCloseable {
    *
    * <p>A {@link java.util.concurrent.Flow.Publisher} or a {@link CloseableIterator}, as the result
    * or as one parameter, is a stream. A publisher that is returned makes a new call for each
-   * subscriber.
+   * subscriber. If an argument is an iterator, it accepts only one subscriber.
    *
    * <p>A caller that cancels the future of a call, or completes it in another way, also cancels the
    * call at the server. So {@code orTimeout} leaves no work behind.

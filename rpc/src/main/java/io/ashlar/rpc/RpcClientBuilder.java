@@ -112,7 +112,7 @@ public final class RpcClientBuilder {
    * handler. Each attempt goes to another server if there is one.
    *
    * @param options customizes a builder that has the defaults; the client overrides its retry
-   *     condition
+   *     conditions for both failures and results
    * @return this builder
    */
   public RpcClientBuilder retry(UnaryOperator<RetryBuilder> options) {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.read.ListAppender;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Tls;
@@ -15,6 +17,7 @@ import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.testkit.process.FreePorts;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -30,11 +33,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -441,5 +446,104 @@ class EverydayTroubleTest {
     assertThatThrownBy(
             RpcServer.builder().service(Task.class, () -> "").tls(tls).transport(transport)::build)
         .hasMessageContaining("both set");
+  }
+
+  interface Untyped {
+    @SuppressWarnings("rawtypes")
+    CompletableFuture start();
+  }
+
+  /** The method counted as void, so its result arrived as null. */
+  @Test
+  void futureWithoutATypeArgumentIsRejected() {
+    assertThatThrownBy(() -> RpcServer.builder().service(Untyped.class, () -> null))
+        .hasMessageContaining("needs a type argument");
+  }
+
+  interface Importer {
+    Flow.Publisher<String> load(CloseableIterator<String> rows);
+  }
+
+  /** The second call sent the rest of the iterator as if it were the whole stream. */
+  @Test
+  void iteratorIsSentForOnlyOneSubscriber() {
+    RpcServer server = serve(RpcServer.builder().service(Importer.class, rows -> subscriber -> {}));
+    Flow.Publisher<String> results =
+        connect(server, patient())
+            .service(Importer.class)
+            .load(CloseableIterator.of(Stream.of("row")));
+    Collector<String> first = Collector.of(results, 1);
+
+    assertThatThrownBy(Collector.all(results)::join).hasMessageContaining("earlier subscriber");
+    assertThat(first.end).isNotDone();
+  }
+
+  /** The call used to wait until the next heartbeat, although the connection was free. */
+  @Test
+  void waitingCallIsSentWhenAnotherOneTimesOut() {
+    Work handler =
+        payload ->
+            payload.length == 0
+                ? CompletableFuture.completedFuture("done")
+                : new CompletableFuture<>();
+    RpcServer server =
+        serve(RpcServer.builder().service(Work.class, handler).maxCalls(1).nonBlocking());
+    Work work = connect(server, patient().keepAlive(Duration.ofHours(1))).service(Work.class);
+    assertThat(work.start(NOTHING).join()).isEqualTo("done");
+
+    CompletableFuture<String> hanging =
+        Deadline.after(Duration.ofMillis(50)).call(() -> work.start(new byte[1]));
+
+    assertThat(work.start(NOTHING).join()).isEqualTo("done");
+    assertThatThrownBy(hanging::join).hasMessageContaining("DEADLINE_EXCEEDED");
+  }
+
+  /** A slow log holds the client between checking a new connection and publishing it. */
+  @Test
+  @Tag("ci")
+  void clientReconnectsIfAConnectionEndsWhileItBecomesReady() {
+    int port = FreePorts.next();
+    RpcServerBuilder servers =
+        RpcServer.builder().port(port).drainTime(Duration.ZERO).service(Task.class, () -> "done");
+    CompletableFuture<Void> failed = new CompletableFuture<>();
+    CompletableFuture<Void> connected = new CompletableFuture<>();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    UnsynchronizedAppenderBase<ILoggingEvent> slowLog =
+        new UnsynchronizedAppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            if (event.getFormattedMessage().matches("no connection with \\S+:" + port + " .*")) {
+              failed.complete(null);
+            } else if (event.getFormattedMessage().matches("connected with \\S+:" + port + " .*")) {
+              connected.complete(null);
+              released.join();
+            }
+          }
+        };
+    slowLog.start();
+    Logger logger = (Logger) LoggerFactory.getLogger("io.ashlar.rpc.client.EndpointLink");
+    logger.setLevel(Level.INFO);
+    logger.addAppender(slowLog);
+    try {
+      TcpTransport transport = resources.closing(TcpTransport.builder().threads(8).build());
+      RpcClient client =
+          resources.closing(patient().transport(transport).address("localhost", port).build());
+      failed.join();
+      RpcServer first = serve(servers);
+      connected.join();
+      first.close();
+      released.complete(null);
+
+      serve(servers);
+
+      await()
+          .atMost(Duration.ofSeconds(50))
+          .ignoreExceptions()
+          .until(() -> client.service(Task.class).run().equals("done"));
+    } finally {
+      released.complete(null);
+      logger.detachAppender(slowLog);
+      logger.setLevel(null);
+    }
   }
 }

@@ -61,4 +61,14 @@ class MetadataTest {
     assertThatThrownBy(() -> new MetadataFormat().read(new ByteInput(out.array(), 0, out.size())))
         .isInstanceOf(CodecException.class);
   }
+
+  /** A name that was cut within an emoji arrived with a question mark. */
+  @Test
+  void halfOfASurrogatePairIsRejected() {
+    String emoji = Character.toString(0x1F600);
+
+    assertThat(Metadata.empty().with("name", emoji).get("name")).isEqualTo(emoji);
+    assertThatThrownBy(() -> Metadata.empty().with("name", emoji.substring(0, 1)))
+        .hasMessageContaining("surrogate");
+  }
 }

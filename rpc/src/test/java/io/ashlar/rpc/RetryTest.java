@@ -214,4 +214,17 @@ class RetryTest {
             e -> assertThat(e.code()).isIn(StatusCode.INTERNAL, StatusCode.DEADLINE_EXCEEDED));
     assertThat(reads).hasValue(1);
   }
+
+  /** The predicate applied from the second attempt on, and executed a write twice. */
+  @Test
+  void resultIsNeverRetried() {
+    RpcClient client =
+        resources.closing(
+            Resources.clientOf(busyServer(1))
+                .retry(options -> options.retryIfResult(result -> true))
+                .build());
+
+    assertThat(client.service(Store.class).write()).isEqualTo("value");
+    assertThat(handler.executions).hasValue(1);
+  }
 }

@@ -601,4 +601,42 @@ class TokensTest {
     assertThatThrownBy(RpcServer.builder().service(Orders.class, handler)::build)
         .hasMessageContaining("AdminOrders, where it has no effect");
   }
+
+  interface Store<T> {
+    @Allow("admin")
+    void put(T value);
+  }
+
+  interface Names extends Store<String> {
+    @Override
+    void put(String value);
+  }
+
+  interface IdempotentPurging extends Purging {
+    @Override
+    @Idempotent
+    void purge();
+  }
+
+  /** Java does not inherit the annotations of methods, so these ran for every caller. */
+  @Test
+  void overridingMethodCannotDropItsAnnotation() {
+    assertThatThrownBy(RpcServer.builder().service(IdempotentPurging.class, () -> {})::build)
+        .hasMessageContaining("repeat the annotation");
+    assertThatThrownBy(RpcServer.builder().service(Names.class, value -> {})::build)
+        .hasMessageContaining("repeat the annotation");
+  }
+
+  /** The first call after a quiet time started the renewal, and was checked with the old keys. */
+  @Test
+  void idleServerRejectsAKeyThatWasWithdrawnLongAgo() {
+    start();
+    String token = token("key1");
+    assertThat(order(token)).isEqualTo("ok");
+
+    published = List.of("key2");
+    nanos.addAndGet(TimeUnit.MINUTES.toNanos(55));
+
+    assertThat(order(token)).startsWith("UNAUTHENTICATED");
+  }
 }

@@ -145,7 +145,7 @@ public final class JwtAuthentication implements Authenticator {
     // The issuer may have rotated its keys, even without a new key id. Waiting for only half of
     // the remaining time lets the caller learn the cause of a failure.
     long maxNanos = call instanceof CallScope scope ? scope.nanosLeft() / 2 : Long.MAX_VALUE;
-    return keys.reload(maxNanos)
+    return keys.reload(known, maxNanos)
         .thenApply(loaded -> {
           JwtPrincipal rotated = loaded.equals(known) ? null : verify(call, loaded);
           if (rotated == null) {

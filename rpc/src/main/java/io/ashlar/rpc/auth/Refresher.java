@@ -51,6 +51,8 @@ final class Refresher<T> {
   /** Confined to the running load. */
   private int failures;
 
+  private volatile boolean isFailing;
+
   /**
    * Creates an object without a value.
    *
@@ -65,6 +67,11 @@ final class Refresher<T> {
 
   @Nullable Loaded<T> latest() {
     return latest;
+  }
+
+  /** Returns whether the last load has failed. */
+  boolean isFailing() {
+    return isFailing;
   }
 
   /** Starts a load, unless one is running or scheduled. */
@@ -91,9 +98,11 @@ final class Refresher<T> {
               Objects.requireNonNull(source.call(), "the source has returned null"), start);
       latest = loaded;
       failures = 0;
+      isFailing = false;
       endLoad();
       result.complete(loaded);
     } catch (Throwable e) {
+      isFailing = true;
       if (Integer.bitCount(++failures) == 1) {
         LOG.atWarn()
             .addKeyValue("name", subject)

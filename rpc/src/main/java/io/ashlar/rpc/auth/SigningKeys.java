@@ -30,6 +30,11 @@ final class SigningKeys {
   /** Older keys are renewed in the background, so that withdrawn ones are no longer accepted. */
   private static final long FRESH_NANOS = TimeUnit.MINUTES.toNanos(5);
 
+  /**
+   * Only calls start a renewal, so an idle server must not trust older keys before it has tried.
+   */
+  private static final long STALE_NANOS = 2 * FRESH_NANOS;
+
   /** So long may the provider be unreachable. */
   private static final long USABLE_NANOS = TimeUnit.HOURS.toNanos(1);
 
@@ -46,17 +51,23 @@ final class SigningKeys {
   JWKSet current() {
     Refresher.Loaded<JWKSet> known = keys.latest();
     long age = known == null ? Long.MAX_VALUE : ticker.getAsLong() - known.startNanos();
+    if (known == null || age > (keys.isFailing() ? USABLE_NANOS : STALE_NANOS)) {
+      return new JWKSet();
+    }
     if (age > FRESH_NANOS) {
       keys.refresh();
     }
-    return known == null || age > USABLE_NANOS ? new JWKSet() : known.value();
+    return known.value();
   }
 
   /**
    * Returns the keys of a load that begins after this call. The future fails with an {@link
    * RpcException} if they cannot be loaded in time.
+   *
+   * @param tried the {@linkplain #current current} keys that the caller has tried. If there were
+   *     none, a failed load falls back to stale keys
    */
-  CompletableFuture<JWKSet> reload(long maxNanos) {
+  CompletableFuture<JWKSet> reload(JWKSet tried, long maxNanos) {
     long arrival = ticker.getAsLong();
     return keys.next(maxNanos)
         .thenCompose(loaded ->
@@ -64,12 +75,16 @@ final class SigningKeys {
                 ? CompletableFuture.completedFuture(loaded)
                 : keys.next(maxNanos / 2))
         .handle((loaded, failure) -> {
-          if (failure != null) {
+          if (failure == null) {
+            return loaded.value();
+          }
+          JWKSet fallback = tried.getKeys().isEmpty() ? current() : new JWKSet();
+          if (fallback.getKeys().isEmpty()) {
             throw new RpcException(
                 StatusCode.UNAVAILABLE,
                 "the keys of the issuer cannot be loaded; the server's log has the cause");
           }
-          return loaded.value();
+          return fallback;
         });
   }
 

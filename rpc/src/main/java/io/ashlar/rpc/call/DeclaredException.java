@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +33,22 @@ final class DeclaredException {
           InterruptedException.class,
           RpcException.class);
 
+  private static final List<Class<?>> MESSAGE_AND_CAUSE = List.of(String.class, Throwable.class);
+
   final Class<?> type;
   private final List<Field> fields = new ArrayList<>();
   private final Format<@Nullable Object[]> format;
   private final List<Creator> creators = new ArrayList<>();
 
-  /** A constructor whose parameters may be the message and the fields, beginning at an index. */
-  private record Creator(Constructor<?> constructor, int first) {}
+  /**
+   * A constructor whose parameters may be the message and the fields, beginning at an index, or the
+   * message and the cause.
+   */
+  private record Creator(Constructor<?> constructor, int first) {
+    boolean takesCause() {
+      return List.of(constructor.getParameterTypes()).equals(MESSAGE_AND_CAUSE);
+    }
+  }
 
   private DeclaredException(Class<?> type, Codec codec) {
     this.type = type;
@@ -60,6 +70,7 @@ final class DeclaredException {
     addCreator(List.of(String.class), 0);
     addCreator(List.of(), 0);
     addCreator(withMessage(types), 0);
+    addCreator(MESSAGE_AND_CAUSE, 0);
     if (creators.isEmpty()) {
       throw new IllegalArgumentException(
           type.getName() + " needs a constructor with its fields, its message, both, or nothing");
@@ -100,6 +111,10 @@ final class DeclaredException {
         declared.add(before, new DeclaredException(type, codec));
       }
     }
+    if (declared.stream().map(DeclaredException::detailType).distinct().count() < declared.size()) {
+      throw new IllegalArgumentException(
+          "two of its exceptions have the same simple name; rename one");
+    }
     return declared;
   }
 
@@ -127,37 +142,41 @@ final class DeclaredException {
    * Parameter types do not tell what a constructor does, so the one that gives the sent message
    * wins.
    */
-  Throwable create(byte[] detail) throws ReflectiveOperationException {
+  Throwable create(byte[] detail, Throwable cause) throws ReflectiveOperationException {
     @Nullable Object[] values = Objects.requireNonNull(Failure.readDescribed(format, detail));
     String message = (String) values[0];
     for (Creator creator : creators) {
-      Throwable thrown = create(creator, values);
+      Throwable thrown = create(creator, values, cause);
       if (Objects.equals(thrown.getMessage(), message)) {
         return thrown;
       }
     }
     Creator preferred = creators.get(0);
-    values[0] = withoutAddedText(message, create(preferred, values).getMessage());
-    return create(preferred, values);
+    values[0] = withoutAddedText(message, create(preferred, values, cause).getMessage());
+    return create(preferred, values, cause);
   }
 
   /** A constructor such as {@code super("no user " + id)} would add its text a second time. */
   private static @Nullable String withoutAddedText(
       @Nullable String sent, @Nullable String created) {
-    if (sent == null || created == null || !created.contains(sent)) {
+    if (sent == null || sent.isEmpty() || created == null || !created.contains(sent)) {
       return sent;
     }
-    String prefix = created.substring(0, created.indexOf(sent));
-    String suffix = created.substring(prefix.length() + sent.length());
-    return sent.startsWith(prefix) && sent.substring(prefix.length()).endsWith(suffix)
-        ? sent.substring(prefix.length(), sent.length() - suffix.length())
-        : sent;
+    String[] added = created.split(Pattern.quote(sent), -1);
+    int start = added[0].length();
+    int length = (sent.length() - String.join("", added).length()) / (added.length - 1);
+    String argument =
+        length < 0 || start > sent.length() ? sent : sent.substring(start, start + length);
+    return String.join(argument, added).equals(sent) ? argument : sent;
   }
 
-  private Throwable create(Creator creator, @Nullable Object[] values)
+  private Throwable create(Creator creator, @Nullable Object[] values, Throwable cause)
       throws ReflectiveOperationException {
     int end = creator.first + creator.constructor.getParameterCount();
-    Object thrown = creator.constructor.newInstance(Arrays.copyOfRange(values, creator.first, end));
+    Object thrown =
+        creator.takesCause()
+            ? creator.constructor.newInstance(values[0], cause)
+            : creator.constructor.newInstance(Arrays.copyOfRange(values, creator.first, end));
     for (int i = 0; i < fields.size(); i++) {
       fields.get(i).set(thrown, values[1 + i]);
     }

@@ -133,7 +133,7 @@ public final class MethodFormats {
     for (DeclaredException declared : exceptions) {
       if (detail != null && declared.detailType().equals(failure.detailType())) {
         try {
-          return withCause(declared.create(detail), general);
+          return withCause(declared.create(detail, general), general);
         } catch (ReflectiveOperationException | RuntimeException e) {
           LOG.atWarn()
               .addKeyValue("type", declared.type.getName())

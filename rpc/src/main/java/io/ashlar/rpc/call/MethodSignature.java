@@ -121,10 +121,11 @@ public record MethodSignature(
     StreamType out = StreamType.of(name, returned, result, -1);
     boolean isAsync = returned == CompletionStage.class || returned == CompletableFuture.class;
     if (isAsync) {
-      result =
-          result instanceof ParameterizedType stage
-              ? stage.getActualTypeArguments()[0]
-              : void.class;
+      if (!(result instanceof ParameterizedType stage)) {
+        throw new IllegalArgumentException(
+            name + " cannot be remote: its " + returned.getSimpleName() + " needs a type argument");
+      }
+      result = stage.getActualTypeArguments()[0];
     }
     return new MethodSignature(
         name,

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,8 @@ public final class Permissions {
 
   /**
    * Checks that no annotation of a service would be ignored: neither that of an interface that
-   * inherits a method, nor that of a second parent, nor that of the implementation.
+   * inherits a method, nor that of a second parent, nor that of an overridden declaration, nor that
+   * of the implementation.
    *
    * @throws IllegalArgumentException if one would
    */
@@ -45,6 +47,12 @@ public final class Permissions {
               + " inherits different @Allow; declare it again in "
               + service.getName());
     }
+    if (effective == null && overriddenBy(method).anyMatch(other -> of(other) != null)) {
+      throw new IllegalArgumentException(
+          signature.name()
+              + " overrides a method that has @Allow; repeat the annotation in "
+              + method.getDeclaringClass().getName());
+    }
     List<Class<?>> implementors =
         Stream.<Class<?>>iterate(handler, Objects::nonNull, Class::getSuperclass)
             .flatMap(type -> Stream.concat(Stream.of(type), heirs(type, service)))
@@ -65,6 +73,18 @@ public final class Permissions {
                 + service.getName());
       }
     }
+  }
+
+  /** Returns the declarations that a method may override, including those with type variables. */
+  private static Stream<Method> overriddenBy(Method method) {
+    Class<?>[] types = method.getParameterTypes();
+    return heirs(method.getDeclaringClass(), Object.class)
+        .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+        .filter(other ->
+            other.getName().equals(method.getName())
+                && other.getParameterCount() == types.length
+                && IntStream.range(0, types.length)
+                    .allMatch(i -> other.getParameterTypes()[i].isAssignableFrom(types[i])));
   }
 
   private static boolean isSame(Method one, Method other) {

@@ -518,7 +518,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     }
     call.onFailure(
         sent ? Failure.NO_RESPONSE : checking ? Failure.UNCHECKED : Failure.NEVER_SENT, now);
-    connection.flush();
+    iterate(); // A waiting call may take the place of this one.
   }
 
   @Override

@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +96,12 @@ public final class ClientEngine {
             .ticker(settings.ticker())
             .random(settings.random())
             .scheduler(transport.executor());
-    return settings.retrying().apply(defaults).retryIf(Attempts::isRepeatable).build();
+    return settings
+        .retrying()
+        .apply(defaults)
+        .retryIf(Attempts::isRepeatable)
+        .retryIfResult(result -> false)
+        .build();
   }
 
   private @Nullable Hedge newHedge(String name) {
@@ -257,9 +263,18 @@ public final class ClientEngine {
   }
 
   private Flow.Publisher<Object> publisherOf(StreamCall.Invocation invocation) {
+    AtomicBoolean isTaken = new AtomicBoolean();
     return subscriber -> {
       Objects.requireNonNull(subscriber, "subscriber");
-      invocation.context().run(() -> subscribe(invocation, subscriber));
+      if (invocation.source() instanceof CloseableIterator && isTaken.getAndSet(true)) {
+        String problem =
+            "the iterator was sent for an earlier subscriber; call "
+                + invocation.method().name()
+                + " again with a new one";
+        new FailedPublisher(new IllegalStateException(problem)).subscribe(subscriber);
+      } else {
+        invocation.context().run(() -> subscribe(invocation, subscriber));
+      }
     };
   }
 

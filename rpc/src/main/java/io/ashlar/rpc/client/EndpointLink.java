@@ -181,6 +181,8 @@ final class EndpointLink {
   }
 
   private void onLoss(ClientConnection connection, @Nullable String reason, boolean useful) {
+    // The connection may have ended while onReady was publishing it.
+    ready.compareAndSet(connection, null);
     if (candidate == connection) {
       candidate = null;
     }

@@ -1,9 +1,11 @@
 package io.ashlar.rpc.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.codec.CompactCodec;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -28,12 +30,30 @@ class DeclaredExceptionTest {
     }
   }
 
+  static final class NoCardException extends Exception {
+    NoCardException(String id) {
+      super("no card " + id + "; register " + id + " first");
+    }
+  }
+
+  static final class ExpiredException extends Exception {
+    ExpiredException() {}
+
+    ExpiredException(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
   interface Payments {
-    void pay() throws DeclinedException, NoUserException;
+    void pay() throws DeclinedException, NoUserException, NoCardException, ExpiredException;
   }
 
   static List<Exception> exceptions() {
-    return List.of(new DeclinedException("declined", "E42"), new NoUserException("7"));
+    return List.of(
+        new DeclinedException("declined", "E42"),
+        new NoUserException("7"),
+        new NoCardException("7"),
+        new ExpiredException("expired", null));
   }
 
   @ParameterizedTest
@@ -45,6 +65,21 @@ class DeclaredExceptionTest {
             .findFirst()
             .orElseThrow();
 
-    assertThat(declared.create(declared.toFailure(sent).detail())).hasMessage(sent.getMessage());
+    assertThat(declared.create(declared.toFailure(sent).detail(), new Exception()))
+        .hasMessage(sent.getMessage());
+  }
+
+  static final class TimeoutException extends Exception {}
+
+  interface Ambiguous {
+    void pay() throws TimeoutException, java.util.concurrent.TimeoutException;
+  }
+
+  /** The wire carries only the simple name, so one exception arrived as the other. */
+  @Test
+  void exceptionsWithTheSameSimpleNameAreRejected() {
+    assertThatThrownBy(
+            () -> DeclaredException.of(Ambiguous.class.getMethod("pay"), CompactCodec.ofDefaults()))
+        .hasMessageContaining("same simple name");
   }
 }
