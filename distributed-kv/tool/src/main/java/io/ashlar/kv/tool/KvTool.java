@@ -6,6 +6,7 @@ import io.ashlar.kv.Bucket;
 import io.ashlar.kv.ClusterChange;
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvClient;
+import io.ashlar.kv.KvException;
 import io.ashlar.kv.KvNode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -48,6 +49,8 @@ public final class KvTool {
     Properties system = System.getProperties();
     system.putIfAbsent("org.slf4j.simpleLogger.showDateTime", "true");
     system.putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevel(arguments));
+    // The HTTP server would otherwise wait indefinitely for the rest of a request.
+    system.putIfAbsent("sun.net.httpserver.maxReqTime", "10");
     System.exit(
         run(
             new PrintWriter(System.out, true, UTF_8),
@@ -68,6 +71,8 @@ public final class KvTool {
     }
     CommandLine line =
         new CommandLine(new KvTool(out)).setExpandAtFiles(false).setOut(out).setErr(err);
+    // A value such as -hello would otherwise count as -h, and the command would exit with 0.
+    line.setPosixClusteredShortOptionsAllowed(false);
     line.setExecutionExceptionHandler((failure, command, parsed) -> {
       err.println(failure instanceof IOException ? failure : failure.getMessage());
       return failure instanceof IllegalArgumentException ? CommandLine.ExitCode.USAGE : 1;
@@ -97,9 +102,7 @@ public final class KvTool {
       @Option(names = "--bucket", defaultValue = "default", description = BUCKET) String bucket,
       @Parameters(paramLabel = "KEY") String key) {
     try (KvClient client = cluster.connect()) {
-      // Opening a bucket with a mistyped name would create it.
-      String value =
-          client.status().buckets().contains(bucket) ? strings(client, bucket).get(key) : null;
+      String value = exists(client, bucket) ? strings(client, bucket).get(key) : null;
       Optional.ofNullable(value).ifPresent(out::println);
       return value == null ? 1 : 0;
     }
@@ -122,7 +125,7 @@ public final class KvTool {
       @Option(names = "--bucket", defaultValue = "default", description = BUCKET) String bucket,
       @Parameters(paramLabel = "KEY") String key) {
     try (KvClient client = cluster.connect()) {
-      if (client.status().buckets().contains(bucket)) {
+      if (exists(client, bucket)) {
         strings(client, bucket).delete(key);
       }
     }
@@ -148,6 +151,21 @@ public final class KvTool {
     try (KvClient client = cluster.connect()) {
       client.recoverMetadata(buckets.split(",", -1));
     }
+  }
+
+  /**
+   * Returns whether a bucket exists. Opening a bucket with a mistyped name would create it. Nodes
+   * that are cut off from the leader may have missed the bucket's creation.
+   */
+  private static boolean exists(KvClient client, String bucket) {
+    ClusterStatus status = client.status();
+    boolean isListed = status.buckets().contains(bucket);
+    if (!isListed && status.nodes().stream().noneMatch(ClusterStatus.Node::leadsGroup)) {
+      throw new KvException(
+          "cannot tell whether the bucket %s exists, because no reachable node leads the metadata group: retry later. %s"
+              .formatted(bucket, status));
+    }
+    return isListed;
   }
 
   private static Bucket<String, String> strings(KvClient client, String bucket) {

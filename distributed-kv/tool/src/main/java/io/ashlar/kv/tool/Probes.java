@@ -12,14 +12,19 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** The HTTP endpoints of a server. */
 final class Probes implements AutoCloseable {
-  private static final int THREADS = 4;
+  private static final int MAX_THREADS = 256;
 
   private final HttpServer server;
-  private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+
+  /** A client that does not complete its request occupies a thread, and must not block others. */
+  private final ExecutorService threads =
+      new ThreadPoolExecutor(0, MAX_THREADS, 1, TimeUnit.MINUTES, new SynchronousQueue<>());
 
   Probes(KvNode node, InetSocketAddress address) throws IOException {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -36,7 +41,8 @@ final class Probes implements AutoCloseable {
                 respond(
                     exchange, node.state() == NodeState.FAILED ? 503 : 200, node.describe() + "\n");
             case "/ready" -> respond(exchange, node.isReady() ? 200 : 503, node.state() + "\n");
-            default -> respond(exchange, 404, "known are /metrics, /health and /ready\n");
+            default ->
+                respond(exchange, 404, "Not found. Available paths: /metrics, /health, /ready\n");
           }
         });
     server.start();

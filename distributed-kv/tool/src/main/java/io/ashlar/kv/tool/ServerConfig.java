@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * an environment variable.
  */
 final class ServerConfig {
-  private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
   private static final Pattern SIZE = Pattern.compile("(\\d{1,9})\\s*([KMG]iB)?");
   private static final SortedSet<String> KEYS =
       new TreeSet<>(

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -172,6 +173,7 @@ class KvToolTest {
         "memory=1GB | memory=1GB, must be a whole number",
         "memory=1 | memoryBytes=1, must be >=",
         "directory= | directory is required",
+        "directory=${DATA:-kv} | DATA:-kv of directory is not set",
         "tls-key=a.key | tls-certificate is required",
         "listen=${NOWHERE_DEFINED} | NOWHERE_DEFINED of listen is not set"
       })
@@ -180,6 +182,52 @@ class KvToolTest {
 
     assertThat(kv("server", "--config", file.toString())).isEqualTo(2);
     assertThat(output).contains(message);
+  }
+
+  /** Four incomplete requests once occupied all threads, so the liveness probe timed out. */
+  @Test
+  @Tag("ci")
+  void incompleteRequestsDoNotBlockTheProbes() throws Exception {
+    int port = FreePorts.next();
+    serve("self=a", "members=" + a, "directory=none", "http=localhost:" + port);
+    awaitReady(port);
+    List<Socket> stalled = new ArrayList<>();
+    try {
+      for (int i = 0; i < 16; i++) {
+        Socket socket = new Socket("localhost", port);
+        stalled.add(socket);
+        socket.getOutputStream().write("GET /hea".getBytes(UTF_8));
+      }
+
+      awaitReady(port);
+    } finally {
+      for (Socket socket : stalled) {
+        socket.close();
+      }
+    }
+  }
+
+  /** A deletion once succeeded without effect if the only reachable node had missed the bucket. */
+  @Test
+  @Tag("ci")
+  void deleteFailsIfNoLeaderConfirmsThatTheBucketIsAbsent() throws Exception {
+    serve("self=a", "members=" + a + "," + b, "directory=none");
+    serve("self=b", "members=" + a + "," + b, "directory=none");
+    assertThat(client("put", "k", "v")).as(output).isZero();
+    servers.get(1).interrupt();
+    servers.get(1).join();
+
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(client("delete", "--bucket", "unknown", "k")).isOne());
+
+    assertThat(output).contains("cannot tell whether the bucket unknown exists");
+  }
+
+  /** The command once printed its help and exited with 0, without storing the value. */
+  @Test
+  void valueThatBeginsLikeTheHelpOptionIsAUsageError() {
+    assertThat(client("put", "k", "-hello")).isEqualTo(2);
   }
 
   @Test
