@@ -194,6 +194,8 @@ public interface Bucket<K, V> {
    * fail. Opening the name again creates an empty bucket. Idempotent.
    *
    * @throws NotEnoughReplicasException if the metadata group has no majority
+   * @throws UnknownWriteOutcomeException if the bucket was dropped, but most replicas of a
+   *     partition have not confirmed that. If they are cut off, they serve it until they reconnect
    */
   default void drop() {
     throw new UnsupportedOperationException(getClass().getName() + " cannot be dropped");

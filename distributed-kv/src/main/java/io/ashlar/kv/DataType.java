@@ -55,7 +55,8 @@ public class DataType<T> {
    * {@return this type with another codec}
    *
    * @param other the codec, which must encode equal keys to equal bytes. A bucket's codec cannot be
-   *     changed later
+   *     changed later. For keys other than plain JDK classes, it must {@linkplain
+   *     io.ashlar.network.codec.Format#description describe} the type
    */
   public final DataType<T> with(Codec other) {
     return new DataType<>(type, other);

@@ -308,11 +308,13 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    *
    * @param name the name of the bucket
    * @return false if there is no such bucket
+   * @throws KvException as {@link Bucket#drop} does
    */
   public final boolean dropBucket(String name) {
-    BucketDefinition bucket = runtime.awaitTopology().bucket(name);
+    Topology topology = runtime.latestTopology();
+    BucketDefinition bucket = topology.bucket(name);
     if (bucket != null) {
-      runtime.request(new Request.Drop(bucket.id()));
+      runtime.drop(topology, bucket);
     }
     return bucket != null;
   }
@@ -324,6 +326,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    *
    * @param file is created or replaced atomically, and only its owner can read it
    * @return the number of values
+   * @throws NotEnoughReplicasException if the metadata group or a partition has no majority
    * @throws UncheckedIOException if the file cannot be written
    */
   public final long backup(Path file) {
@@ -345,6 +348,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @return the number of values
    * @throws KvException if the file is corrupt, or one of its buckets has values or needs more
    *     nodes or directories than this cluster has
+   * @throws NotEnoughReplicasException if the metadata group or a partition has no majority
    * @throws UncheckedIOException if the file cannot be read
    */
   public final long restore(Path file) {

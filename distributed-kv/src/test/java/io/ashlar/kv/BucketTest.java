@@ -6,13 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.codec.Format;
+import io.ashlar.network.codec.NamedType;
+import java.lang.reflect.Type;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -255,6 +263,64 @@ class BucketTest {
         .withMessageContaining("surrogate");
     assertThatExceptionOfType(CodecException.class)
         .isThrownBy(() -> named.put(new Named("a"), "\ude00v"));
+  }
+
+  record Loose(Collection<String> tags) {}
+
+  record Bounded(List<? extends Set<String>> tags) {}
+
+  /** Both types were once accepted, although equal keys could have different bytes. */
+  @Test
+  void keysThatCanHideASetAreRejected() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ada.bucket("loose", Loose.class, String.class))
+        .withMessageContaining("contains a Collection");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ada.bucket("bounded", Bounded.class, String.class))
+        .withMessageContaining("contains a Set");
+  }
+
+  /** With a codec like Jackson's, a new component in a key once made all keys look absent. */
+  @Test
+  void structuredKeyNeedsACodecThatDescribesIt() {
+    DataType<Named> records = DataType.of(Named.class).with(new UndescribedCodec());
+    DataType<String> strings = DataType.of(String.class).with(new UndescribedCodec());
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ada.bucket("undescribed", records, strings, DEFAULTS))
+        .withMessageContaining("does not describe the key type");
+
+    Bucket<String, Named> bucket = ada.bucket("undescribed", strings, records, DEFAULTS);
+    bucket.put("k", new Named("v"));
+    assertThat(bucket.get("k")).isEqualTo(new Named("v"));
+  }
+
+  private static final class UndescribedCodec implements Codec {
+    @Override
+    public int id() {
+      return 100;
+    }
+
+    @Override
+    public Format<Object> format(Type type) {
+      Format<Object> compact = CompactCodec.ofDefaults().format(type);
+      return new Format<>() {
+        @Override
+        public void write(@Nullable Object value, ByteOutput out) {
+          compact.write(value, out);
+        }
+
+        @Override
+        public @Nullable Object read(ByteInput in) {
+          return compact.read(in);
+        }
+      };
+    }
+
+    @Override
+    public Format<@Nullable Object[]> parameters(List<NamedType> parameters) {
+      throw new UnsupportedOperationException();
+    }
   }
 
   @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.kv.replica.Replica;
+import io.ashlar.network.Cluster;
+import io.ashlar.resilience.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -332,6 +335,63 @@ class OperationsTest {
 
       assertThat(ada.bucket("payments", Integer.class, String.class, synced).get(1))
           .isEqualTo("paid");
+    }
+  }
+
+  /** A node that had missed the creation of a bucket once reported an empty backup as a success. */
+  @Test
+  @Tag("ci")
+  void outdatedNodeNeitherBacksUpNorDropsNorRestores() {
+    Path file = directory.resolve("backup");
+    try (LocalCluster cluster = onDisk("ada", "bob", "cyd")) {
+      List<KvNode> nodes = cluster.startAll();
+      nodes.get(2).close();
+      data(nodes.get(0)).put(1, "kept");
+      assertThat(nodes.get(0).backup(file)).isOne();
+      nodes.forEach(KvNode::close);
+      KvNode cyd = cluster.start("cyd");
+      assertThat(cyd.status().buckets()).isEmpty();
+
+      List<Runnable> calls =
+          List.of(
+              () -> cyd.backup(file),
+              () -> cyd.restore(file),
+              () -> cyd.dropBucket("data"),
+              () -> data(cyd).drop());
+
+      for (Runnable call : calls) {
+        assertThatThrownBy(() ->
+                Deadline.after(Duration.ofMillis(1), () -> 0).call(Executors.callable(call)::call))
+            .isInstanceOf(NotEnoughReplicasException.class)
+            .hasMessageContaining("has not confirmed the list of buckets");
+      }
+    }
+  }
+
+  /** Replicas that were cut off once acknowledged writes after the drop had returned. */
+  @Test
+  @Tag("ci")
+  void dropReportsAPartitionWhoseMajorityHasMissedIt() {
+    try (LocalCluster cluster = onDisk("ada", "bob", "cyd")) {
+      List<KvNode> nodes = cluster.startAll();
+      KvNode ada = nodes.get(0);
+      data(ada).put(1, "replicated");
+      ada.bucket("single", Integer.class, String.class, BucketOptions.ofDefaults().withReplicas(1))
+          .put(1, "alone");
+      nodes.get(2).close();
+      KvClient client =
+          cluster.add(
+              KvClient.builder(Cluster.ofClient(cluster.members.get("ada")))
+                  .timeout(Duration.ofMillis(100))
+                  .startupWait(LocalCluster.PATIENCE)
+                  .build());
+
+      assertThatThrownBy(() -> client.dropBucket("single"))
+          .isInstanceOf(UnknownWriteOutcomeException.class)
+          .hasMessageContaining("single was dropped, but [");
+
+      assertThat(ada.dropBucket("single")).isFalse();
+      assertThat(ada.dropBucket("data")).isTrue();
     }
   }
 

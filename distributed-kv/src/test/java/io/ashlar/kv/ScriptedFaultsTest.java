@@ -25,6 +25,31 @@ class ScriptedFaultsTest {
     Scripts.run(BucketStorage.SYNC, Scripts::absentReplicaBlocksThePurgeAndABackupRevivesNothing);
   }
 
+  /**
+   * The node keeps sending heartbeats, so coordinators once kept choosing it to create siblings.
+   */
+  @Test
+  void siblingWritesAvoidAReplicaWhoseDiskHangs() {
+    Scripts.run(
+        BucketStorage.SYNC,
+        script -> {
+          script.nodes.add(SimulatedNodes.CLIENT, script.nodes.founders);
+          script.nodes.hungDisks.add("n1");
+          script.runFor(2_000);
+
+          for (String process : List.of(SimulatedNodes.CLIENT, "n1")) {
+            for (String key : IntStream.range(0, 20).mapToObj(i -> "k" + i).toList()) {
+              assertThat(
+                      script.nodes.call(
+                          process, at -> at.all().putAsync(key, "v", at.all().emptyContext(key))))
+                  .isCompleted();
+              script.runFor(10);
+            }
+          }
+          assertThat(script.nodes.toString()).contains("n1 is serving with a stalled disk");
+        });
+  }
+
   @Test
   void delayedWriteBelowThePurgeFloorIsRejected() {
     Scripts.run(BucketStorage.MEMORY, Scripts::delayedWriteBelowThePurgeFloorIsRejected);

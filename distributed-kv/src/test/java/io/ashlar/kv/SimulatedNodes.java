@@ -79,6 +79,9 @@ final class SimulatedNodes implements NodeProgram {
   private Set<String> receivers = Set.of();
   private long receiversLayout;
 
+  /** The nodes whose disk thread never runs again, as if it were stuck in a system call. */
+  final Set<String> hungDisks = new HashSet<>();
+
   /** The partition count with which the cluster forms. */
   int partitions = 4;
 
@@ -207,12 +210,21 @@ final class SimulatedNodes implements NodeProgram {
                 purpose ->
                     purpose.equals("kv-group")
                         ? task -> node.executor().execute(() -> reopenGroup(task))
-                        : node.executor(purpose),
+                        : threadOf(node, purpose),
                 () -> "boot " + boots.getOrDefault(node.name(), 0),
                 (path, lsm) -> open(path, lsm, node),
                 group -> tuned(group, node)));
     options.accept(builder);
     return builder;
+  }
+
+  private Executor threadOf(SimulatedNode node, String purpose) {
+    Executor thread = node.executor(purpose);
+    return task -> {
+      if (!purpose.equals("kv-disk") || !hungDisks.contains(node.name())) {
+        thread.execute(task);
+      }
+    };
   }
 
   /** Ticks less often and with smaller files, which makes a run several times cheaper. */

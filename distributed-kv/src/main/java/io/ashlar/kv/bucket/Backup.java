@@ -89,7 +89,7 @@ public final class Backup {
       DataOutputStream out =
           new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
       out.writeLong(MAGIC);
-      Topology topology = runtime.awaitTopology();
+      Topology topology = runtime.latestTopology();
       for (BucketDefinition bucket : topology.buckets()) {
         values += writeBucket(out, topology, bucket);
       }
@@ -164,7 +164,7 @@ public final class Backup {
 
   /** Verifies a file, writes its values, and returns their number. */
   public long restore(Path file) throws IOException {
-    Topology topology = runtime.awaitTopology();
+    Topology topology = runtime.latestTopology();
     Map<String, BucketDefinition> buckets = new LinkedHashMap<>();
     read(file, bucket -> buckets.put(bucket.name(), bucket), this::requireSendable);
     for (BucketDefinition bucket : buckets.values()) {
@@ -249,7 +249,8 @@ public final class Backup {
     try (DataInputStream in =
         new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
       if (in.readLong() != MAGIC) {
-        throw new KvException(file + " is no backup of a version that this release reads");
+        throw new KvException(
+            file + " is not a backup, or has a format that this release cannot read");
       }
       for (ByteInput body = readRecord(in, file); ; body = readRecord(in, file)) {
         switch (Fields.readEnum(body, Kind.values())) {

@@ -62,7 +62,7 @@ public final class BucketAccess<K, V> {
       Encoding<V> values) {
     runtime.requireOpen();
     Encoding.requireUnicode("the name of the bucket", name);
-    keys.requireStableOrder();
+    keys.requireStableKeys();
     this.runtime = runtime;
     this.keys = keys;
     this.values = values;
@@ -182,10 +182,10 @@ public final class BucketAccess<K, V> {
   }
 
   void drop() {
-    runtime.awaitTopology();
-    BucketDefinition bucket = runtime.topology().bucket(name());
-    if (bucket != null && !binding.isOfEarlierBucket(runtime.topology())) {
-      runtime.request(new Request.Drop(bucket.id()));
+    Topology topology = runtime.latestTopology();
+    BucketDefinition bucket = topology.bucket(name());
+    if (bucket != null && !binding.isOfEarlierBucket(topology)) {
+      runtime.drop(topology, bucket);
     }
   }
 }

@@ -10,7 +10,9 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -60,15 +62,23 @@ public final class Encoding<T> {
     return name.startsWith("java.") ? name : "a class of the application";
   }
 
-  /** Rejects a type of keys whose equal values can have different bytes. */
-  void requireStableOrder() {
+  /** Rejects a key type whose equal values can have different bytes, now or in a later release. */
+  void requireStableKeys() {
+    boolean isFixed = type instanceof Class<?> && stored.family().startsWith("java.");
+    if (format != null && stored.description().isEmpty() && !isFixed) {
+      throw new IllegalArgumentException(
+          "the codec does not describe the key type %s, so a change of that type would hide all keys unnoticed: use CompactCodec or JsonCodec for the keys"
+              .formatted(type.getTypeName()));
+    }
     requireStableOrder(type, new HashSet<>());
   }
 
   private void requireStableOrder(Type part, Set<Type> seen) {
     if (seen.add(part)) {
       if (part instanceof Class<?> plain
-          && (Set.class.isAssignableFrom(plain) || Map.class.isAssignableFrom(plain))) {
+          && (plain == Collection.class
+              || Set.class.isAssignableFrom(plain)
+              || Map.class.isAssignableFrom(plain))) {
         throw new IllegalArgumentException(
             "the key type %s contains a %s, whose order can differ between equal keys: use a sorted List"
                 .formatted(type.getTypeName(), plain.getSimpleName()));
@@ -81,6 +91,8 @@ public final class Encoding<T> {
     if (type instanceof ParameterizedType generic) {
       return Stream.concat(
           Stream.of(generic.getRawType()), Stream.of(generic.getActualTypeArguments()));
+    } else if (type instanceof WildcardType wildcard) {
+      return Stream.of(wildcard.getUpperBounds());
     } else if (!(type instanceof Class<?> plain)
         || plain.isEnum()
         || plain.getName().startsWith("java.")) {

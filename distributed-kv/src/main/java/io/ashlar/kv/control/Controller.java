@@ -84,9 +84,24 @@ public final class Controller {
   public void onRequest(Neighbor from, long call, Request request) {
     if (request instanceof Request.Recover recover) {
       MetadataRequests.respond(links, from, call, recover(recover));
+    } else if (request instanceof Request.Refresh) {
+      refresh(from, call);
     } else {
       requests.put(new Caller(from, call), request);
       step();
+    }
+  }
+
+  /**
+   * Responds after a linearizable read, because this node may have lost its leadership unnoticed.
+   * By then it has adopted the latest topology, and has sent it to the caller.
+   */
+  private void refresh(Neighbor from, long call) {
+    RaftNode member = leadingMember();
+    if (member != null) {
+      Runnable respond = () -> MetadataRequests.respond(links, from, call, null);
+      CompletableFuture<?> unused =
+          member.read(() -> true).thenRun(() -> environment.execute(respond));
     }
   }
 

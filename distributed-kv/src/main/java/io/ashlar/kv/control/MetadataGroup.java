@@ -139,7 +139,7 @@ public final class MetadataGroup {
       long millis,
       long run,
       Topology topology,
-      boolean hasFailed,
+      Heartbeat.Health health,
       boolean isEmpty,
       Heartbeat.Memory memory,
       Progress progress) {
@@ -155,7 +155,7 @@ public final class MetadataGroup {
         status == null ? -1 : topology.generation(),
         status != null && status.isLeader(),
         votes,
-        hasFailed,
+        health,
         isEmpty,
         memory,
         progress);

@@ -84,11 +84,12 @@ public final class MetadataRequests {
       return new KvException(
           "no node admits this client as an administrator: connect over loopback, or with a certificate that the nodes list in administrators");
     }
+    String subject =
+        request.request instanceof Request.Refresh
+            ? "the list of buckets. The call had no effect: retry later. "
+            : "a change, which may still take effect: retry it. ";
     return new NotEnoughReplicasException(
-        1,
-        0,
-        "the metadata group has not confirmed a change, which may still take effect: retry it. "
-            + situation.get());
+        1, 0, "the metadata group has not confirmed " + subject + situation.get());
   }
 
   private void send(long call, Pending request, long now) {

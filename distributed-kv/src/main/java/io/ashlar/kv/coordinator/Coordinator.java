@@ -352,7 +352,7 @@ public final class Coordinator {
     } else if (!isServing(member)) {
       return "is catching up";
     } else if (neighbor.isSuspected()) {
-      return "is silent";
+      return "is silent or has a stalled disk";
     }
     return links.isCongested(neighbor) ? "reads too slowly" : "is serving";
   }

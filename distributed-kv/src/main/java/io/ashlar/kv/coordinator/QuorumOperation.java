@@ -207,7 +207,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     } else if (round == Round.UPDATE) {
       ask(reachable);
     } else {
-      ask(serving & local);
+      ask(serving & local & ~suspected);
       ask(serving & addressed & ~suspected);
       ask(serving & ~suspected);
       ask(serving);

@@ -67,7 +67,7 @@ public final class Neighbor {
       detectedNanos = nanos;
     }
     heartbeat = next;
-    isSuspected = false;
+    isSuspected = next.health() == Heartbeat.Health.STALLED;
     if (++heartbeats % HEARTBEATS_PER_WINDOW == 0) {
       earlierLead = lead;
       lead = Long.MIN_VALUE;
@@ -76,7 +76,7 @@ public final class Neighbor {
   }
 
   void judge(long nanos) {
-    isSuspected = heartbeat != null && detector.phi(nanos) > SUSPICIOUS;
+    isSuspected |= heartbeat != null && detector.phi(nanos) > SUSPICIOUS;
   }
 
   /** Returns whether it is connected and has introduced itself. */
@@ -91,7 +91,10 @@ public final class Neighbor {
     return hasBatches;
   }
 
-  /** Returns whether its heartbeats are overdue, so that reads prefer other replicas. */
+  /**
+   * Returns whether its heartbeats are overdue or its disk has stalled, so that calls prefer other
+   * replicas.
+   */
   public boolean isSuspected() {
     return isSuspected;
   }

@@ -54,6 +54,9 @@ final class DiskLane implements Outbox {
   private static final int MAX_COMMIT_BYTES = 1 << 20;
   private static final long CLOSE_SECONDS = 10;
 
+  /** The disk counts as stalled once a tick has been queued for this many heartbeat intervals. */
+  private static final int STALL_TICKS = 2;
+
   /** A batch that waits for the commit. */
   record Output(String peer, Lane lane, ByteOutput batch) {}
 
@@ -79,6 +82,9 @@ final class DiskLane implements Outbox {
   private final AtomicBoolean isTickDue = new AtomicBoolean();
   private final AtomicLong queuedBytes = new AtomicLong();
   private volatile State state;
+
+  /** Confined to the event loop. */
+  private long missedTicks;
 
   // The following are confined to the thread.
   private List<Output> outputs = new ArrayList<>();
@@ -200,7 +206,15 @@ final class DiskLane implements Outbox {
         isSweeping = true;
         tombstones = replica.tombstones();
       });
+      missedTicks = 0;
+    } else {
+      missedTicks++;
     }
+  }
+
+  /** Returns whether the lane's thread has been stuck for a while. Called in the event loop. */
+  boolean isStalled() {
+    return missedTicks >= STALL_TICKS;
   }
 
   private void submit(Runnable event) {

@@ -14,6 +14,7 @@ import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.coordinator.OperationKind;
 import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.protocol.ClusterTime;
+import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.Transport;
@@ -248,6 +249,40 @@ public final class KvRuntime {
     requireMayBlock();
     Object unused =
         await(requestAsync(request), timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS), false);
+  }
+
+  /**
+   * Returns a topology with every change that was committed before this call. The local copy may be
+   * outdated, so it cannot show that a bucket does not exist.
+   */
+  public Topology latestTopology() {
+    awaitTopology();
+    request(new Request.Refresh());
+    return topology();
+  }
+
+  /**
+   * Drops a bucket of a topology, and waits until no quorum can serve it. Calls bypass the metadata
+   * group, so replicas that have missed the drop would go on acknowledging writes.
+   */
+  public void drop(Topology before, BucketDefinition bucket) {
+    request(new Request.Drop(bucket.id()));
+    long version = topology().version();
+    long start = settings.nanos();
+    while (true) {
+      List<String> unaware =
+          query(() -> StatusReports.unawareMajority(before, bucket, version, engine.links));
+      if (unaware.isEmpty()) {
+        return;
+      } else if (settings.nanos() - start > timeoutNanos) {
+        throw new UnknownWriteOutcomeException(
+            0,
+            1,
+            "the bucket %s was dropped, but %s have not confirmed that. If they are running, they may acknowledge writes to it until they reconnect, and then discard them"
+                .formatted(bucket.name(), unaware));
+      }
+      pause();
+    }
   }
 
   /** Returns the topology, after a wait if this process has none yet. */

@@ -303,12 +303,19 @@ public final class Server implements Controller.Environment {
     return mismatch != null || disk == null ? mismatch : disk.state().failure();
   }
 
+  private Heartbeat.Health health() {
+    if (failure() != null) {
+      return Heartbeat.Health.FAILED;
+    }
+    return disk != null && disk.isStalled() ? Heartbeat.Health.STALLED : Heartbeat.Health.OK;
+  }
+
   private Heartbeat heartbeat() {
     return group.heartbeat(
         settings.clock().millis(),
         run,
         topology(),
-        failure() != null,
+        health(),
         disk != null && disk.state().isEmpty(),
         new Heartbeat.Memory(budget.stored(), budget.limit()),
         progress());
@@ -371,6 +378,7 @@ public final class Server implements Controller.Environment {
       case NOT_A_MEMBER -> "is not a member of the cluster, and holds no data: join it, or stop it";
       default ->
           "is serving"
+              + (health() == Heartbeat.Health.STALLED ? " with a stalled disk" : "")
               + (progress.toCopy() == 0
                   ? ""
                   : ", and has " + progress.toCopy() + " shards left to copy")

@@ -29,7 +29,7 @@ final class StatusReports {
     Member member = topology.member(name);
     if (heartbeat == null) {
       return NodeState.UNREACHABLE;
-    } else if (heartbeat.hasFailed()) {
+    } else if (heartbeat.health() == Heartbeat.Health.FAILED) {
       return NodeState.FAILED;
     } else if (member == null) {
       return topology.exists() ? NodeState.NOT_A_MEMBER : NodeState.STARTING;
@@ -63,6 +63,28 @@ final class StatusReports {
         topology.isMoving(),
         nodes,
         topology.buckets().stream().map(BucketDefinition::name).toList());
+  }
+
+  /**
+   * Returns replicas of a bucket that have not reported a version of the topology, and that form
+   * the majority of a partition. The list is empty if there is no such partition.
+   */
+  static List<String> unawareMajority(
+      Topology topology, BucketDefinition bucket, long version, Links links) {
+    for (ReplicaSet replicas : topology.tableOf(bucket)) {
+      List<String> unaware = new ArrayList<>();
+      for (int member : replicas.current()) {
+        String name = topology.nameOf(member);
+        Heartbeat heartbeat = links.heartbeatOf(name);
+        if (heartbeat == null || heartbeat.version() < version) {
+          unaware.add(name);
+        }
+      }
+      if (unaware.size() >= replicas.required(0)) {
+        return unaware;
+      }
+    }
+    return List.of();
   }
 
   /** Returns what has to move for a change, assuming that all partitions have the same size. */

@@ -40,6 +40,7 @@ final class Allocation {
     this.zones = shares.zones;
     this.zoneLimit = shares.zoneLimit;
     this.slots = slots;
+    freeSlotsAboveZoneLimit();
     held = new int[zones.length];
     for (int host : slots) {
       if (host != NOBODY) {
@@ -47,6 +48,17 @@ final class Allocation {
       }
     }
     quotas = shares.compute(held);
+  }
+
+  /** An additional zone can lower the limit, which the rows of an earlier table then exceed. */
+  private void freeSlotsAboveZoneLimit() {
+    for (int slot = 0; slot < slots.length; slot++) {
+      int host = slots[slot];
+      slots[slot] = NOBODY;
+      if (host != NOBODY && canTake(host, slot)) {
+        slots[slot] = host;
+      }
+    }
   }
 
   /** Fills all slots from nothing. */

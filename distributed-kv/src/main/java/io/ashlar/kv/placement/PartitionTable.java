@@ -29,11 +29,13 @@ import java.util.stream.IntStream;
  * <h2>Guarantees</h2>
  *
  * <ul>
- *   <li>The replicas of a partition are on different hosts, and in as many zones as possible.
+ *   <li>The replicas of a partition are on different hosts, and the most that one zone holds of
+ *       them is as low as possible. If there are enough zones, each replica is in a different one.
  *   <li>Each host has its share of the replicas by weight, rounded to whole partitions. Zones limit
  *       that: with three replicas and three zones, each zone has a third of the replicas, whatever
  *       the weight of its hosts.
- *   <li>{@link #with} moves replicas only from hosts that have too many to hosts that have too few.
+ *   <li>{@link #with} moves only the replicas that must move to keep these two guarantees, or
+ *       slightly more.
  *   <li>The table depends on the names, zones and weights of the hosts, not on their order.
  * </ul>
  *

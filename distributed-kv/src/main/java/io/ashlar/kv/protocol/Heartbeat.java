@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param generation of the metadata group in which it takes part; -1 if it takes part in none
  * @param leads whether it leads the metadata group
  * @param votes whether the group counts its vote
- * @param hasFailed whether its disk has failed
+ * @param health whether it can serve requests
  * @param isEmpty whether it began with an empty directory, and has never caught up since
  */
 public record Heartbeat(
@@ -26,10 +26,19 @@ public record Heartbeat(
     int generation,
     boolean leads,
     boolean votes,
-    boolean hasFailed,
+    Health health,
     boolean isEmpty,
     Memory memory,
     Progress progress) {
+  /** Whether a node can serve requests. The order of the constants is part of the format. */
+  public enum Health {
+    OK,
+    /** It needs an operator. */
+    FAILED,
+    /** Its disk is not responding at present, although its event loop is. */
+    STALLED
+  }
+
   /** The bytes that a node's buckets in memory occupy, and its memory budget. */
   public record Memory(long storedBytes, long limitBytes) {}
 
@@ -53,7 +62,7 @@ public record Heartbeat(
     out.writeSigned(generation);
     Fields.writeBoolean(out, leads);
     Fields.writeBoolean(out, votes);
-    Fields.writeBoolean(out, hasFailed);
+    Fields.writeEnum(out, health);
     Fields.writeBoolean(out, isEmpty);
     out.writeVarint(memory.storedBytes);
     out.writeVarint(memory.limitBytes);
@@ -75,7 +84,7 @@ public record Heartbeat(
         (int) in.readSigned(),
         Fields.readBoolean(in),
         Fields.readBoolean(in),
-        Fields.readBoolean(in),
+        Fields.readEnum(in, Health.values()),
         Fields.readBoolean(in),
         new Memory(in.readVarint(), in.readVarint()),
         new Progress(

@@ -16,7 +16,8 @@ public sealed interface Request {
     DEFINE,
     DROP,
     CHANGE,
-    RECOVER
+    RECOVER,
+    REFRESH
   }
 
   void write(ByteOutput out);
@@ -38,6 +39,7 @@ public sealed interface Request {
               StoredType.read(in));
       case RECOVER ->
           new Recover(Fields.readInt(in), Fields.readList(in, () -> Fields.readText(in)));
+      case REFRESH -> new Refresh();
       case DROP -> new Drop(Fields.readInt(in));
       case CHANGE ->
           new Change(
@@ -97,6 +99,14 @@ public sealed interface Request {
       out.writeVarint(replicas);
       key.write(out);
       value.write(out);
+    }
+  }
+
+  /** Changes nothing. Its response follows every topology that was committed before it. */
+  record Refresh() implements Request {
+    @Override
+    public void write(ByteOutput out) {
+      Fields.writeEnum(out, Kind.REFRESH);
     }
   }
 

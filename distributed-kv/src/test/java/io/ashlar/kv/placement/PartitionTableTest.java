@@ -198,6 +198,23 @@ class PartitionTableTest {
     }
   }
 
+  /** The new host once took its replicas from any zone, and left two replicas in another one. */
+  @Test
+  void thirdZoneSeparatesTheReplicasOfEveryPartition() {
+    List<Host> hosts = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      hosts.add(new Host("node" + i, ZONES.get(i % 2), 1));
+    }
+    PartitionTable before = PartitionTable.of(hosts, 256, 3);
+    hosts.add(new Host("node4", ZONES.get(2), 1));
+
+    PartitionTable after = before.with(hosts);
+
+    assertZonesDiffer(after);
+    assertThat(copiesByHost(after).values()).containsExactlyInAnyOrder(128, 128, 128, 128, 256);
+    assertThat(movedCopies(before, after)).isLessThan(300);
+  }
+
   @Test
   void argumentsOutOfRangeAreRejected() {
     assertThatThrownBy(() -> PartitionTable.of(plainHosts(2), 16, 3))
