@@ -2,7 +2,9 @@ package io.ashlar.storage.btree;
 
 import java.io.Externalizable;
 import java.io.IOException;
+import java.io.InvalidObjectException;
 import java.io.ObjectInput;
+import java.io.ObjectInputStream;
 import java.io.ObjectOutput;
 import java.util.Comparator;
 import java.util.Map;
@@ -48,11 +50,33 @@ final class SerializedMap implements Externalizable {
   public void readExternal(ObjectInput in) throws IOException, ClassNotFoundException {
     options = BPlusTreeMapBuilder.read(in);
     Comparator<Object> comparator = (Comparator<Object>) in.readObject();
-    SortedMap<Object, Object> read = new BPlusTreeMap<>(options, comparator);
-    while (in.readBoolean()) {
+    BPlusTreeMap<Object, Object> read = new BPlusTreeMap<>(options, comparator);
+    for (int entries = 1; in.readBoolean(); entries++) {
       read.put(in.readObject(), in.readObject());
+      if (read.size() != entries) {
+        throw misordered("two keys are equal");
+      }
     }
     map = read;
+
+    // In a cycle of references, a key can get its fields after it has been inserted.
+    if (in instanceof ObjectInputStream stream) {
+      stream.registerValidation(() -> requireSorted(read), 0);
+    }
+  }
+
+  private static void requireSorted(BPlusTreeMap<?, ?> map) throws InvalidObjectException {
+    try {
+      map.verify();
+    } catch (IllegalStateException e) {
+      throw misordered(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static InvalidObjectException misordered(String finding) {
+    return new InvalidObjectException(
+        "cannot restore the order of a BPlusTreeMap (%s). If its keys or its comparator refer back to the map, make that reference transient"
+            .formatted(finding));
   }
 
   private Object readResolve() {

@@ -1,12 +1,15 @@
 package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InvalidObjectException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
+import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -209,5 +212,45 @@ class SortedMapReplacementTest {
     BPlusTreeMap<Integer, Integer> copied = copy(map);
 
     assertThat(copied.shape().toText()).isEqualTo(map.shape().toText());
+  }
+
+  /** The key at the root of the stream still has the id 0 when the map is read. */
+  @Test
+  void deserializationFailsRatherThanLoseOrMisplaceAKeyThatRefersBackToTheMap() {
+    for (int otherId : new int[] {0, 1}) {
+      Department department = new Department();
+      Employee boss = new Employee(2, department);
+      department.staff.put(new Employee(otherId, department), "clerk");
+      department.staff.put(boss, "boss");
+
+      assertThatThrownBy(() -> copy(boss))
+          .isInstanceOf(InvalidObjectException.class)
+          .hasMessageContaining("refer back to the map");
+    }
+  }
+
+  private static final class Department implements Serializable {
+    private static final long serialVersionUID = 1;
+
+    final BPlusTreeMap<Employee, String> staff = new BPlusTreeMap<>();
+  }
+
+  private static final class Employee implements Comparable<Employee>, Serializable {
+    private static final long serialVersionUID = 1;
+
+    final int id;
+
+    @SuppressWarnings("UnusedVariable") // Serialization follows this reference.
+    final Department department;
+
+    Employee(int id, Department department) {
+      this.id = id;
+      this.department = department;
+    }
+
+    @Override
+    public int compareTo(Employee other) {
+      return Integer.compare(id, other.id);
+    }
   }
 }

@@ -104,6 +104,30 @@ class StoreFaultTest {
     return possible;
   }
 
+  /** The failed attempt once freed a spilled page twice, which made the store read-only. */
+  @Test
+  void storeContinuesAfterAnIoErrorInACommitThatExceedsTheMemory() {
+    CrashFileSystem disk = CrashFileSystem.create();
+    BTreeOptions options = Stores.tiny().logBytes(1 << 20).build();
+    try (BTreeStore store = BTreeStore.open(Stores.directory(disk), options)) {
+      Stores.put(store, 0, 200, "a".repeat(150));
+      store.checkpoint();
+      disk.injectAt(
+          1,
+          FileFault.ioError(),
+          operation ->
+              operation.kind() == OperationKind.WRITE
+                  && operation.path().endsWith(".log")
+                  && operation.length() > 2000);
+
+      store.update(tx ->
+          IntStream.range(0, 100).forEach(key -> Stores.tree(tx).put(2 * key, "b".repeat(150))));
+
+      assertThat(store.check().entries()).isEqualTo(200);
+      assertThat(Stores.content(store)).containsEntry(198, "b".repeat(150));
+    }
+  }
+
   /** Guards against this pitfall: a failed fsync is retried. */
   @Test
   void failedFsyncMakesTheStoreReadOnlyUntilItIsReopened() {

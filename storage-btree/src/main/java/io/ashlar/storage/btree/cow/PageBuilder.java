@@ -8,6 +8,7 @@ import io.ashlar.storage.btree.page.Pager;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,12 @@ public final class PageBuilder {
   private final Set<Page> created = Collections.newSetFromMap(new IdentityHashMap<>(8));
   private final Set<Page> underfull = Collections.newSetFromMap(new IdentityHashMap<>(2));
   private final List<Page> replaced = new ArrayList<>();
+
+  /**
+   * The addresses of new pages that were retired through another reference than the one in {@link
+   * #created}. Loading a spilled and evicted parent again creates such references to its children.
+   */
+  private final List<Integer> retiredAddresses = new ArrayList<>();
 
   /**
    * Begins a version.
@@ -61,7 +68,9 @@ public final class PageBuilder {
   void retire(Page page) {
     if (page.born() == version) {
       underfull.remove(page);
-      created.remove(page);
+      if (!created.remove(page)) {
+        retiredAddresses.add(page.address());
+      }
       pager.reclaim(page);
     } else {
       replaced.add(page);
@@ -86,13 +95,22 @@ public final class PageBuilder {
 
   /** Returns whether the new version has more pages than the old one. */
   public boolean addsPages() {
-    return created.size() > replaced.size();
+    return created.size() - retiredAddresses.size() > replaced.size();
   }
 
   /** Frees all new pages. */
   public void discard() {
-    created.forEach(pager::reclaim);
+    // An address can have been reused, so each retirement accounts for only one page at that
+    // address.
+    Map<Integer, Integer> freed = new HashMap<>();
+    retiredAddresses.forEach(address -> freed.merge(address, 1, Integer::sum));
+    for (Page page : created) {
+      if (freed.merge(page.address(), -1, Integer::sum) < 0) {
+        pager.reclaim(page);
+      }
+    }
     created.clear();
+    retiredAddresses.clear();
   }
 
   /** Creates the pages for cells of a level, and returns their cells for the parent. */
