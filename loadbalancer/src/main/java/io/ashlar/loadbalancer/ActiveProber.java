@@ -12,6 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,9 @@ final class ActiveProber {
   private final Supplier<? extends RandomGenerator> random;
   private final HealthTracker log;
   private final ClusterContext fleet;
-  private final Runnable changed;
+
+  /** Runs a change of health under the balancer's lock, and publishes it. */
+  private final Consumer<Runnable> change;
 
   /** Guarded by the balancer's lock. */
   private final Map<Member, ProbeTask> running = new HashMap<>();
@@ -39,13 +42,13 @@ final class ActiveProber {
       Supplier<? extends RandomGenerator> random,
       HealthTracker log,
       ClusterContext fleet,
-      Runnable changed) {
+      Consumer<Runnable> change) {
     this.checks = checks;
     this.scheduler = scheduler;
     this.random = random;
     this.log = log;
     this.fleet = fleet;
-    this.changed = changed;
+    this.change = change;
   }
 
   /** Starts series for new members and ends those of members that have left. */
@@ -150,20 +153,23 @@ final class ActiveProber {
         turn(well, failure);
       }
       asked = true;
+      fleet.now(); // Updates the weights, even if the balancer is only used through pick().
       long interval = (contradictions > 0 ? checks.fastInterval() : checks.interval()).toNanos();
       next((long) (interval * (1 - checks.jitter() * random.get().nextDouble())));
     }
 
     private void turn(boolean well, @Nullable Throwable failure) {
-      if (well) {
-        log.clear(member, HealthReason.PROBE_FAILED, "probes succeed");
-      } else {
-        log.raise(
-            member,
-            HealthReason.PROBE_FAILED,
-            failure == null ? "probes fail" : "probes fail: " + failure);
-      }
-      changed.run();
+      String why = failure == null ? "probes fail" : "probes fail: " + failure;
+      change.accept(() -> {
+        if (over) {
+          return; // The checks have just been removed, so no later probe would clear the reason.
+        }
+        if (well) {
+          log.clear(member, HealthReason.PROBE_FAILED, "probes succeed");
+        } else {
+          log.raise(member, HealthReason.PROBE_FAILED, why);
+        }
+      });
     }
 
     private void hear() {

@@ -141,12 +141,21 @@ final class Cluster implements HealthEvaluator {
 
   private void onMembersChanged() {
     judge.follow(membership.members(), fleet.ticker.getAsLong());
-    if (prober != null) {
-      prober.follow(Set.copyOf(membership.members()));
-    }
+    updateProbes();
     publish(fleet.ticker.getAsLong());
     for (MemberListener listener : listeners) {
       BestEffort.run(() -> listener.update(membership.members()));
+    }
+  }
+
+  /** Probes the current members or, without checks, forgets the results of earlier probes. */
+  private void updateProbes() {
+    if (prober != null) {
+      prober.follow(Set.copyOf(membership.members()));
+    } else {
+      membership
+          .members()
+          .forEach(member -> log.clear(member, HealthReason.PROBE_FAILED, "no longer probed"));
     }
   }
 
@@ -167,13 +176,7 @@ final class Cluster implements HealthEvaluator {
         prober.follow(Set.of());
       }
       prober = checks == null ? null : newProber(checks);
-      if (prober != null) {
-        prober.follow(Set.copyOf(membership.members()));
-      } else {
-        membership
-            .members()
-            .forEach(member -> log.clear(member, HealthReason.PROBE_FAILED, "no longer probed"));
-      }
+      updateProbes();
     });
   }
 
@@ -239,9 +242,10 @@ final class Cluster implements HealthEvaluator {
   }
 
   /** Publishes the result of a probe. The probes continue even if the policy throws. */
-  private void refresh() {
+  private void refresh(Runnable result) {
     lock.lock();
     try {
+      result.run();
       publish(fleet.ticker.getAsLong());
     } catch (Throwable e) {
       log.logPublishFailure(e);

@@ -39,6 +39,6 @@ final class HostLookup implements Callable<List<Endpoint>> {
           new Endpoint(address.getHostAddress() + ":" + port, socket, 1, "", 0, Map.of()));
     }
     endpoints.sort(Comparator.comparing(Endpoint::id));
-    return List.copyOf(endpoints);
+    return endpoints.stream().distinct().toList(); // A hosts file can list an address twice.
   }
 }

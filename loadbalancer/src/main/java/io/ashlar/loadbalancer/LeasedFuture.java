@@ -19,7 +19,7 @@ final class LeasedFuture<T extends @Nullable Object> extends ReportingFuture<T> 
 
   @Override
   protected void report(Outcome outcome, @Nullable Object result, @Nullable Throwable failure) {
-    lease.report(lease.member().classify(outcome, result, failure));
+    lease.report(lease.member().classify(outcome, result, failure, this::attempt));
   }
 
   @Override

@@ -89,7 +89,7 @@ public final class LoadBalancer implements AutoCloseable {
 
   /**
    * Chooses an endpoint without counting a call. Allocates nothing. Health and slow starts only
-   * advance with {@linkplain #lease() leases}.
+   * advance with {@linkplain #lease() leases} and active checks.
    *
    * @return the member
    * @throws NoEndpointException if no endpoint can be picked
@@ -263,7 +263,8 @@ public final class LoadBalancer implements AutoCloseable {
   /**
    * Makes a call to an endpoint. The endpoint's health depends on the outcome, see {@link
    * Outcome#of}. If a nested time limit abandons the call, the timeout counts immediately, and the
-   * call counts as running until it has ended.
+   * call counts as running until it has ended. If an enclosing time limit ends several calls to one
+   * endpoint, only one of them counts as a timeout.
    *
    * <p>Inside a retry or a hedge, later attempts avoid the endpoints that the call has tried, as
    * long as there are others.
@@ -284,10 +285,10 @@ public final class LoadBalancer implements AutoCloseable {
     Outcome outcome = Outcome.NONE;
     try {
       T result = Calls.make(() -> call.call(endpoint));
-      outcome = lease.member().classify(Attempt.outcome(null), result, null);
+      outcome = classify(lease, result, null);
       return result;
     } catch (Throwable failure) {
-      outcome = lease.member().classify(Attempt.outcome(failure), null, failure);
+      outcome = classify(lease, null, failure);
       throw failure;
     } finally {
       if (AbandonedWork.isNone(mark)) {
@@ -297,6 +298,11 @@ public final class LoadBalancer implements AutoCloseable {
         AbandonedWork.after(mark, lease::leave);
       }
     }
+  }
+
+  private static Outcome classify(
+      Lease lease, @Nullable Object result, @Nullable Throwable failure) {
+    return lease.member().classify(Attempt.outcome(failure), result, failure, Attempt::current);
   }
 
   private Lease leaseUntried() {
@@ -335,8 +341,7 @@ public final class LoadBalancer implements AutoCloseable {
     }
     CompletionStage<T> stage = Calls.begin(() -> call.call(lease.endpoint()));
     if (Calls.hasSucceeded(stage)) {
-      lease.close(
-          lease.member().classify(Attempt.outcome(null), stage.toCompletableFuture().join(), null));
+      lease.close(classify(lease, stage.toCompletableFuture().join(), null));
       return stage.toCompletableFuture();
     }
     return new LeasedFuture<T>(lease).observe(stage);

@@ -3,8 +3,10 @@ package io.ashlar.loadbalancer;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.breaker.CircuitBreaker;
+import io.ashlar.resilience.call.Attempt;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -331,9 +333,23 @@ public final class Member {
     return nowNanos - trialCall >= idleNanos;
   }
 
-  /** Applies the predicates of the circuit breaker, if there is one, to the outcome of a call. */
-  Outcome classify(Outcome outcome, @Nullable Object result, @Nullable Throwable failure) {
-    return breaker == null || outcome == Outcome.TIMEOUT || outcome == Outcome.NONE
+  /**
+   * Applies the predicates of the circuit breaker, if there is one, to the outcome of a call. An
+   * expired time limit counts only once, however many calls it ends. Otherwise one late request
+   * with many calls could eject every member and open every circuit.
+   *
+   * @param attempt returns the attempt that the call was part of; called only after a timeout
+   */
+  Outcome classify(
+      Outcome outcome,
+      @Nullable Object result,
+      @Nullable Throwable failure,
+      Supplier<@Nullable Attempt> attempt) {
+    if (outcome == Outcome.TIMEOUT) {
+      Attempt late = attempt.get();
+      return late == null || late.claimTimeout(this) ? outcome : Outcome.NONE;
+    }
+    return breaker == null || outcome == Outcome.NONE
         ? outcome
         : breaker.outcomeOf(result, failure);
   }

@@ -172,6 +172,61 @@ class ActiveProberTest {
     assertThat(probesOfA).isEmpty();
   }
 
+  /** Without leases, nothing restored a weight that was published during a short silence. */
+  @Test
+  void probesRestoreTheWeightWithoutAnyLeases() {
+    simulation.runFor(Duration.ofMinutes(2));
+    result = new CompletableFuture<>();
+    while (balancer.snapshot().weight(0) == ClusterSnapshot.WEIGHT_UNIT) {
+      simulation.runFor(Duration.ofMillis(100));
+      balancer.lease().close(Outcome.NONE);
+    }
+    result = CompletableFuture.completedFuture(true);
+
+    simulation.runFor(Duration.ofMinutes(1));
+
+    assertThat(balancer.snapshot().weight(0)).isEqualTo(ClusterSnapshot.WEIGHT_UNIT);
+  }
+
+  /** The member is remembered because of its running call, and no probe is left to clear it. */
+  @Test
+  void endpointThatReturnsAfterTheChecksWereRemovedIsHealthy() {
+    Lease running = balancer.lease(endpoint -> endpoint.id().equals("a"));
+    result = CompletableFuture.completedFuture(false);
+    runUntil(HealthState.UNHEALTHY);
+    feed.publish(List.of());
+    balancer.setChecks(null);
+
+    feed.publish(List.of(running.endpoint()));
+
+    assertThat(balancer.pick().health()).isEqualTo(HealthState.HEALTHY);
+  }
+
+  /** The failure's message removes the checks just when another thread could do so. */
+  @Test
+  void probeFailureThatRacesWithTheRemovalOfTheChecksIsIgnored() {
+    balancer.setChecks(
+        ActiveChecks.by((endpoint, timeout) ->
+            CompletableFuture.failedFuture(
+                new IllegalStateException() {
+                  private static final long serialVersionUID = 1;
+                  private boolean hasRemovedChecks;
+
+                  @Override
+                  public String getMessage() {
+                    if (!hasRemovedChecks) {
+                      hasRemovedChecks = true;
+                      balancer.setChecks(null);
+                    }
+                    return "refused";
+                  }
+                })));
+
+    simulation.runFor(Duration.ofMinutes(1));
+
+    assertThat(balancer.snapshot().availableCount()).isEqualTo(2);
+  }
+
   private void runUntil(HealthState state) {
     assertThat(simulation.runUntil(() -> a.health() == state, Duration.ofMinutes(1))).isTrue();
   }

@@ -174,6 +174,16 @@ class EndpointSourceTest {
     assertThat(told.get(1)).extracting(Endpoint::id).containsExactly("10.0.0.2:80");
   }
 
+  /** With {@code jdk.net.hosts.file}, the JDK returns an address as often as it is listed. */
+  @Test
+  void addressThatIsListedTwiceIsOneEndpoint() throws UnknownHostException {
+    InetAddress address = InetAddress.getByName("10.0.0.1");
+    HostLookup lookup =
+        new HostLookup("stock.example", 80, host -> new InetAddress[] {address, address});
+
+    assertThat(lookup.call()).hasSize(1);
+  }
+
   @Test
   void looksUpAHost() {
     EndpointSource.dns("127.0.0.1", 80, MINUTE, scheduler).subscribe(told::add);

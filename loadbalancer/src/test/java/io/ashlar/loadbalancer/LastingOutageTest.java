@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.timeout.TimeLimiter;
+import io.ashlar.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Combinations of features that must not keep calls away from the endpoints that work. */
@@ -110,6 +115,78 @@ class LastingOutageTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> OutlierRules.ofDefaults().ejections(Duration.ofSeconds(1), forever, 1))
         .withMessageContaining("maxEjection");
+  }
+
+  /** With the limit on ejections, light traffic stayed with the rest of the dead zone forever. */
+  @Test
+  void callsLeaveAFailedZoneInLightTraffic() {
+    try (LoadBalancer balancer = zoneAware(2, 4)) {
+      for (int call = 0; call < 10; call++) {
+        nanos.addAndGet(Duration.ofSeconds(3).toNanos());
+        Lease lease = balancer.lease();
+        lease.close(lease.endpoint().zone().equals("here") ? Outcome.FAILURE : Outcome.SUCCESS);
+      }
+
+      assertThat(balancer.snapshot().members())
+          .filteredOn(member -> member.has(HealthReason.EJECTED))
+          .hasSize(2);
+      assertThat(balancer.pick().endpoint().zone()).isEqualTo("there");
+    }
+  }
+
+  /** Panic mode once sent every call back to the dead zone. */
+  @Test
+  void panicModeDoesNotPreferAFailedZone() {
+    try (LoadBalancer balancer = zoneAware(4, 2)) {
+      for (int index = 0; index < 4; index++) {
+        failRepeatedly(balancer, balancer.snapshot().member(index).endpoint());
+      }
+      nanos.addAndGet(Duration.ofSeconds(20).toNanos());
+      balancer.lease().close(Outcome.NONE);
+
+      assertThat(balancer.snapshot().isPanic()).isTrue();
+      assertThat(Stream.generate(() -> balancer.pick().endpoint().zone()).limit(6))
+          .contains("there");
+    }
+  }
+
+  private LoadBalancer zoneAware(int local, int remote) {
+    feed.publish(
+        IntStream.range(0, local + remote)
+            .mapToObj(
+                i -> Endpoint.of("e" + i, "localhost", i).withZone(i < local ? "here" : "there"))
+            .toList());
+    SplittableRandom random = new SplittableRandom(1);
+    return builder
+        .zone("here")
+        .random(() -> random)
+        .policy(Policies.zoneAware(Policies.roundRobin()))
+        .build();
+  }
+
+  /** One expired time limit once counted for each of its calls, and opened every circuit. */
+  @Test
+  void oneLateRequestWithManyCallsCountsOnceForEachEndpoint() {
+    Simulation simulation = Simulation.of(1);
+    TimeLimiter limiter =
+        TimeLimiter.builder(Duration.ofSeconds(1))
+            .scheduler(simulation.executor())
+            .ticker(simulation.ticker())
+            .build();
+    try (LoadBalancer balancer = builder.breaker(breaker -> breaker).build()) {
+      var unused =
+          limiter.callAsync(() ->
+              CompletableFuture.allOf(
+                  Stream.generate(
+                          () -> balancer.callAsync(endpoint -> new CompletableFuture<String>()))
+                      .limit(100)
+                      .toArray(CompletableFuture<?>[]::new)));
+
+      simulation.runFor(Duration.ofSeconds(2));
+
+      assertThat(balancer.lease().endpoint()).isEqualTo(PRIMARY);
+      assertThat(balancer.pick().totals().failed()).isEqualTo(1);
+    }
   }
 
   private static void failRepeatedly(LoadBalancer balancer, Endpoint endpoint) {

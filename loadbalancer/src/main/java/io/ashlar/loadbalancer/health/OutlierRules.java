@@ -27,7 +27,7 @@ import java.time.Duration;
  * @param maxEjection the maximum duration; from the base time to a year
  * @param maxEjectedShare the largest share of ejected endpoints, from 0 to 1; a single endpoint may
  *     always be ejected, but never the last healthy one. It does not apply if there are several
- *     priorities or a subset
+ *     priorities, a subset, or a zone-aware policy with local and remote endpoints
  * @param trialCalls consecutive successes that end a trial; at least 1
  */
 public record OutlierRules(

@@ -31,7 +31,7 @@ final class BoundedRingPolicy implements BalancingPolicy {
     Placement<Endpoint> placement = ring.placement(snapshot);
     return placement instanceof HashRing<Endpoint> table
         ? new BoundedPicker(table, snapshot, context)
-        : new PlacementPolicy.EmptyPicker();
+        : new PlacementPolicy.EmptyPicker(Murmur3::hash64);
   }
 
   private static final class BoundedPicker implements Picker {

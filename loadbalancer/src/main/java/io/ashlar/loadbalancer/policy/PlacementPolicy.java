@@ -55,7 +55,7 @@ final class PlacementPolicy implements BalancingPolicy {
   public Picker picker(ClusterSnapshot snapshot) {
     Placement<Endpoint> latest = placement(snapshot);
     return latest == null
-        ? new EmptyPicker()
+        ? new EmptyPicker(hashing)
         : new PlacementPicker(latest, hashing, snapshot, context);
   }
 
@@ -138,8 +138,13 @@ final class PlacementPolicy implements BalancingPolicy {
     }
   }
 
-  /** The picker without members that can own a key. */
-  record EmptyPicker() implements Picker {
+  /** The picker without members that can own a key. Its hashes stay valid when members arrive. */
+  record EmptyPicker(ToLongFunction<String> hashing) implements Picker {
+    @Override
+    public long hash(String key) {
+      return hashing.applyAsLong(key);
+    }
+
     @Override
     public int pick() {
       return NONE;

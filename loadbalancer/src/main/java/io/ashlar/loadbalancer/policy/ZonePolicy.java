@@ -1,8 +1,10 @@
 package io.ashlar.loadbalancer.policy;
 
 import io.ashlar.loadbalancer.ClusterSnapshot;
+import io.ashlar.loadbalancer.HealthState;
 import io.ashlar.loadbalancer.Member;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Keeps calls in the caller's zone unless another zone is much better.
@@ -11,6 +13,10 @@ import java.util.function.IntPredicate;
  * the call unless it costs more than {@value #CROSS_ZONE_COST_RATIO} times as much, by latency and
  * running calls. So a zone with too few or slow members passes on as many calls as necessary, and
  * no shares have to be configured.
+ *
+ * <p>In light traffic, the cost of a failure decays before the next call, so only health can move
+ * the calls out of a failed zone. The other zones therefore count as standbys, which lifts the
+ * limit on ejections. In panic mode, zones are ignored if most local members are unhealthy.
  */
 final class ZonePolicy implements BalancingPolicy {
   private static final double CROSS_ZONE_COST_RATIO = 2;
@@ -18,6 +24,7 @@ final class ZonePolicy implements BalancingPolicy {
   private final PolicyContext context;
   private final BalancingPolicy home;
   private final BalancingPolicy away;
+  private boolean hasLocalAndRemoteMembers;
 
   ZonePolicy(PolicyFactory inner, PolicyContext context) {
     this.context = context;
@@ -27,26 +34,40 @@ final class ZonePolicy implements BalancingPolicy {
 
   @Override
   public boolean hasStandbys() {
-    return home.hasStandbys();
+    return hasLocalAndRemoteMembers || home.hasStandbys();
   }
 
   @Override
   public Picker picker(ClusterSnapshot snapshot) {
+    long local = snapshot.members().stream().filter(this::isLocal).count();
+    hasLocalAndRemoteMembers = local > 0 && local < snapshot.size();
     ClusterSnapshot near = part(snapshot, true);
-    ClusterSnapshot far = part(snapshot, false);
     Picker atHome = home.picker(near);
-    Picker elsewhere = away.picker(far);
-    if (near.availableCount() == 0) {
-      return elsewhere;
+    if (!isMostlyHealthy(near)) {
+      return away.picker(snapshot);
     }
+    ClusterSnapshot far = part(snapshot, false);
+    Picker elsewhere = away.picker(far);
     return far.availableCount() == 0
         ? atHome
         : new ZonePicker(snapshot, context.zone(), atHome, elsewhere);
   }
 
   private ClusterSnapshot part(ClusterSnapshot snapshot, boolean near) {
-    return snapshot.scaled(
-        index -> snapshot.member(index).endpoint().zone().equals(context.zone()) == near ? 1 : 0);
+    return snapshot.scaled(index -> isLocal(snapshot.member(index)) == near ? 1 : 0);
+  }
+
+  private boolean isLocal(Member member) {
+    return member.endpoint().zone().equals(context.zone());
+  }
+
+  /** Returns whether some members are available, and at least half of them are healthy. */
+  private static boolean isMostlyHealthy(ClusterSnapshot zone) {
+    long healthy =
+        IntStream.range(0, zone.availableCount())
+            .filter(place -> zone.member(zone.available(place)).health() == HealthState.HEALTHY)
+            .count();
+    return healthy > 0 && 2 * healthy >= zone.availableCount();
   }
 
   private record ZonePicker(ClusterSnapshot snapshot, String zone, Picker home, Picker away)

@@ -54,6 +54,14 @@ class PlacementPolicyTest {
     assertThat(balancer.explain(1).reason()).contains("key");
   }
 
+  /** A client that starts before its servers may hash its keys in advance. */
+  @Test
+  void ketamaHashDoesNotDependOnWhetherThereAreEndpoints() {
+    LoadBalancer balancer = balancer("ketama", new EndpointFeed(List.of()));
+
+    assertThat(balancer.hash("user 42")).isEqualTo(Ketama.hash("user 42"));
+  }
+
   /** The share of keys that move when the fourth of ten leaves for good. */
   @ParameterizedTest
   @CsvSource({"ring, 0.10", "maglev, 0.10", "rendezvous, 0.10", "ketama, 0.10"})
