@@ -38,7 +38,8 @@ public final class ConfigOptions {
   /**
    * {@return a copy with an additional check, for constraints between keys}
    *
-   * @param check throws if a version is invalid
+   * @param check throws if a version is invalid. It is not applied to the defaults of a
+   *     configuration that has never been written
    */
   public ConfigOptions withValidator(Consumer<? super ConfigSnapshot> check) {
     return new ConfigOptions(validator.andThen(check), localCopy, maxHistory);

@@ -308,4 +308,17 @@ class EverydayTroubleTest {
     eventually()
         .until(() -> catchThrowable(ids::next) == null && coordinator.stats().outages() == 0);
   }
+
+  /** A name that was truncated in the middle of an emoji must not collide with "job?". */
+  @Test
+  void nameWithAnUnpairedSurrogateIsRejected() {
+    Coordinator coordinator = clients.coordinator();
+    String name = "job\ud83d";
+
+    List.<ThrowingCallable>of(
+            () -> coordinator.lock(name),
+            () -> coordinator.tryReserve(name, Instant.MAX),
+            () -> coordinator.registry().register("stock", Endpoint.of(name, "host", 80)))
+        .forEach(call -> assertThatThrownBy(call).hasMessageContaining("unpaired surrogate"));
+  }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.coordination.redis.RedisLocks;
 import io.ashlar.testkit.redis.RedisServer;
+import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -117,5 +118,19 @@ class RedisBackendTest extends DistributedLockContract {
     assertThat(locks.lock("report").tryAcquire()).isPresent();
     assertThat(locks.lock("report").tryAcquire()).isEmpty();
     assertThat(locks.tryReserve("report", Instant.MAX)).isPresent();
+  }
+
+  /** The application has disabled Lettuce's reconnects, because they can repeat commands. */
+  @Test
+  void locksRecoverFromAResetWithoutAutoReconnect() {
+    Cable cable = clients.cable();
+    RedisClient client = clients.closing(RedisClient.create("redis://127.0.0.1:" + cable.port()));
+    client.setOptions(ClientOptions.builder().autoReconnect(false).build());
+    LockProvider locks = clients.closing(RedisLocks.of(client, clients.options));
+
+    cable.cut();
+    cable.heal();
+
+    assertThat(locks.lock("report").tryAcquire(Clients.LONG)).isPresent();
   }
 }

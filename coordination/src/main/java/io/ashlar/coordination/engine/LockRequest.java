@@ -176,8 +176,9 @@ final class LockRequest {
     long failingSince = begin;
     for (int retries = 0; !result.isDone(); ) {
       try {
-        LockBackend.Grant grant =
-            backend.acquire(name, Math.max(0, waitNanos - (System.nanoTime() - begin)));
+        // An unlimited wait must stay recognizable, or raft would keep a timer for each one.
+        long elapsed = waitNanos == Waits.UNLIMITED ? 0 : System.nanoTime() - begin;
+        LockBackend.Grant grant = backend.acquire(name, Math.max(0, waitNanos - elapsed));
         if (grant != null && !grant.isValid()) {
           release(scope, name, grant);
           throw new BackendUnavailableException(

@@ -60,7 +60,7 @@ public class Locks implements LockProvider {
               + " characters, must have 1 to "
               + MAX_NAME_LENGTH);
     }
-    return name;
+    return Names.requireUnicode(name);
   }
 
   @Override

@@ -22,9 +22,19 @@ public final class Names {
     return name;
   }
 
+  /** Rejects an unpaired surrogate, which would be encoded as a question mark and so collide. */
+  static String requireUnicode(String name) {
+    if (!UTF_8.newEncoder().canEncode(name)) {
+      throw new IllegalArgumentException(
+          "name=" + name + ", must not contain an unpaired surrogate");
+    }
+    return name;
+  }
+
   /** Returns any text as one segment that is valid in a URL and in a path of ZooKeeper. */
   public static String escape(String text) {
-    String encoded = URLEncoder.encode(text, UTF_8).replace("+", "%20").replace("*", "%2A");
+    String encoded =
+        URLEncoder.encode(requireUnicode(text), UTF_8).replace("+", "%20").replace("*", "%2A");
     return (encoded.startsWith(".") ? "%2E" + encoded.substring(1) : encoded).replace('%', '~');
   }
 }

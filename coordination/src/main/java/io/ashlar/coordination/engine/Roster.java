@@ -23,7 +23,8 @@ final class Roster {
   List<Endpoint> update(List<Directory.Instance> instances, boolean isAfterGap, long nowNanos) {
     gapAt = isAfterGap ? nowNanos : gapAt;
     SortedMap<String, Endpoint> next = new TreeMap<>();
-    if (instances.isEmpty() || nowNanos - gapAt < GRACE.toNanos()) {
+    if (instances.stream().noneMatch(Directory.Instance::isHealthy)
+        || nowNanos - gapAt < GRACE.toNanos()) {
       endpoints.forEach(endpoint -> next.put(endpoint.id(), endpoint));
       instances.forEach(instance -> next.remove(instance.endpoint().id()));
     }

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class TextFormat {
   private static final String HEADER = "#ashlar-format ";
   private static final String VERSION = "1";
+  private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
   private TextFormat() {}
 
@@ -33,7 +35,10 @@ public final class TextFormat {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return text.toString()
+    // UTF-8 would turn an unpaired surrogate into a question mark.
+    return UNPAIRED_SURROGATE
+        .matcher(text.toString())
+        .replaceAll(match -> "\\\\u" + Integer.toHexString(match.group().charAt(0)))
         .lines()
         .filter(line -> !line.startsWith("#"))
         .sorted()

@@ -39,8 +39,8 @@ final class WatchedConfig implements ConfigStore {
   /** Orders the versions from the watch and from updates. */
   private final ReentrantLock order = new ReentrantLock();
 
-  /** The last entry that was applied or rejected. Guarded by {@link #order}. */
-  private @Nullable Versioned seen;
+  /** The last entry that was applied or rejected. Written under {@link #order}. */
+  private volatile @Nullable Versioned seen;
 
   /** The applied entry, until the history is known to have it. */
   private final AtomicReference<@Nullable Versioned> unsaved = new AtomicReference<>();
@@ -115,7 +115,11 @@ final class WatchedConfig implements ConfigStore {
   }
 
   private long seenRevision() {
-    return seen == null ? 0 : seen.revision();
+    return revisionOf(seen);
+  }
+
+  private static long revisionOf(@Nullable Versioned entry) {
+    return entry == null ? 0 : entry.revision();
   }
 
   private void apply(@Nullable Versioned entry) {
@@ -125,15 +129,14 @@ final class WatchedConfig implements ConfigStore {
         || seen.revision() != entry.revision()
         || !Arrays.equals(seen.value(), entry.value())) {
       applyNew(entry);
+    } else if (rejections.latest() != null) {
+      applyLastValid(entry.revision());
     }
     seen = entry;
   }
 
   private void applyAbsence() {
-    if (seen != null
-        || ((applied.latest() == null || current().version() > 0) && rejections.latest() == null)) {
-      applyLastValid();
-    }
+    applyLastValid(0);
     if (current().version() == 0) {
       applied.publish(EMPTY);
     } else if (seen != null || rejections.latest() == null) {
@@ -167,7 +170,7 @@ final class WatchedConfig implements ConfigStore {
     } catch (InvalidConfigException e) {
       violation = e;
     }
-    applyLastValid();
+    applyLastValid(entry.revision());
     if (applied.latest() == null) {
       throw violation;
     }
@@ -176,9 +179,12 @@ final class WatchedConfig implements ConfigStore {
 
   /**
    * Takes the last valid version from the store, so that processes agree whenever they have
-   * started.
+   * started. The history can change without an event of the watch, so this is repeated on each poll
+   * while the stored version is missing or invalid.
+   *
+   * @param unusableRevision the revision of the invalid entry, or 0 if the key is missing
    */
-  private void applyLastValid() {
+  private void applyLastValid(long unusableRevision) {
     saveEdit();
     List<ConfigSnapshot> history = versions.history();
     long version = current().version();
@@ -188,6 +194,9 @@ final class WatchedConfig implements ConfigStore {
         .filter(this::isValid)
         .findFirst()
         .filter(saved -> isInHistory ? saved.version() != version : saved.version() > version)
+        // If the key has changed meanwhile, the watch delivers the versions in their order.
+        .filter(
+            saved -> applied.latest() == null || revisionOf(versions.read()) == unusableRevision)
         .ifPresent(applied::publish);
     if (applied.latest() == null) {
       // Starting with the defaults would hide the settings.
@@ -272,9 +281,10 @@ final class WatchedConfig implements ConfigStore {
     long begin = System.nanoTime();
     for (int conflicts = 0; ; conflicts++) {
       requireOpen();
+      long seenBefore = seenRevision();
       Versioned result = tryUpdate(change);
       if (result != null) {
-        adopt(result);
+        adopt(result, seenBefore);
         return versions.decode(result);
       } else if (System.nanoTime() - begin > scope.options().timeout().toNanos()) {
         throw new BackendUnavailableException(
@@ -303,10 +313,12 @@ final class WatchedConfig implements ConfigStore {
         : versions.replace(entry, next);
   }
 
-  private void adopt(Versioned entry) {
+  private void adopt(Versioned entry, long seenBefore) {
     order.lock();
     try {
-      if (entry.revision() > seenRevision()) {
+      // An update is newer than anything seen before it, even if the backend has lost its
+      // revisions.
+      if (entry.revision() > seenRevision() || seenRevision() == seenBefore) {
         apply(entry);
       }
     } finally {

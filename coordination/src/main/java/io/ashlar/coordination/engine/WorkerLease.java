@@ -35,7 +35,6 @@ final class WorkerLease {
   private final String prefix;
   private final IdOptions options;
   private final long leaseMillis;
-  private final String owner = UUID.randomUUID().toString();
 
   /**
    * Orders the requests. It is fair, so that new callers cannot prolong the wait of earlier ones.
@@ -47,6 +46,13 @@ final class WorkerLease {
 
   /** Guarded by {@link #order}. */
   private boolean isReleased;
+
+  /**
+   * Identifies the claim that {@link #range} belongs to. Each claim has a new owner, because one
+   * whose response was lost must not be extended with the floor of an earlier claim. Guarded by
+   * {@link #order}.
+   */
+  private String owner = UUID.randomUUID().toString();
 
   /** The failure of the last renewal, or null. Written under {@link #order}. */
   private volatile @Nullable CoordinationException failure;
@@ -129,7 +135,7 @@ final class WorkerLease {
         stored.owner.equals(owner);
         stored = read(range.worker)) {
       long limit = Math.max(range.limit, options.clock().millis() + leaseMillis);
-      if (write(range.worker, stored, limit)) {
+      if (write(range.worker, stored, owner, limit)) {
         range = new Range(range.worker, range.floor, limit);
         return true;
       }
@@ -144,8 +150,10 @@ final class WorkerLease {
     for (int i = 0; i < count; i++) {
       int worker = options.minWorker() + (start + i) % count;
       Stored stored = read(worker);
+      String claimant = UUID.randomUUID().toString();
       long now = options.clock().millis();
-      if (stored.limit <= now && write(worker, stored, now + leaseMillis)) {
+      if (stored.limit <= now && write(worker, stored, claimant, now + leaseMillis)) {
+        owner = claimant;
         range = new Range(worker, stored.limit, now + leaseMillis);
         return;
       }
@@ -162,7 +170,7 @@ final class WorkerLease {
       isReleased = true;
       Stored stored = read(range.worker);
       if (stored.owner.equals(owner)) {
-        boolean unused = write(range.worker, stored, Math.max(lastUsed, range.floor));
+        boolean unused = write(range.worker, stored, owner, Math.max(lastUsed, range.floor));
       }
     } finally {
       order.unlock();
@@ -181,10 +189,10 @@ final class WorkerLease {
         Long.parseLong(TextFormat.field(fields, LIMIT)));
   }
 
-  private boolean write(int worker, Stored expected, long limit) {
+  private boolean write(int worker, Stored expected, String writer, long limit) {
     return registers.compareAndSet(
         prefix + worker,
         expected.revision,
-        TextFormat.encode(Map.of(OWNER, owner, LIMIT, Long.toString(limit))));
+        TextFormat.encode(Map.of(OWNER, writer, LIMIT, Long.toString(limit))));
   }
 }

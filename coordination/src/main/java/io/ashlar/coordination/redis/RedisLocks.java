@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  *
  * <p>One thread in each process polls for a taken lock about every 20 milliseconds, and the
  * processes are served in no particular order. The locks open their own connection, and replace it
- * if it stops responding.
+ * if it stops responding or its server has become a replica.
  */
 public final class RedisLocks {
   private RedisLocks() {}

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs Lua scripts on one shared connection. Lettuce reconnects after a reset, but does not notice
  * when a firewall silently drops a connection. This class therefore replaces a connection that
- * misses a timeout.
+ * misses a timeout, that leads to a demoted primary, or that Lettuce has not restored.
  *
  * <p>Lettuce may send a command again after reconnecting, so each script must tolerate that.
  * Thread-safe.
@@ -84,10 +84,18 @@ final class ScriptRunner {
         .orTimeout(timeoutNanos, TimeUnit.NANOSECONDS)
         .whenComplete((result, failure) -> {
           // An attempt to connect has the timeouts of the client, which allow for a handshake.
-          if (failure instanceof TimeoutException && connection.isDone()) {
+          if (failure != null && connection.isDone() && needsNewConnection(failure)) {
             discard(connection);
           }
         });
+  }
+
+  /** Other failures concern one key or one shard, and must not abort the remaining requests. */
+  private static boolean needsNewConnection(Throwable failure) {
+    String message = failure.toString();
+    return failure instanceof TimeoutException
+        || message.contains("READONLY")
+        || message.contains("Currently not connected");
   }
 
   private CompletableFuture<Connection> connect() {

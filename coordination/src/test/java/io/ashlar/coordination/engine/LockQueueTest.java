@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.coordination.CoordinationOptions;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -118,5 +119,20 @@ class LockQueueTest {
             "report");
 
     assertThatThrownBy(() -> queue.await(50_000_000)).hasMessageContaining("no response");
+  }
+
+  /** Raft keeps a timer, and with it the request, until the end of every limited wait. */
+  @Test
+  void unlimitedWaitReachesTheBackendAsUnlimited() {
+    LockQueue queue =
+        new LockQueue(
+            scope,
+            (name, waitNanos) -> {
+              throw new IllegalStateException(Long.toString(waitNanos));
+            },
+            "report");
+
+    assertThatThrownBy(() -> queue.await(Long.MAX_VALUE))
+        .hasMessage(Long.toString(Waits.UNLIMITED));
   }
 }

@@ -43,4 +43,11 @@ class RosterTest {
     assertThat(roster.update(List.of(new Directory.Instance(A, false)), true, LATER))
         .containsExactly(B);
   }
+
+  /** One instance is in maintenance when the other one loses its connection to the registry. */
+  @Test
+  void lastHealthyInstanceIsKeptAlthoughAnUnhealthyOneIsListed() {
+    assertThat(roster.update(List.of(new Directory.Instance(A, false)), false, LATER))
+        .containsExactly(B);
+  }
 }

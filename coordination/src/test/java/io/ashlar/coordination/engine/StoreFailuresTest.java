@@ -10,6 +10,8 @@ import io.ashlar.coordination.ConfigKey;
 import io.ashlar.coordination.ConfigOptions;
 import io.ashlar.coordination.ConfigStore;
 import io.ashlar.coordination.CoordinationOptions;
+import io.ashlar.coordination.IdOptions;
+import io.ashlar.coordination.IdUnavailableException;
 import io.ashlar.coordination.InvalidConfigException;
 import io.ashlar.coordination.UnknownUpdateOutcomeException;
 import io.ashlar.resilience.Deadline;
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -235,5 +238,105 @@ class StoreFailuresTest implements Store {
     entries.remove(CURRENT);
 
     assertThat(running.update(values -> values.with("other", "x")).get(RATE)).isEqualTo(2);
+  }
+
+  /** The first version is written and deleted between two events of a watch. */
+  @Test
+  void processWithDefaultsTakesADeletedVersionFromTheHistory() {
+    ConfigStore lagging = open();
+    try (ConfigStore other = open()) {
+      other.update(values -> values.with(RATE, 2));
+    }
+    entries.remove(CURRENT);
+
+    watchEvents.release(10);
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> lagging.get(RATE) == 2);
+  }
+
+  /** A slow process saves a valid edit only after another process has seen the next typo. */
+  @Test
+  void editThatEntersTheHistoryAfterATypoIsApplied() {
+    try (ConfigStore other = open()) {
+      other.update(values -> values.with(RATE, 1));
+    }
+    edit("rate=2");
+    Versioned edit = get(CURRENT);
+    edit("rate=oops");
+    ConfigStore running = open();
+    assertThat(running.get(RATE)).isEqualTo(1);
+
+    put("ashlar/config/shop/history/%019d".formatted(edit.revision()), edit.value());
+    watchEvents.release(10);
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> running.get(RATE) == 2);
+  }
+
+  /** The store restarts empty, with lower revisions, and the watch has not noticed yet. */
+  @Test
+  void writerReadsItsUpdateAfterTheStoreHasLostItsData() {
+    lastRevision = 100;
+    ConfigStore config = open();
+    config.update(values -> values.with(RATE, 1));
+    entries.clear();
+    lastRevision = 0;
+
+    config.update(values -> values.with(RATE, 2));
+
+    assertThat(config.get(RATE)).isEqualTo(2);
+  }
+
+  /** A value was truncated in the middle of an emoji. */
+  @Test
+  void unpairedSurrogateInAValueIsPreserved() {
+    String truncated = "\ud83d\ude00\\\ud83d";
+
+    open().update(values -> values.with("text", truncated));
+
+    assertThat(open().current().values()).containsEntry("text", truncated);
+  }
+
+  /** A suspended generator gets its number back after another owner, and the response is lost. */
+  @Test
+  void claimWithALostResponseDoesNotReuseTheTimestampsOfAnotherOwner() {
+    AtomicLong millis = new AtomicLong(Instant.parse("2026-01-01T00:00:00Z").toEpochMilli());
+    IdOptions options =
+        IdOptions.ofDefaults()
+            .withWorkers(7, 7)
+            .withMaxWait(Duration.ZERO)
+            .withClock(() -> Instant.ofEpochMilli(millis.get()));
+    AtomicBoolean losesResponse = new AtomicBoolean();
+    Registers lossy =
+        new Registers() {
+          @Override
+          public Versioned get(String key) {
+            return entries.get(key);
+          }
+
+          @Override
+          public boolean compareAndSet(String key, long revision, byte[] value) {
+            boolean isWritten = StoreFailuresTest.this.compareAndSet(key, revision, value);
+            if (losesResponse.getAndSet(false)) {
+              throw new UnknownUpdateOutcomeException("no response", null);
+            }
+            return isWritten;
+          }
+        };
+    Duration lease = Duration.ofSeconds(10);
+    Snowflake suspended = new Snowflake(new WorkerLease(lossy, "", options, lease), options);
+    Snowflake other = new Snowflake(new WorkerLease(this, "", options, lease), options);
+    suspended.next();
+    millis.addAndGet(20_000);
+    long otherId = other.next();
+    other.close();
+    millis.addAndGet(5);
+    losesResponse.set(true);
+    assertThatThrownBy(suspended::next).isInstanceOf(BackendUnavailableException.class);
+
+    millis.addAndGet(-5);
+
+    assertThatThrownBy(suspended::next).isInstanceOf(IdUnavailableException.class);
+    millis.addAndGet(20_000);
+    assertThat(suspended.next()).isGreaterThan(otherId);
   }
 }

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.coordination.CoordinationOptions;
 import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,37 @@ class ScriptRunnerTest {
       scripts.close();
       mayConnect.release();
       assertThatThrownBy(() -> scripts.call("return {}", "key")).hasMessageContaining("closed");
+    }
+  }
+
+  /**
+   * After a switchover, the address leads to the new primary, but the old connection stays open.
+   */
+  @Test
+  void connectionToADemotedPrimaryIsReplaced() {
+    try (RedisServer first = RedisServer.startOrSkip();
+        RedisServer second = RedisServer.start();
+        RedisClient client = RedisClient.create()) {
+      AtomicReference<RedisURI> primary = new AtomicReference<>(RedisURI.create(first.uri()));
+      ScriptRunner scripts =
+          new ScriptRunner(
+              () -> {
+                var connection = client.connect(primary.get());
+                return new ScriptRunner.Connection(connection, connection.async());
+              },
+              CoordinationOptions.ofDefaults()
+                  .withTimeout(Duration.ofMinutes(1))
+                  .withTimeToLive(Duration.ofHours(1)));
+      String increment = "return {redis.call('incr', KEYS[1])}";
+
+      client
+          .connect(primary.getAndSet(RedisURI.create(second.uri())))
+          .sync()
+          .replicaof("127.0.0.1", second.port());
+
+      assertThatThrownBy(() -> scripts.call(increment, "key")).hasMessageContaining("READONLY");
+      assertThat(scripts.call(increment, "key")).containsExactly(1L);
+      scripts.close();
     }
   }
 }
