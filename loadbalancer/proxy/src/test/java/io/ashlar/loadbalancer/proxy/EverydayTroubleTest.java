@@ -308,4 +308,34 @@ class EverydayTroubleTest {
       assertThat(first.requests).hasSizeBetween(8, 12);
     }
   }
+
+  /** The JDK's server took //x/admin for /admin on the host x, so the route was bypassed. */
+  @Test
+  void serverCannotTakeTheFirstSegmentForAHost() throws IOException {
+    try (Origin origin = Origin.named("a");
+        ReverseProxy proxy = Proxies.start(ONE, origin)) {
+      for (String target : List.of("//x/admin//a", "/\\/x/admin//a", "http://a//x/admin//a")) {
+        Proxies.get(proxy, target);
+        assertThat(origin.lastRequest()).startsWith("GET /x/admin//a ");
+      }
+    }
+  }
+
+  /** A client could forge a field that the route sets, in a trailer or with a hyphen. */
+  @Test
+  void headerEditsApplyToTrailersAndSimilarNames() throws IOException {
+    String trailers = "0\r\nX-User: secret\r\nX-Sum: 9\r\n\r\n";
+    try (Origin origin =
+            Origin.of("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n" + trailers);
+        ReverseProxy proxy =
+            Proxies.start(
+                "clusters: {a: {endpoints: '%s'}}\nroutes: [{cluster: a, requestHeaders: {set: {X_User: guest}}, responseHeaders: {remove: X-User}}]",
+                origin);
+        Client client = new Client(proxy.address())) {
+      client.request("PUT /", "X-User: secret", "Transfer-Encoding: chunked").send(trailers);
+
+      assertThat(client.response()).doesNotContain("secret").contains("X-Sum: 9");
+      assertThat(origin.lastRequest()).doesNotContain("secret").contains("guest", "X-Sum: 9");
+    }
+  }
 }

@@ -218,4 +218,28 @@ class Http2Test {
           .contains("146 passed, 0 skipped, 0 failed");
     }
   }
+
+  /** Queued uploads used up the window of their connection, which stalled the running ones. */
+  @Test
+  @Tag("ci")
+  void waitingUploadsDoNotBlockOtherStreams() throws Exception {
+    try (Origin silent = Origin.of("");
+        Origin origin = Origin.named("a");
+        ReverseProxy proxy =
+            Proxies.start(
+                """
+                timeout: none
+                clusters: {a: {endpoints: '%s'}, full: {endpoints: '%s', maxRequests: 1, responseTimeout: none}}
+                routes: [{path: /full, cluster: full}, {cluster: a}]
+                """,
+                origin, silent);
+        Http2Client client = new Http2Client(proxy.address())) {
+      client.get("/full");
+      for (int i = 0; i < 100; i++) {
+        client.upload("/full", 3, 16_000);
+      }
+
+      assertThat(client.request("POST", "/", "hi", ":authority", "a").response()).endsWith("a");
+    }
+  }
 }

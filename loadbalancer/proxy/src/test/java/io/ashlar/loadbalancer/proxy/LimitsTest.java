@@ -9,6 +9,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,8 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The proxy stays within its limits, and everything beyond them gets a clear response. */
@@ -124,6 +128,46 @@ class LimitsTest {
       }
 
       assertThat(first.get("/").response()).isEqualTo(BackEnd.RESPONSE);
+    }
+  }
+
+  /** One client used up maxClients with connections beyond its own limit. */
+  @Test
+  @EnabledOnOs(OS.LINUX) // Other systems have only one loopback address.
+  void rejectedConnectionsDoNotShutOutOtherClients() throws IOException {
+    List<Socket> flood = new ArrayList<>();
+    try (ReverseProxy proxy =
+        Proxies.start("maxClients: 2\nmaxConnectionsPerClient: 1\nroutes: [{respond: 200}]")) {
+      // One is admitted, 256 wait for their error response, and the last one is closed.
+      for (int i = 0; i < 258; i++) {
+        flood.add(
+            new Socket(
+                proxy.address().getAddress(),
+                proxy.address().getPort(),
+                InetAddress.getByName("127.0.0.2"),
+                0));
+      }
+      Proxies.awaitCause(proxy, "client-connection-limit", 1);
+      Proxies.awaitAdmin(proxy, "/metrics", "client_connections 257.0\n");
+
+      assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 200");
+    } finally {
+      for (Socket socket : flood) {
+        socket.close();
+      }
+    }
+  }
+
+  /** The input buffer grew with each request, until the memory budget closed the connection. */
+  @Test
+  void pipelinedRequestsDoNotAccumulateInTheInput() throws IOException {
+    String restAndNextMethod = " / HTTP/1.1\r\nHost: a\r\nX: " + "x".repeat(8_000) + "\r\n\r\nGET";
+    try (ReverseProxy proxy = Proxies.start("memoryBudget: 1MiB\nroutes: [{respond: 204}]");
+        Client client = new Client(proxy.address())) {
+      client.send("GET");
+      for (int i = 0; i < 200; i++) {
+        assertThat(client.send(restAndNextMethod).head()).startsWith("HTTP/1.1 204");
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer.proxy;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -197,6 +198,28 @@ class OutliersTest {
                 origin)) {
       for (int i = 0; i < 10; i++) {
         Proxies.get(proxy, "/", "Connection: upgrade", "Upgrade: websocket");
+      }
+
+      assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 200");
+    }
+  }
+
+  /** Five requests with an unknown method or a malformed header opened all circuits. */
+  @ParameterizedTest
+  @ValueSource(strings = {"HTTP/1.1 501 Not Implemented\r\n\r\n", "HTTP/1.1 505 Old\r\n\r\n", ""})
+  void requestsThatAHealthyServerRejectsOpenNoCircuit(String rejection) throws IOException {
+    try (Origin origin =
+            new Origin((request, out) -> {
+              String response = request.startsWith("GET") ? Origin.response(200, "") : rejection;
+              out.write(response.getBytes(ISO_8859_1));
+              return false;
+            });
+        ReverseProxy proxy =
+            Proxies.start(
+                "clusters: {a: {endpoints: '%s', breaker: true}}\nroutes: [{cluster: a}]",
+                origin)) {
+      for (int i = 0; i < 6; i++) {
+        Proxies.request(proxy.address(), "UNKNOWN /");
       }
 
       assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 200");

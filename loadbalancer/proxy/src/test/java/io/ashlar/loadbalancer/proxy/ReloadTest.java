@@ -138,4 +138,18 @@ class ReloadTest {
           });
     }
   }
+
+  /** The reload failed after it had changed the clusters, and left the old routes without any. */
+  @Test
+  void rateLimitCanBeRaisedByAnyFactor() throws IOException {
+    try (ReverseProxy proxy = Proxies.start("rateLimit: 1/h\nroutes: [{respond: 200}]")) {
+      Proxies.get(proxy, "/");
+      proxy.reload(Proxies.yaml("rateLimit: 1/h\nroutes: [{respond: 201}]"));
+      assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 429");
+
+      proxy.reload(Proxies.yaml("rateLimit: 1000/s\nroutes: [{respond: 202}]"));
+
+      assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 202");
+    }
+  }
 }

@@ -10,11 +10,14 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -211,6 +214,70 @@ class ReverseProxyTest {
       client.send("frame\r\n\r\n"); // which is no HTTP
 
       assertThat(client.rest()).isEqualTo("echo frame\r\n\r\n");
+    }
+  }
+
+  /** The client's FIN ended the whole tunnel, and discarded the data in both directions. */
+  @ParameterizedTest
+  @ValueSource(strings = {"auto", "nio"})
+  @Tag("ci")
+  void halfClosedTunnelDeliversAllDataInBothDirections(String transport, @TempDir Path folder)
+      throws Exception {
+    int length = 8 << 20;
+    // The tunnel passes two proxies, which use TLS between them.
+    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ReverseProxy back =
+            Proxies.start(
+                """
+                transport: %s
+                listen: {address: '127.0.0.1:0', certificates: %s}
+                clusters: {a: {endpoints: '127.0.0.1:%d'}}
+                routes: [{cluster: a}]
+                """,
+                transport,
+                new Certificates(folder).issue("a", "a", "a.example"),
+                listener.getLocalPort());
+        ReverseProxy proxy =
+            Proxies.start(
+                """
+                transport: %s
+                clusters: {a: {endpoints: '127.0.0.1:%d', tls: {ca: '%s', serverName: a.example}}}
+                routes: [{cluster: a}]
+                """,
+                transport, back.address().getPort(), folder.resolve("ca.crt"));
+        Client client =
+            new Client(proxy.address()).request("GET /", "Connection: upgrade", "Upgrade: tcp");
+        Client server = new Client(listener.accept())) {
+      server.head();
+      server.send(
+          "HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: tcp\r\n\r\n");
+      client.head();
+      FutureTask<String> received = new FutureTask<>(server::rest);
+      new Thread(received).start();
+
+      client.send("x".repeat(length)).socket.shutdownOutput();
+      server.send("received " + received.get().length()).close();
+
+      assertThat(client.rest()).isEqualTo("received " + length);
+      Proxies.awaitAdmin(proxy, "/metrics", "client_connections 0.0\n");
+    }
+  }
+
+  /**
+   * An HTTP/1.0 client, such as nginx by default, took the end of the proxy for that of the body.
+   */
+  @Test
+  void stopResetsAResponseThatEndsWithItsConnection() throws IOException {
+    try (Origin origin =
+        Origin.of("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\npart\r\n")) {
+      ReverseProxy proxy = Proxies.with("drainTimeout: 0s\n", "", origin);
+      try (Client client = new Client(proxy.address())) {
+        try (proxy) {
+          client.send("GET / HTTP/1.0\r\n\r\n").head();
+        }
+
+        assertThatThrownBy(client::rest).isInstanceOf(SocketException.class);
+      }
     }
   }
 

@@ -52,7 +52,25 @@ public record HealthConfig(
 
   /** Kinds of results. An error is an invalid or incomplete response, or none at all. */
   public record Failures(Set<Integer> statuses, boolean timeouts, boolean errors) {
-    public static final Failures ALL = new Failures(Values.statuses("5xx"), true, true);
+    public static final Failures ALL = new Failures(failureStatuses("5xx"), true, true);
+
+    /**
+     * The default with a circuit breaker. Errors need a comparison, because any client can make a
+     * healthy server reset a stream or close a connection, and could thus open all circuits.
+     */
+    static final Failures WITH_BREAKER = new Failures(ALL.statuses, true, false);
+
+    /** Returns false for 501 and 505, with which a healthy server rejects an unusual request. */
+    public static boolean isServerError(int status) {
+      return status >= 500 && status != 501 && status != 505;
+    }
+
+    /** Parses statuses. The class {@code 5xx} stands only for server errors. */
+    private static Set<Integer> failureStatuses(String text) {
+      return Values.statuses(text).stream()
+          .filter(status -> !text.equals("5xx") || isServerError(status))
+          .collect(Collectors.toUnmodifiableSet());
+    }
   }
 
   public static HealthConfig parse(ConfigSection cluster) {
@@ -125,7 +143,7 @@ public record HealthConfig(
   private static Failures failures(ConfigSection cluster, boolean hasBreaker) {
     List<String> words = cluster.list("failureOn", word -> word);
     if (words.equals(List.of("auto"))) {
-      return hasBreaker ? Failures.ALL : new Failures(Set.of(), false, false);
+      return hasBreaker ? Failures.WITH_BREAKER : new Failures(Set.of(), false, false);
     }
     return new Failures(
         union(
@@ -134,7 +152,7 @@ public record HealthConfig(
                 word ->
                     word.equals("timeout") || word.equals("error")
                         ? Set.<Integer>of()
-                        : Values.statuses(word))),
+                        : Failures.failureStatuses(word))),
         words.contains("timeout"),
         words.contains("error"));
   }

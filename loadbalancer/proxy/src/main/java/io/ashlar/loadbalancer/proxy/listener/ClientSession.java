@@ -12,7 +12,6 @@ import io.ashlar.loadbalancer.proxy.transport.MessageChannel;
 import io.ashlar.loadbalancer.proxy.transport.TlsHandler;
 import io.ashlar.loadbalancer.proxy.upstream.PinnedConnection;
 import io.ashlar.network.TlsContext;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -83,6 +82,7 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
 
   private long lingerEnd;
   private boolean isLingering;
+  private boolean resetsOnClose;
 
   private final PinnedConnection pinned = new PinnedConnection();
   private long progressNanos;
@@ -131,7 +131,12 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
         settings.limits().maxConnectionsPerClient() < Integer.MAX_VALUE
             && !settings.trustedProxies().contains(peer.peer());
     limitKey = isLimited ? peer.limitKey() : null;
-    admission = loop.context().acquireConnection(limitKey);
+    Cause result = loop.context().acquireConnection(limitKey);
+    if (result != Cause.NONE && !loop.context().rejectionPermits().tryAcquire()) {
+      fail(result, "closed without a response, because too many rejected connections are open");
+      return;
+    }
+    admission = result;
     if (usesTls) {
       socket.pipeline().addLast(new CertificateSelector(), new Handshake());
     } else {
@@ -249,21 +254,32 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
     if (!isLingering) {
       isLingering = true;
       deadline = loop.deadline(Math.min(loop.timeouts().pauseNanos(), TimeUnit.HOURS.toNanos(1)));
-      socket
-          .writeAndFlush(Unpooled.EMPTY_BUFFER)
-          .addListener(sent -> {
-            SslHandler tls = socket.pipeline().get(SslHandler.class);
-            if (tls == null) {
-              endOutput();
-            } else {
-              tls.closeOutbound().addListener(notified -> endOutput());
-            }
-          });
+      MessageChannel.finishOutput(socket, this::endOutput);
       socket.read();
     }
   }
 
+  /**
+   * Makes every close a TCP reset until {@link #linger} has sent all output. If the end of the
+   * connection is the end of the response, a regular close would mark a truncated response as
+   * complete. The operating system also does this if the process is killed.
+   */
+  void resetUnlessCompleted() {
+    if (socket.isOpen()) {
+      resetsOnClose = true;
+      socket.config().setSoLinger(0);
+    }
+  }
+
   private void endOutput() {
+    if (resetsOnClose && socket.isOpen()) {
+      socket.config().setSoLinger(-1);
+    }
+    socket.config().setAllowHalfClosure(false);
+    if (socket.isInputShutdown()) {
+      close();
+      return;
+    }
     lingerEnd = loop.deadline(MAX_LINGER_NANOS);
     deadline = loop.deadline(LINGER_NANOS);
     ChannelFuture unused = socket.shutdownOutput();
@@ -287,10 +303,8 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
 
   /** Closes the connection with a TCP reset. */
   void reset() {
-    if (socket.isOpen()) {
-      socket.config().setSoLinger(0);
-      close();
-    }
+    resetUnlessCompleted();
+    close();
   }
 
   /** Records an error of the connection that belongs to no request. */
@@ -315,8 +329,10 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
 
   private void onClosed() {
 
-    if (admission != null) {
+    if (admission == Cause.NONE) {
       loop.context().releaseConnection(limitKey);
+    } else if (admission != null) {
+      loop.context().rejectionPermits().release();
     }
     pinned.close();
   }

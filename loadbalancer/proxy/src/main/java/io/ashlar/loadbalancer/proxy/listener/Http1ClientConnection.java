@@ -22,6 +22,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.Arrays;
 import java.util.Objects;
@@ -52,6 +53,9 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
   private boolean closesAfterResponse;
 
   private boolean isFirstRequest = true;
+
+  /** Whether the client of a tunnel has closed its sending direction. */
+  private boolean isInputEnded;
 
   /** Prevents a recursion for each pipelined request that is completed immediately. */
   private boolean isAdvancing;
@@ -88,6 +92,14 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
   public void channelReadComplete(ChannelHandlerContext context) {
     input = channel.rest(input);
     readMore();
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      isInputEnded = true;
+      advance();
+    }
   }
 
   /** Reads unless enough input is waiting. A pending read also notices when the client leaves. */
@@ -173,7 +185,9 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
           current.onRequestBody(input, length);
           return true;
         }
-        if (!isRaw && requestBody.isDone()) {
+        if (isRaw && isInputEnded) {
+          current.onTunnelInputEnd();
+        } else if (!isRaw && requestBody.isDone()) {
           current.onRequestEnd(requestBody.trailers());
           return true;
         }
@@ -237,6 +251,8 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     if (head.status() == 101) {
       chunksResponse = false;
       closesAfterResponse = true;
+      // The end of the client's data must not discard what is still on its way in either direction.
+      session.socket().config().setAllowHalfClosure(requestBody.isDone());
       out.field("Connection", "Upgrade")
           .field("Upgrade", String.valueOf(head.headers().get(HeaderName.UPGRADE)));
     } else if (!head.isInterim()) {
@@ -253,6 +269,9 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
       if (closesAfterResponse || !request.isHttp11()) {
         out.field("Connection", closesAfterResponse ? "close" : "keep-alive");
       }
+    }
+    if (!body.isKnown() && !chunksResponse) {
+      session.resetUnlessCompleted();
     }
     channel.write(out.text("\r\n"));
   }

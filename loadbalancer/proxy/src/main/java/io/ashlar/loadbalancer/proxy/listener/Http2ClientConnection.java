@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * While a client does not read, its connection is not read either.
  */
 final class Http2ClientConnection extends Http2Link implements ClientSession.Protocol {
-  private static final int CONNECTION_WINDOW_BYTES = 4 << 20;
+
   private static final int STREAM_WINDOW_BYTES = 256 << 10;
 
   /** The approximate sizes of the codec with its HPACK tables, and of a stream. */
@@ -77,8 +77,9 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
     super(
         session.loop().resources(),
         Codec.of(true),
-        new Http2Settings().maxConcurrentStreams(maxStreams).initialWindowSize(STREAM_WINDOW_BYTES),
-        CONNECTION_WINDOW_BYTES);
+        new Http2Settings()
+            .maxConcurrentStreams(maxStreams)
+            .initialWindowSize(STREAM_WINDOW_BYTES));
     this.session = session;
     this.loop = session.loop();
     this.maxBudget = Math.max(MIN_BUDGET, 2 * maxStreams);
@@ -339,9 +340,12 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
     }
 
     void begin(Http2Headers block, boolean endsStream) {
-      hasSlot = !streams.isEmpty();
+      Cause admission = session.admission();
+      if (admission == Cause.NONE && !streams.isEmpty()) {
+        admission = session.acquireStream();
+        hasSlot = admission == Cause.NONE;
+      }
       streams.add(this);
-      Cause admission = hasSlot ? session.acquireStream() : Cause.NONE;
       if (endsStream) {
         onEnd(Headers.NONE);
       }
@@ -352,7 +356,7 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
         open(Http2Fields.unparsed(block)).onMalformedRequest(e);
         return;
       }
-      open(request).begin(admission == Cause.NONE ? session.admission() : admission);
+      open(request).begin(admission);
     }
 
     private Exchange open(RequestHead request) {

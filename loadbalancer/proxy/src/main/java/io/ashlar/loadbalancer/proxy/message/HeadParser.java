@@ -2,6 +2,7 @@ package io.ashlar.loadbalancer.proxy.message;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.netty.util.NetUtil;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -70,7 +71,7 @@ public final class HeadParser {
             && (isHttp11 || headers.hasToken(HeaderName.CONNECTION, "keep-alive"));
     return new RequestHead(
         method,
-        target,
+        RequestTarget.withOneLeadingSlash(target),
         authority,
         isHttp11,
         headers,
@@ -186,7 +187,8 @@ public final class HeadParser {
       return "GET";
     }
     String method = text(head, 0, length);
-    if (!isToken(method)) {
+    // Some servers take "delete" for DELETE, which would bypass the route for that method.
+    if (!isToken(method) || !method.equals(method.toUpperCase(Locale.ROOT))) {
       throw malformed("invalid method");
     }
     return method;
@@ -267,7 +269,8 @@ public final class HeadParser {
     if (hostEnd < 0) {
       hostEnd = text.length();
     }
-    boolean valid = hostEnd > 0;
+    boolean valid =
+        hostEnd > 0 && (!isIpv6 || NetUtil.isValidIpV6Address(text.substring(0, hostEnd)));
     for (int i = isIpv6 ? 1 : 0; i < (isIpv6 ? hostEnd - 1 : hostEnd); i++) {
       char c = text.charAt(i);
       valid &= c < 128 && (Character.isLetterOrDigit(c) || "-._:".indexOf(c) >= 0);

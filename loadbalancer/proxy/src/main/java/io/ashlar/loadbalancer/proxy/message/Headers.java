@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,6 +149,18 @@ public final class Headers {
       }
     }
     return false;
+  }
+
+  /** Returns a copy without the fields whose names match. */
+  public Headers without(Predicate<String> isDropped) {
+    Headers kept = new Headers(head);
+    for (int index = 0; index < size; index++) {
+      if (!isDropped.test(name(index))) {
+        int at = OFFSETS * index;
+        kept.add(offsets[at], offsets[at + 1], offsets[at + 2], offsets[at + 3]);
+      }
+    }
+    return kept;
   }
 
   /** Returns the length of the head that contains the fields. */

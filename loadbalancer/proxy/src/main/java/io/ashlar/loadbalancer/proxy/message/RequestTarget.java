@@ -11,7 +11,8 @@ import java.util.Locale;
  * <p>Servers treat many spellings of a path as equal. If routes compared the raw bytes, {@code
  * /%61dmin} would bypass the route for {@code /admin}. So routes compare the normal form:
  * percent-encoded bytes are decoded, a backslash is a slash, repeated slashes are merged, and path
- * parameters ({@code ;jsessionid=1}) are removed. The server still gets the client's spelling.
+ * parameters ({@code ;jsessionid=1}) are removed. The server still gets the client's spelling,
+ * except for {@linkplain #withOneLeadingSlash leading slashes}.
  */
 public final class RequestTarget {
   private static final int MAX_BYTES = 8 * 1024;
@@ -76,6 +77,18 @@ public final class RequestTarget {
     if (plain.contains("%00")) {
       throw new MalformedMessageException(400, "zero byte in the path");
     }
+  }
+
+  /**
+   * Merges the slashes and backslashes at the beginning of a target. A server that parses the
+   * target as a URL would take {@code //x/admin} for the path {@code /admin} on the host {@code x}.
+   */
+  static String withOneLeadingSlash(String target) {
+    int end = 1;
+    while (end < target.length() && (target.charAt(end) == '/' || target.charAt(end) == '\\')) {
+      end++;
+    }
+    return end == 1 ? target : "/" + target.substring(end);
   }
 
   private static int pathEnd(String target) {

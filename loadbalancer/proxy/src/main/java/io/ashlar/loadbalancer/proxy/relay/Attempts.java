@@ -239,7 +239,7 @@ final class Attempts {
     boolean mayBeProvoked = status == 500 && httpStatus == 200 && health.breaker() != null;
     boolean alwaysCounts =
         status >= 300 && !mayBeProvoked && cluster.countedFailures().statuses().contains(status);
-    if (alwaysCounts || status >= 500) {
+    if (alwaysCounts || HealthConfig.Failures.isServerError(status)) {
       reportFailure(Outcome.FAILURE, alwaysCounts, "status " + status);
     } else {
       cluster

@@ -60,6 +60,7 @@ public final class Exchange implements Requester, Runnable {
 
   private State state = State.NEW;
   private boolean isRequestSent;
+  private boolean isTunnelHalfClosed;
   private long deadline;
 
   /** Null while the request belongs to no cluster. */
@@ -248,7 +249,16 @@ public final class Exchange implements Requester, Runnable {
       deadline =
           loop.deadline(own == 0 ? attempts().cluster().config().responseTimeoutNanos() : own);
     }
-    Objects.requireNonNull(server).end(trailers);
+    Objects.requireNonNull(server).end(route().requestHeaders().filter(trailers));
+  }
+
+  /** Passes on the end of the client's data in a tunnel. The server may continue to send. */
+  public void onTunnelInputEnd() {
+    if (!isTunnelHalfClosed) {
+      isTunnelHalfClosed = true;
+      touch();
+      Objects.requireNonNull(server).shutdownOutput();
+    }
   }
 
   public void flushRequest() {
@@ -323,7 +333,7 @@ public final class Exchange implements Requester, Runnable {
 
     // This comes first, so that a client with a response finds it in the metrics.
     finish(effectiveStatus, Cause.NONE, effectiveStatus == status ? "" : "from grpc-status");
-    client.end(trailers);
+    client.end(route().responseHeaders().filter(trailers));
   }
 
   // ---- Failures
@@ -341,8 +351,11 @@ public final class Exchange implements Requester, Runnable {
     }
   }
 
+  /** A half-closed tunnel gets the timeout of its route, because its client may be gone. */
   private long pauseNanos() {
-    return state == State.TUNNEL ? loop.timeouts().tunnelNanos() : route().timeoutNanos();
+    return state == State.TUNNEL && !isTunnelHalfClosed
+        ? loop.timeouts().tunnelNanos()
+        : route().timeoutNanos();
   }
 
   /** Extends the deadline, because the exchange makes progress. */

@@ -11,12 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state that all event loops share. Thread-safe. */
 public final class ProxyContext {
+  /** Bounds the file descriptors of connections that only wait to be told of their rejection. */
+  private static final int MAX_REJECTED = 256;
+
   private final String name;
   private final LongSupplier ticker;
   private final Recorder recorder;
@@ -27,6 +31,7 @@ public final class ProxyContext {
   /** The streams beyond the first one of each connection. */
   private final AtomicInteger streams = new AtomicInteger();
 
+  private final Semaphore rejectionPermits = new Semaphore(MAX_REJECTED);
   private final Map<String, Integer> slotsByClient = new ConcurrentHashMap<>();
   private final List<InetSocketAddress> addresses = new CopyOnWriteArrayList<>();
   private volatile Router router;
@@ -86,28 +91,39 @@ public final class ProxyContext {
   }
 
   /**
-   * Counts a connection. It must be released, even if it is rejected. The streams of others do not
-   * count here, or a few HTTP/2 clients could shut out all new ones.
+   * Counts a connection if the limits admit it. Neither rejected connections nor streams count
+   * here, because a single client could otherwise shut out all new ones.
    *
    * @param client null if the client has no limit of its own
    * @return the reason for a rejection, or {@link Cause#NONE}
    */
   public Cause acquireConnection(@Nullable String client) {
-    return admit(client, connections.incrementAndGet());
+    return admit(client, connections, 0);
   }
 
   /** Counts a further stream of a connection, in the same way. */
   public Cause acquireStream(@Nullable String client) {
-    return admit(client, connections.get() + streams.incrementAndGet());
+    return admit(client, streams, connections.get());
   }
 
-  private Cause admit(@Nullable String client, int total) {
+  private Cause admit(@Nullable String client, AtomicInteger admitted, int others) {
     Settings.ClientLimits limits = settings().limits();
     if (client != null
         && slotsByClient.merge(client, 1, Integer::sum) > limits.maxConnectionsPerClient()) {
+      releaseSlot(client);
       return Cause.CLIENT_CONNECTION_LIMIT;
     }
-    return total > limits.maxClients() ? Cause.TOO_MANY_CLIENTS : Cause.NONE;
+    if (others + admitted.incrementAndGet() > limits.maxClients()) {
+      admitted.decrementAndGet();
+      releaseSlot(client);
+      return Cause.TOO_MANY_CLIENTS;
+    }
+    return Cause.NONE;
+  }
+
+  /** Returns the permits for rejected connections to stay open until they get an error response. */
+  public Semaphore rejectionPermits() {
+    return rejectionPermits;
   }
 
   public void releaseConnection(@Nullable String client) {

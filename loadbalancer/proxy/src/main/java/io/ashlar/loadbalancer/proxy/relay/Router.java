@@ -27,7 +27,8 @@ public final class Router {
   /**
    * Creates a router.
    *
-   * @param previous its rate limiters are taken over, so that a reload refills no bucket
+   * @param previous its rate limiters are taken over if possible, so that a reload refills no
+   *     bucket
    */
   public Router(Settings settings, Map<String, Cluster> clusters, @Nullable Router previous) {
     this.settings = settings;
@@ -47,11 +48,22 @@ public final class Router {
   }
 
   private static KeyedLimiter limiter(Limit limit, @Nullable KeyedLimiter previous) {
-    if (previous == null) {
-      return KeyedLimiter.builder(limit).name("clients").build();
+    return previous != null && trySetLimit(previous, limit)
+        ? previous
+        : KeyedLimiter.builder(limit).name("clients").build();
+  }
+
+  /**
+   * A limiter rejects a limit that is far from its first one. That must not fail the reload,
+   * because the clusters have been changed by now.
+   */
+  private static boolean trySetLimit(KeyedLimiter limiter, Limit limit) {
+    try {
+      limiter.setLimit(limit);
+      return true;
+    } catch (IllegalArgumentException outOfRange) {
+      return false;
     }
-    previous.setLimit(limit);
-    return previous;
   }
 
   public Settings settings() {

@@ -26,11 +26,16 @@ public record HeaderEdits(Map<String, Template> set, List<String> dropped) {
     }
     String plain = name.replace('_', '-');
     for (String other : dropped) {
-      if (other.equalsIgnoreCase(name) || other.equalsIgnoreCase(plain)) {
+      if (other.length() == plain.length() && other.replace('_', '-').equalsIgnoreCase(plain)) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Removes the dropped fields from trailers, because some servers merge them into the headers. */
+  public Headers filter(Headers trailers) {
+    return trailers.size() == 0 ? trailers : trailers.without(this::drops);
   }
 
   /** Writes the fields that are set. */

@@ -42,9 +42,15 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Http2Link extends Http2ConnectionHandler {
 
+  /**
+   * More than twice the windows of all streams, so that stalled streams cannot block the others.
+   * The stream windows and the memory budget limit the buffered data.
+   */
+  private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
+
   protected final LoopResources resources;
   private final Http2Connection.PropertyKey key;
-  private final int connectionWindowBytes;
+
   private @Nullable ChannelHandlerContext context;
   private boolean isFlushScheduled;
 
@@ -147,11 +153,9 @@ public abstract class Http2Link extends Http2ConnectionHandler {
     }
   }
 
-  public Http2Link(
-      LoopResources resources, Codec codec, Http2Settings settings, int connectionWindowBytes) {
+  public Http2Link(LoopResources resources, Codec codec, Http2Settings settings) {
     super(codec.decoder, codec.encoder, settings.maxHeaderListSize(HeadScanner.MAX_BYTES), true);
     this.resources = resources;
-    this.connectionWindowBytes = connectionWindowBytes;
     this.key = codec.encoder.connection().newKey();
   }
 
@@ -175,7 +179,7 @@ public abstract class Http2Link extends Http2ConnectionHandler {
         .flowController()
         .incrementWindowSize(
             connection().connectionStream(),
-            connectionWindowBytes - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+            CONNECTION_WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     scheduleFlush();
     added.read();
   }

@@ -8,6 +8,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.Objects;
 import org.slf4j.Logger;
@@ -51,7 +53,7 @@ public final class MessageChannel {
    */
   public ByteBuf rest(ByteBuf input) {
     if (input.isReadable() && input.refCnt() == 1) {
-      return input;
+      return input.discardSomeReadBytes();
     }
     ByteBuf rest =
         input.isReadable()
@@ -126,6 +128,30 @@ public final class MessageChannel {
     } else {
       channel.flush();
     }
+  }
+
+  /** Sends everything that was written, and then closes only the sending direction. */
+  public void shutdownOutput() {
+    submit();
+    finishOutput(
+        channel,
+        () -> {
+          ChannelFuture unused = ((DuplexChannel) channel).shutdownOutput();
+        });
+  }
+
+  /** Sends the pending output of a channel and the closing message of TLS, and runs an action. */
+  public static void finishOutput(Channel channel, Runnable action) {
+    channel
+        .writeAndFlush(Unpooled.EMPTY_BUFFER)
+        .addListener(sent -> {
+          SslHandler tls = channel.pipeline().get(SslHandler.class);
+          if (tls == null) {
+            action.run();
+          } else {
+            tls.closeOutbound().addListener(notified -> action.run());
+          }
+        });
   }
 
   /** Returns whether the other side accepts more, or writing should pause. */

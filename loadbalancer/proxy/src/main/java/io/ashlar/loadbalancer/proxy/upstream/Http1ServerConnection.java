@@ -127,6 +127,11 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
   }
 
   @Override
+  public void shutdownOutput() {
+    channel.shutdownOutput();
+  }
+
+  @Override
   public void resumeResponse() {
     channel.read();
   }

@@ -41,9 +41,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Http2ServerConnection extends Http2Link {
 
-  /** More than twice the windows of all streams, so that slow clients cannot stall the others. */
-  private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
-
   /** A stream's window bounds the bytes that wait in the proxy for a slow client. */
   private static final int STREAM_WINDOW_BYTES = 64 << 10;
 
@@ -83,8 +80,7 @@ final class Http2ServerConnection extends Http2Link {
     super(
         connector.loop(),
         Codec.of(false),
-        new Http2Settings().pushEnabled(false).initialWindowSize(STREAM_WINDOW_BYTES),
-        CONNECTION_WINDOW_BYTES);
+        new Http2Settings().pushEnabled(false).initialWindowSize(STREAM_WINDOW_BYTES));
     this.connector = connector;
     this.onReady = onReady;
     this.onConnectFailed = onConnectFailed;

@@ -21,6 +21,9 @@ public interface ServerStream {
 
   void flush();
 
+  /** Ends the data that a tunnel carries to the server. Only HTTP/1.1 has tunnels. */
+  default void shutdownOutput() {}
+
   /** Passes on more of the response, because the requester accepts it again. */
   void resumeResponse();
 
