@@ -196,6 +196,8 @@ class EquivalenceTest {
         "select o.id from t_order o where exists (select 1 from t_item i where i.order_id = o.id and o.user_id in (1, 2))",
         "select max(at) > date '2026-01-05', cast(user_id + count(*) as text), pg_catalog.abs(user_id) - min(id)::int from t_order group by user_id",
         "select lower(note) || count(*) from t_order group by note, upper(note), 1 + 1",
+        "select user_id + 1 + count(distinct id), user_id * 2 from t_order group by user_id",
+        "select array(select code from t_status order by code), id from t_order order by id",
         "select user_id / 7 as seventh, min(id) from t_order group by seventh order by seventh",
         "select id from t_order where id = 5 for share",
         "show timezone",
@@ -241,6 +243,11 @@ class EquivalenceTest {
           select * from t_order group by id | List the columns
           select (id, note) from t_order order by 1 | row value
           select user_id % 2 + count(*) from t_order group by user_id % 2 | cannot be split
+          select (user_id + id % 7) * count(distinct id) from t_order group by user_id + id % 7 | cannot be split
+          select id, user_id from t_order order by -(-2) | position
+          select '{a}'::text array from t_order | notation
+          select note::national character from t_order | notation
+          select {fn ucase(note)} from t_order | notation
           select id from t_order order by random() limit 1 | random
           select now(), id from t_order | now
           select ctid from t_order where id = 1 | ctid

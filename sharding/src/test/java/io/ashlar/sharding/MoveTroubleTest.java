@@ -5,6 +5,7 @@ import static io.ashlar.sharding.Databases.update;
 import static io.ashlar.sharding.Databases.value;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -418,5 +419,79 @@ class MoveTroubleTest {
     });
 
     assertBalances("100 130 100 100");
+  }
+
+  /** The update used to skip the moved account and report success. */
+  @Test
+  void writeOfSeveralKeysFailsIfOneMovesWhileItsThreadIsPaused() throws SQLException {
+    Outage pause = new Outage();
+    ShardedDataSource slow =
+        own(Databases.shards(List.of(pause.wrap(pools.get(0)), pools.get(1))).build());
+    String raise = "update account set cents = cents + 1 where id in (0, 2)";
+    assertThat(update(slow, raise)).isEqualTo(2);
+    pause.at(event -> {
+      if (event.equals("before " + raise)) {
+        assertThatCode(() -> move(rebalancer())).doesNotThrowAnyException();
+      }
+      return false;
+    });
+
+    assertThatThrownBy(() -> update(slow, raise))
+        .isInstanceOf(SQLTransactionRollbackException.class);
+
+    assertBalances("101 100 101 100");
+  }
+
+  /** PostgreSQL rejected every update on the source for as long as the move lasted. */
+  @Test
+  void moveIsRejectedIfThePrimaryKeyIsDeferrable() throws SQLException {
+    update(db, "drop table account; create table account(id int primary key deferrable)");
+
+    assertThatThrownBy(() -> move(rebalancer())).hasMessageContaining("deferrable");
+  }
+
+  /** Starts over with one shard and a new database, and applies a migration to both. */
+  private void startWithOneShard(String migration) throws SQLException {
+    pools.clear();
+    for (PostgresServer server : SERVERS) {
+      administer(server, "create database " + database + "b owner app");
+      HikariDataSource pool =
+          databases.pool(pool(server).getJdbcUrl().replace(database, database + "b"));
+      update(
+          pool,
+          "create table account(id int primary key); create table plan(id int); " + migration);
+      pools.add(pool);
+    }
+    Databases.shards(pools.subList(0, 1)).tableByModulo("account", "id", 4).build().close();
+    connect();
+  }
+
+  /** The new shard used to repeat the numbers of the home shard. */
+  @Test
+  void newShardIssuesNoNumbersFromASequenceThatItsMigrationHasUsed() throws SQLException {
+    startWithOneShard("create sequence ids; select setval('ids', 1000)");
+
+    move(rebalancer());
+
+    assertThat(value(db.forKey(0), "select nextval('ids')")).isEqualTo("1001");
+    assertThatThrownBy(() -> value(db.forKey(2), "select nextval('ids')"))
+        .hasMessageContaining("maximum value");
+  }
+
+  /** The rows were overlooked by the check of a new rule, and left out of a new shard's copy. */
+  @Test
+  void rowsThatAPolicyHidesFromTheirOwnerAreNotOverlooked() throws SQLException {
+    startWithOneShard("insert into plan values (1)");
+    String hide = "alter table plan enable row level security, force row level security";
+    ShardedDataSourceBuilder withPlans = Databases.shards(pools).referenceTable("plan");
+    update(pools.get(0), hide);
+    assertThatThrownBy(withPlans::build).hasMessageContaining("row-level security");
+
+    update(pools.get(0), "alter table plan disable row level security");
+    db = own(withPlans.build());
+    update(pools.get(0), hide);
+    update(pools.get(1), hide);
+
+    assertThatThrownBy(() -> move(rebalancer())).hasMessageContaining("row-level security");
   }
 }

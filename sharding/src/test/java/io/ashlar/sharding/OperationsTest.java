@@ -209,4 +209,58 @@ class OperationsTest extends AccountsFixture {
     assertThat(registry.getMeters()).isEmpty();
     assertThatThrownBy(older::getConnection).hasMessageContaining("closed");
   }
+
+  /** An instance that used only unsharded tables kept counting the home shard's rows. */
+  @Test
+  void cachedPlanForTheHomeShardFollowsANewRule() throws SQLException {
+    List<? extends DataSource> pools = databases.create(2);
+    String count = "select count(*) from event";
+    try (ShardedDataSource older = Databases.shards(pools).ticker(nanos::get).build()) {
+      update(older, "create table event(id int)");
+      assertThat(value(older, count)).isEqualTo("0");
+      try (ShardedDataSource newer =
+          Databases.shards(pools).tableByModulo("event", "id", 2).build()) {
+        update(newer, "insert into event values (1)");
+      }
+      nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+
+      assertThat(value(older, count)).isEqualTo("1");
+    }
+  }
+
+  /** The rule was stored without seeing the uncommitted rows, which lookups then missed. */
+  @Test
+  void newRuleIsNotStoredWhileItsTableHasAnOpenWriter() throws SQLException {
+    try (Connection writer = transaction()) {
+      Jdbc.update(writer, "insert into plain(id) select generate_series(1, 20)");
+      assertThatThrownBy(builder(shards).table("plain", "id")::build)
+          .hasMessageContaining("lock timeout");
+      writer.commit();
+    }
+
+    assertThatThrownBy(builder(shards).table("plain", "id")::build)
+        .hasMessageContaining("already has rows");
+  }
+
+  /** A function that uses no sharded table may fill a column of an unsharded one. */
+  @Test
+  void unshardedTableMayHaveADefaultWithALocalFunction() throws SQLException {
+    update(
+        db,
+        "create function seven() returns int return 7; create table local(n int default seven())");
+
+    assertThat(value(db, "insert into local default values returning n")).isEqualTo("7");
+  }
+
+  /** Both shards used to issue the same numbers. */
+  @Test
+  void firstBuildRejectsASequenceInUseAwayFromTheHomeShard() throws SQLException {
+    List<? extends DataSource> pools = databases.create(2);
+    update(pools.get(1), "create sequence ids; select nextval('ids')");
+
+    assertThatThrownBy(Databases.shards(pools)::build).hasMessageContaining("public.ids");
+
+    update(pools.get(1), "alter sequence ids restart");
+    Databases.shards(pools).build().close();
+  }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.sharding.jdbc.Jdbc;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
@@ -192,6 +193,12 @@ class WritesTest extends AccountsFixture {
           create function n() returns int8 return nextval('plain_id_seq'); create table other(id int, n int default n()) | function n
           select set_config('timezone', note, true) from plain | comes from a table
           select set_config('timezone', code, true) from country | differs between shards
+          select set_config('app.request', gen_random_uuid()::text, true) | would differ between shards
+          update pg_settings set setting = 'UTC' where name = 'TimeZone' | only one shard
+          create table base(id int); alter table account inherit base | parent table
+          create function total() returns int8 return (select count(*) from account); alter table plain add n int8 default total() | function total
+          create function one() returns int return 1; create function two() returns int return one() + 1; alter table plain add check (id > two()) not valid | function two
+          create view everyone as select id from account; create function f() returns trigger language plpgsql as 'begin perform from everyone; end'; create trigger t after insert on plain execute function f() | trigger
           select a.count from account a | notation
           select (cents * interval '1 h')::interval day from account order by id | notation
           select setseed(0) from account | differs between shards
@@ -305,5 +312,41 @@ class WritesTest extends AccountsFixture {
             update(
                 db, "alter table account add n serial; alter table account alter n drop default"))
         .hasMessageContaining("the same numbers");
+  }
+
+  /** jOOQ quotes the names of functions, and the setting used to reach only the home shard. */
+  @Test
+  void quotedSetConfigReachesEveryShard() throws SQLException {
+    try (Connection connection = transaction()) {
+      Jdbc.update(connection, "select \"pg_catalog\".\"set_config\"('app.tenant', 'a', true)");
+
+      assertThat(
+              Jdbc.string(
+                  connection, "select current_setting('app.tenant') from account where id = 1"))
+          .isEqualTo("a");
+    }
+  }
+
+  /** The router's own queries took the snapshot, which then missed the awaited commits. */
+  @Test
+  void tableLockIsRejectedAboveReadCommitted() throws SQLException {
+    try (Connection connection = transaction()) {
+      connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+
+      assertRejected(() -> Jdbc.update(connection, "lock table plain"), "snapshot");
+    }
+  }
+
+  /** The implicit commit used to close the driver's cursor after the first page. */
+  @Test
+  void autoCommitWriteReturnsAllRowsWhateverTheFetchSize() throws SQLException {
+    try (Connection connection = db.getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.setFetchSize(1);
+      ResultSet rows =
+          statement.executeQuery("insert into country values ('de'), ('fr') returning code");
+
+      assertThat(List.of(rows.next(), rows.next(), rows.next())).containsExactly(true, true, false);
+    }
   }
 }

@@ -67,6 +67,7 @@ public final class Cluster {
   private final AtomicLong schemaHints = new AtomicLong();
 
   private volatile long checkedHints;
+  private volatile long plannerCheckedNanos;
 
   private record Lease(long version, long askedNanos) {}
 
@@ -92,6 +93,7 @@ public final class Cluster {
     functions = List.copyOf(settings.functions());
     maxWait = settings.maxWait();
     ticker = settings.ticker();
+    plannerCheckedNanos = ticker.getAsLong();
     settings
         .pools()
         .forEach((shard, pool) -> shards.put(shard, new Shard(pool, ticker.getAsLong())));
@@ -215,6 +217,11 @@ public final class Cluster {
     return schemaHints.get() != checkedHints;
   }
 
+  /** Returns whether the planner was last compared with the home shard more than a second ago. */
+  public boolean isPlannerOld() {
+    return ticker.getAsLong() - plannerCheckedNanos > SCHEMA_CHECK_NANOS;
+  }
+
   public Planner planner() {
     return planner;
   }
@@ -222,6 +229,7 @@ public final class Cluster {
   /** Returns the planner for the schema that the home shard has now. */
   public Planner refreshPlanner(Connection home) throws SQLException {
     long hints = schemaHints.get();
+    long now = ticker.getAsLong();
     Planner current = planner;
     if (!Catalog.fingerprint(home).equals(current.catalog().fingerprint())) {
       current = newPlanner(home);
@@ -230,6 +238,7 @@ public final class Cluster {
       shards.values().forEach(shard -> shard.fingerprint = "");
     }
     checkedHints = hints;
+    plannerCheckedNanos = now;
     return current;
   }
 

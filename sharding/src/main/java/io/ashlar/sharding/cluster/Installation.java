@@ -33,6 +33,15 @@ public final class Installation {
       FROM pg_database d WHERE datname = current_database()\
       """;
 
+  private static final String USED_SEQUENCES =
+      """
+      SELECT name FROM pg_sequences, format('%I.%I', schemaname, sequencename) name
+      WHERE last_value <> CASE WHEN increment_by > 0 THEN max_value ELSE min_value END
+        AND pg_has_role(sequenceowner, 'USAGE') AND NOT starts_with(sequencename, 'ashlar_')
+        AND NOT EXISTS (SELECT FROM pg_depend JOIN pg_class c ON c.oid = objid AND c.tableoid = classid
+                        WHERE relname = sequencename AND deptype = 'e')
+      """;
+
   private Installation() {}
 
   /** Returns the newest map of the shards. Concurrent and interrupted calls are harmless. */
@@ -56,6 +65,9 @@ public final class Installation {
           "The map has the shards " + map.shards() + ", but the builder " + pools.keySet());
     }
     if (map.version() == 0) {
+      for (String shard : map.shards().subList(1, map.shards().size())) {
+        requireUnusedSequences(shard, requireNonNull(pools.get(shard)));
+      }
       DataSource home = requireNonNull(pools.get(map.home()));
       for (String shard : map.shards()) {
         enroll(shard, requireNonNull(pools.get(shard)), home);
@@ -73,6 +85,17 @@ public final class Installation {
       }
     }
     return register(pools, map, rules);
+  }
+
+  /** The fence exhausts these sequences, which would break an application that still uses them. */
+  private static void requireUnusedSequences(String shard, DataSource pool) throws SQLException {
+    List<String> used = Jdbc.with(pool, connection -> Jdbc.strings(connection, USED_SEQUENCES));
+    if (!used.isEmpty()) {
+      throw Errors.invalid(
+          "Shard %s has used the sequences %s, but only the home shard may issue numbers. Advance the home shard's sequences beyond them, and run ALTER SEQUENCE ... RESTART on this shard."
+              .formatted(shard, used),
+          "F0000");
+    }
   }
 
   /** Returns the cluster of a database, or nothing if it is no shard yet. */
@@ -154,6 +177,8 @@ public final class Installation {
         if (map.agreesOn(shard, ShardMap.read(connection))) {
           map.write(connection);
         }
+        // The fence waits for open writers, whose rows the check below could not see.
+        Jdbc.update(connection, Fence.INSTALL);
         Catalog catalog = Catalog.load(connection, List.of());
         for (String name : added) {
           Table table = catalog.tables().get(name);
@@ -207,6 +232,11 @@ public final class Installation {
   private static boolean isPlaced(
       Connection connection, Table table, BitSet owned, Map<String, Set<String>> checksums)
       throws SQLException {
+    // A query fails rather than overlook the rows that a policy hides. An empty table has none.
+    Jdbc.update(
+        connection,
+        "SELECT set_config('row_security', (sum(pg_relation_size(oid)) = 0)::text, true) FROM ashlar_sharding.relation WHERE relname = ? AND relkind = 'r'",
+        table.name());
     if (table.isReference()) {
       Set<String> seen = checksums.computeIfAbsent(table.name(), name -> new HashSet<>());
       seen.add(Jdbc.string(connection, table.checksumSql("true")));

@@ -26,6 +26,7 @@ public final class Execution {
 
   private final @Nullable Deadline deadline = Deadline.current();
   private final Collection<Statement> statements = new ConcurrentLinkedQueue<>();
+  private volatile boolean fetchesAllRows;
 
   /** The settings that rewritten queries must respect, and the setters of all settings. */
   public record Settings(
@@ -36,6 +37,13 @@ public final class Execution {
     this.factory = factory;
     this.settings = settings;
     this.plainCall = plainCall;
+  }
+
+  /**
+   * Ignores the fetch size, as the driver does in auto-commit mode. A commit closes its cursors.
+   */
+  public void fetchAllRows() {
+    fetchesAllRows = true;
   }
 
   /** Runs a command unchanged. */
@@ -105,6 +113,9 @@ public final class Execution {
     statements.add(statement);
     for (Jdbc.Setter<Statement> setter : settings.setters()) {
       setter.applyTo(statement);
+    }
+    if (fetchesAllRows) {
+      statement.setFetchSize(0);
     }
     if (deadline != null) {
       limitTime(statement, settings.queryTimeout());

@@ -21,7 +21,7 @@ public final class TargetShard {
       SELECT FROM pg_class c JOIN pg_attribute k ON k.attrelid = c.oid AND k.attname = ?
       WHERE coalesce(pg_partition_root(c.oid), c.oid) = ?::regclass AND c.relkind = 'r'
         AND NOT (c.relpersistence = 'p' AND (c.relreplident = 'f' OR EXISTS (
-        SELECT FROM pg_index i WHERE i.indrelid = c.oid AND k.attnum = ANY(i.indkey)
+        SELECT FROM pg_index i WHERE i.indrelid = c.oid AND i.indimmediate AND k.attnum = ANY(i.indkey)
           AND (c.relreplident = 'd' AND i.indisprimary OR c.relreplident = 'i' AND i.indisreplident))))\
       """;
 
@@ -76,7 +76,7 @@ public final class TargetShard {
     if (table.isSharded() && Jdbc.exists(from, UNMOVABLE_PARTS, table.key(), name)) {
       throw Errors.rejected(
           "The shard key of " + name + " is outside its replica identity, or the table is unlogged",
-          "Give a logged table a primary key, or REPLICA IDENTITY FULL");
+          "Give a logged table a primary key that is not deferrable, or REPLICA IDENTITY FULL");
     }
     if (table.isSharded() && isNew() && Jdbc.exists(to, "SELECT FROM " + name + " LIMIT 1")) {
       throw Errors.rejected("The new shard " + target + " has rows in " + name, "Empty the table");
@@ -103,7 +103,8 @@ public final class TargetShard {
     Jdbc.transaction(
         home,
         from -> {
-          Jdbc.update(from, "SET LOCAL lock_timeout = '5s'");
+          // The copy fails rather than omit the rows that a policy hides.
+          Jdbc.update(from, "SET LOCAL lock_timeout = '5s'; SET LOCAL row_security = off");
           String changes =
               Jdbc.string(from, "SELECT number FROM ashlar_sharding.change FOR UPDATE");
           Jdbc.transaction(

@@ -65,7 +65,9 @@ final class Calls {
                 || CLOCK_LITERALS.contains(token.text().toLowerCase(Locale.ROOT)))
         .map(Token::name)
         .findFirst()
-        .orElseGet(() -> first((name, routine) -> routine.isVolatile() || CLOCKS.contains(name)));
+        .orElseGet(() ->
+            first((name, routine) ->
+                (routine.isVolatile() && !name.equals("set_config")) || CLOCKS.contains(name)));
   }
 
   /** Returns whether a function may write, or take a lock that lasts until the commit. */

@@ -41,6 +41,10 @@ final class Grouping {
   private final List<Sql> columns = new ArrayList<>();
   private final List<Sql> keys = new ArrayList<>();
   private final Set<Integer> partialKeys = new TreeSet<>();
+
+  /** The keys, and the other partial columns that must have one value in each group. */
+  private final Set<Integer> groupColumns = new TreeSet<>();
+
   private final List<Piece> outputs = new ArrayList<>();
   private final Piece having;
 
@@ -54,6 +58,7 @@ final class Grouping {
       if (!key.isEmpty()) { // GROUP BY ()
         keys.add(key);
         partialKeys.add(column(key) + 1);
+        groupColumns.add(column(key));
       }
     }
     for (Block.Item item : clauses.items()) {
@@ -79,7 +84,12 @@ final class Grouping {
 
   /** Returns the position that an item of {@code GROUP BY} or {@code ORDER BY} is, or 0. */
   static int ordinal(Sql item) throws SQLException {
-    if (item.size() != 1 || item.at(0).kind() != Token.Kind.NUMBER) {
+    // PostgreSQL folds -(-2) into the position 2.
+    Sql number = item;
+    while (number.at(0).is("-")) {
+      number = number.from(1).bare();
+    }
+    if (number.size() != 1 || number.at(0).kind() != Token.Kind.NUMBER) {
       return 0;
     }
     if (!item.at(0).text().matches("\\d{1,4}")) {
@@ -167,6 +177,7 @@ final class Grouping {
 
   private Piece ofGroup(Sql expression) {
     int column = column(expression);
+    groupColumns.add(column);
     return partials -> partials.valueOfGroup(column);
   }
 
@@ -226,6 +237,19 @@ final class Grouping {
 
   int width() {
     return columns.size();
+  }
+
+  /**
+   * Rejects a column that is not constant within the query's own groups. The query of a shard can
+   * hide such a column, because it also groups by the arguments of {@code DISTINCT} aggregates.
+   */
+  void requireConstantInGroups(Sql fromWhere, Scatter.Database database) throws SQLException {
+    List<Integer> positions = keys.stream().map(key -> column(key) + 1).distinct().toList();
+    if (positions.size() < Math.min(partialKeys.size(), groupColumns.size())) {
+      Sql values = Sql.list(groupColumns.stream().map(columns::get).toList());
+      Sql query = Sql.of("SELECT", values, fromWhere, "GROUP BY", Sql.list(positions));
+      Partials.describe(query, groupColumns.size(), database);
+    }
   }
 
   /** Returns the query of a shard. */

@@ -45,6 +45,8 @@ public record Plan(
   public enum Access {
     READ,
     LOCK,
+    /** The statement {@code LOCK TABLE}. */
+    TABLE_LOCK,
     WRITE
   }
 

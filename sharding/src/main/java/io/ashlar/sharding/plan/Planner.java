@@ -33,8 +33,7 @@ public final class Planner {
   private static final Set<String> WRITES = Set.of("insert", "update", "delete", "merge");
   private static final Set<String> BEFORE_TABLE =
       Set.of("from", "join", "into", "update", "table", "using", "only", "lock", ",", "(", ".");
-  private static final Set<String> LOCKING =
-      Set.of("lock", "listen", "unlisten", "notify", "explain");
+  private static final Set<String> LOCKING = Set.of("listen", "unlisten", "notify", "explain");
   private static final Set<String> LOCK_MODES = Set.of("update", "share", "no", "key");
 
   private final Catalog catalog;
@@ -108,9 +107,15 @@ public final class Planner {
     if (distributed) {
       return planDistributed(sql, flat);
     }
-    if (flat.has("set_config")) {
+    if (changesSetting(flat)) {
       if (flat.has("from") || access(flat) != Access.READ) {
         throw Errors.needsKey("A setting that comes from a table would reach only one shard");
+      }
+      String varying = new Calls(catalog, sql).firstUnrepeatable();
+      if (!varying.isEmpty()) {
+        throw Errors.rejected(
+            "A setting that depends on " + varying + " would differ between shards",
+            "Pass its value as a parameter");
       }
       return Plan.of(Kind.SESSION, Access.READ);
     }
@@ -118,6 +123,13 @@ public final class Planner {
       throw selectInto();
     }
     return Plan.of(Kind.HOME, access(flat));
+  }
+
+  /** The names may be quoted, as in the SQL that jOOQ generates. */
+  private static boolean changesSetting(Sql flat) {
+    return flat.tokens().stream()
+        .anyMatch(token ->
+            token.names("set_config") || (token.names("pg_settings") && flat.at(0).is("update")));
   }
 
   private boolean mentionsDistributedTable(Sql flat) {
@@ -146,6 +158,9 @@ public final class Planner {
    * Whatever a transaction holds or causes besides rows, such as a notification, counts as a lock.
    */
   private Access access(Sql flat) {
+    if (flat.at(0).is("lock")) {
+      return Access.TABLE_LOCK;
+    }
     boolean locks = flat.at(0).isAny(LOCKING) || new Calls(catalog, flat).hasSideEffects();
     Access access = locks ? Access.LOCK : Access.READ;
     for (int i = 0; i < flat.size(); i++) {
@@ -192,7 +207,7 @@ public final class Planner {
     }
     List<Analysis.Use> sharded = analysis.uses().stream().filter(Analysis.Use::isSharded).toList();
     boolean writesCopy = target != null && target.isReference();
-    if (sharded.isEmpty() && insert == null && !writesCopy && !flat.has("set_config")) {
+    if (sharded.isEmpty() && insert == null && !writesCopy && !changesSetting(flat)) {
       return Plan.of(Kind.HOME, access);
     }
     new Calls(catalog, sql).requireSameOnEachShard();

@@ -156,6 +156,7 @@ public final class Scatter {
     Sql merged;
     if (isGrouped(catalog, clauses)) {
       Grouping grouping = new Grouping(catalog, clauses, sources, hidden);
+      grouping.requireConstantInGroups(fromWhere(), database);
       partials = Partials.describe(grouping.partial(fromWhere()), grouping.width(), database);
       merged = grouping.merged(select, partials);
     } else {

@@ -77,11 +77,18 @@ final class ScatterCheck {
   }
 
   /**
-   * The parser takes the unit in {@code x::interval day} for an alias, and the aggregate {@code
-   * o.count} for a column.
+   * The parser takes the last word of types such as {@code interval day} and {@code int array} for
+   * an alias, and the aggregate {@code o.count} for a column. The escape <code>{fn ...}</code> does
+   * not survive rewriting.
    */
   private boolean isMisparsedAt(int index) {
     Token token = sql.at(index);
+    Token next = sql.at(index + 1);
+    if ((token.is("array") && !next.is("[") && next.kind() != Token.Kind.SUBQUERY)
+        || (sql.at(index - 1).is("national") && token.isAny(Set.of("char", "character")))
+        || (sql.at(index - 1).is("{") && token.is("fn"))) {
+      return true;
+    }
     if (sql.at(index - 1).is("interval")) {
       return token.isAny(Set.of("year", "month", "day", "hour", "minute", "second"));
     }

@@ -26,6 +26,8 @@ final class SchemaCheck {
           WHERE x.conindid = i.indexrelid AND u.attnum = k.attnum AND o.oid = u.operator AND o.oprname = '=')\
       """;
 
+  private static final String WITH_PARENT =
+      "SELECT relname FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid JOIN ashlar_sharding.rule ON name = relname";
   private static final String DEFAULTS =
       """
       SELECT c.relname, a.attname, coalesce(pg_get_expr(d.adbin, d.adrelid), 'nextval()')
@@ -64,20 +66,21 @@ final class SchemaCheck {
       """;
 
   /**
-   * Lists the types that a distributed table is made of, and the functions and sequences that its
-   * defaults, constraints and domains use.
+   * Lists the types that a table is made of, and the functions and sequences that its defaults,
+   * constraints and domains use.
    */
   private static final String DEPENDENCIES =
       """
       WITH RECURSIVE used (name, type) AS (
-        SELECT relname, reltype FROM ashlar_sharding.relation JOIN ashlar_sharding.rule ON name = relname
-        WHERE oid >= 16384 AND relnamespace <> 'ashlar_sharding'::regnamespace
+        SELECT relname, reltype FROM ashlar_sharding.relation
+        WHERE relkind IN ('r', 'p') AND relnamespace <> 'ashlar_sharding'::regnamespace
         UNION SELECT name, part FROM used JOIN pg_type t ON t.oid = type, LATERAL (
           VALUES (typbasetype), (CASE typcategory WHEN 'A' THEN typelem END)
           UNION SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0) parts (part))
-      SELECT name, 'type', typname FROM used JOIN pg_type t ON t.oid = type
+      SELECT name, 'type', typname, '' FROM used JOIN pg_type t ON t.oid = type
       WHERE typtype = 'b' AND typcategory <> 'A'
-      UNION SELECT name, CASE WHEN p.oid IS NULL THEN 'sequence' ELSE 'function' END, coalesce(proname, s.relname)
+      UNION SELECT name, CASE WHEN p.oid IS NULL THEN 'sequence' ELSE 'function' END, coalesce(proname, s.relname),
+        coalesce(pg_get_function_sqlbody(p.oid), prosrc)
       FROM used JOIN pg_type t ON t.oid = type, LATERAL (
           SELECT t.tableoid, t.oid WHERE typdefault IS NOT NULL
           UNION SELECT tableoid, oid FROM pg_attrdef WHERE adrelid = typrelid
@@ -117,6 +120,13 @@ final class SchemaCheck {
                 "has the unique constraint "
                     + row.getString(2)
                     + " without the shard key, so each shard would check only its own rows. Add the key to it"));
+    Jdbc.list(
+        connection,
+        WITH_PARENT,
+        row ->
+            report(
+                row,
+                "has a parent table, through which statements would reach only one shard. Declare the parent of a partition instead, or remove the inheritance"));
     Jdbc.list(connection, DEFAULTS, this::checkDefault);
     Jdbc.list(connection, DEPENDENCIES, this::checkDependency);
     Jdbc.list(connection, FOREIGN_KEYS, this::checkForeignKey);
@@ -145,8 +155,10 @@ final class SchemaCheck {
 
   private boolean checkDependency(ResultSet row) throws SQLException {
     String name = row.getString(3);
+    boolean isDistributed = catalog.rules().containsKey(row.getString(1));
     if (row.getString(2).equals("type")) {
-      return !PORTABLE_TYPES.matcher(name).matches()
+      return isDistributed
+          && !PORTABLE_TYPES.matcher(name).matches()
           && report(
               row,
               "has a column of type "
@@ -155,6 +167,16 @@ final class SchemaCheck {
     }
     Catalog.Routine routine =
         row.getString(2).equals("function") ? catalog.routines().get(name) : null;
+    if (!isDistributed) {
+      return routine != null
+          && !routine.trusted()
+          && (mayNameDistributedTable(row.getString(4)) || callsUnknown(row.getString(4)))
+          && report(
+              row,
+              "has a default or constraint with the function "
+                  + name
+                  + ", which may touch rows of other shards. Remove it, or declare a function that does not with trustedFunction");
+    }
     return (routine == null || !routine.trusted())
         && report(
             row,
@@ -195,24 +217,34 @@ final class SchemaCheck {
   }
 
   private boolean checkTrigger(ResultSet row) throws SQLException {
-    String source = row.getString(3).toLowerCase(Locale.ROOT);
+    String source = row.getString(3);
     boolean suspect =
-        catalog.rules().containsKey(row.getString(1))
-            || catalog.rules().keySet().stream()
-                .anyMatch(table -> source.contains(table.toLowerCase(Locale.ROOT)));
-    boolean callsUnknown =
-        CALL.matcher(row.getString(3))
-            .results()
-            .flatMap(call -> Stream.of(call.group(1), Lexer.fold(call.group(1))))
-            .map(catalog.routines()::get)
-            .anyMatch(routine -> routine != null && !routine.trusted());
-    return ((row.getBoolean(4) && suspect) || callsUnknown)
+        catalog.rules().containsKey(row.getString(1)) || mayNameDistributedTable(source);
+    return ((row.getBoolean(4) && suspect) || callsUnknown(source))
         && report(
             row,
             "has the "
                 + row.getString(2)
                 + ", which may touch rows of other shards. Remove it, or declare a function that"
                 + " does not with trustedFunction");
+  }
+
+  /** A view or a partition counts, too, because it may hide a sharded table. */
+  private boolean mayNameDistributedTable(String source) {
+    String lowerCase = source.toLowerCase(Locale.ROOT);
+    return catalog.rules().keySet().stream()
+            .anyMatch(table -> lowerCase.contains(table.toLowerCase(Locale.ROOT)))
+        || catalog.opaque().stream()
+            .anyMatch(name ->
+                Pattern.compile("(?iU)\\b" + Pattern.quote(name) + "\\b").matcher(source).find());
+  }
+
+  private boolean callsUnknown(String source) {
+    return CALL.matcher(source)
+        .results()
+        .flatMap(call -> Stream.of(call.group(1), Lexer.fold(call.group(1))))
+        .map(catalog.routines()::get)
+        .anyMatch(routine -> routine != null && !routine.trusted());
   }
 
   private boolean report(ResultSet row, String problem) throws SQLException {

@@ -7,11 +7,13 @@ import io.ashlar.resilience.concurrent.Waits;
 import io.ashlar.sharding.jdbc.Command;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Execution;
+import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.jdbc.LogicalConnection;
 import io.ashlar.sharding.jdbc.Result;
 import io.ashlar.sharding.jdbc.SqlWaits;
 import io.ashlar.sharding.sql.Lexer;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Wrapper;
@@ -61,6 +63,11 @@ final class ReplicatedConnection extends LogicalConnection {
   @Override
   protected Result run(Execution execution, Command command) throws SQLException {
     check(command.sql());
+    if (isAutoCommit() && execution.concurrency() != ResultSet.CONCUR_READ_ONLY) {
+      throw Errors.rejected(
+          "Later reads could miss what an updatable result set writes in auto-commit mode",
+          "Use it inside a transaction");
+    }
     Work work = connection -> execution.run(connection, command);
     if (isOnReplica() && isAutoCommit() && USES_CURSOR.matcher(command.sql()).matches()) {
       return work.run(open()); // Its rows are fixed, so it need not wait for later commits.
@@ -127,6 +134,10 @@ final class ReplicatedConnection extends LogicalConnection {
       try {
         result = work.run(connection);
       } catch (SQLException e) {
+        if (!Errors.isConnectionLost(e)) {
+          // A procedure or a long batch can commit a part of its work before it fails.
+          Jdbc.closeQuietly(() -> notePosition(connection));
+        }
         throw Errors.ofCommit("the primary", e);
       }
       notePosition(connection);

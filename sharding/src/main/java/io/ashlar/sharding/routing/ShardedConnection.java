@@ -111,10 +111,26 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
     return cluster.isSchemaSuspect() ? cluster.refreshPlanner(anyConnection()) : cluster.planner();
   }
 
+  /**
+   * Statements for the home shard renew no lease, so nothing else would notice that their tables
+   * have become sharded. An old snapshot would show an old schema.
+   */
+  private boolean isSchemaCheckDue() throws SQLException {
+    return ownPlanner == null && cluster.isPlannerOld() && (used.isEmpty() || !hasOneSnapshot());
+  }
+
+  private boolean hasOneSnapshot() throws SQLException {
+    return anyConnection().getTransactionIsolation() > TRANSACTION_READ_COMMITTED;
+  }
+
   /** Returns the plan of a statement. A new one is checked against the schema if in doubt. */
   public Plan plan(String text) throws SQLException {
     Planner planner = planner();
     Plan plan = planner.cached(text);
+    if (plan != null && plan.kind() == Kind.HOME && isSchemaCheckDue()) {
+      planner = cluster.refreshPlanner(anyConnection());
+      plan = planner.cached(text);
+    }
     if (plan != null) {
       return plan;
     }
@@ -195,7 +211,10 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
     firstMap = map;
   }
 
-  /** Ends the transaction that a batch or a global write begins in auto-commit mode. */
+  /**
+   * Ends the transaction that a batch, a global write or a write of several keys begins in
+   * auto-commit mode.
+   */
   private @Nullable Result autoCommitting(Attempt attempt, ShardMap map) throws SQLException {
     try {
       Result result = attempt.run(map);
@@ -218,6 +237,12 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
     Plan plan = plan(command.sql());
     if (execution.concurrency() != ResultSet.CONCUR_READ_ONLY) {
       throw Errors.needsKey("An updatable result set would bypass the routing");
+    }
+    if (plan.access() == Access.TABLE_LOCK && hasOneSnapshot()) {
+      // Routing runs queries of its own, which take the snapshot.
+      throw Errors.rejected(
+          "The transaction's snapshot could be older than this lock",
+          "Use READ COMMITTED, or a connection that is bound to a shard key");
     }
     if (plan.kind() == Kind.SESSION) {
       for (String shard : map.shards()) {
@@ -257,7 +282,7 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
     Result result =
         plan.kind() == Kind.HOME
             ? execution.run(on(shard), command)
-            : writeOne(execution, command, map, shard, route);
+            : writeOne(execution, command, plan, map, route);
     if (result != null && !isAutoCommit()) {
       written = shard;
     }
@@ -294,12 +319,25 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
     }
     written = shard;
     Result result = execution.runBatch(on(shard), commands, counts);
+    requireUnmoved(map, shard, buckets);
+    return result;
+  }
+
+  /** The fence checks only the rows that it sees, so it misses a key whose rows have left. */
+  private void requireUnmoved(ShardMap map, String shard, BitSet buckets) throws SQLException {
     if (!isCurrent(map, shard)
         && !buckets.isEmpty()
         && !cluster.map().ownersOf(buckets).equals(List.of(shard))) {
-      throw Errors.conflict("Buckets have moved during this batch. Retry the transaction.");
+      throw Errors.conflict("Buckets have moved during this write. Retry the transaction.");
     }
-    return result;
+  }
+
+  /** Gives an auto-commit statement a transaction, which {@link #autoCommitting} ends. */
+  private void beginImplicitly(Execution execution) throws SQLException {
+    if (isAutoCommit()) {
+      execution.fetchAllRows();
+      setAutoCommit(false);
+    }
   }
 
   private Result runBatchGlobally(Execution execution, List<Command> commands, long[] counts)
@@ -330,7 +368,7 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
   private Result runGlobally(Execution execution, Command command, Plan plan) throws SQLException {
     cluster.routed.increment();
     boolean isSingleStatement = isAutoCommit();
-    setAutoCommit(false);
+    beginImplicitly(execution);
     GlobalTransaction transaction =
         global != null ? global : new GlobalTransaction(cluster, this, isSingleStatement);
     global = transaction;
@@ -402,13 +440,21 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
   }
 
   private @Nullable Result writeOne(
-      Execution execution, Command command, ShardMap map, String shard, Route route)
+      Execution execution, Command command, Plan plan, ShardMap map, Route route)
       throws SQLException {
+    String shard = route.shards().get(0);
+    boolean searchesSeveralBuckets = !plan.pins().isEmpty() && route.buckets().cardinality() > 1;
+    if (searchesSeveralBuckets) {
+      beginImplicitly(execution);
+    }
     if (!admits(map, shard, route.buckets())) {
       return null;
     }
     try {
       Result result = execution.run(on(shard), command);
+      if (searchesSeveralBuckets && !result.isEmpty()) {
+        requireUnmoved(map, shard, route.buckets());
+      }
       // Changed rows have passed the fence. No rows can mean that they are on another shard now.
       return !result.isEmpty() || isCurrent(map, shard) || cluster.map().version() == map.version()
           ? result

@@ -282,8 +282,8 @@ BEGIN
     RAISE object_not_in_prerequisite_state USING
       MESSAGE = 'each shard would take the same numbers from the new sequence', HINT = 'Use UUIDs.';
   END IF;
-  -- A sequence would repeat the home shard's numbers, so we exhaust it before its first use, and
-  -- again after DDL has given it new numbers.
+  -- A sequence would repeat the home shard's numbers, so we exhaust it, and do so again after DDL
+  -- has given it new numbers.
   FOR t IN
     SELECT seqrelid::regclass AS name, last
     FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid,
@@ -292,9 +292,7 @@ BEGIN
       AND NOT EXISTS (SELECT FROM pg_depend
                       WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
       AND CASE WHEN c.relpersistence <> 't' AND pg_has_role(c.relowner, 'USAGE') THEN
-        pg_sequence_last_value(seqrelid) IS NULL
-        OR (seqcycle OR pg_sequence_last_value(seqrelid) <> last)
-          AND seqrelid IN (TABLE ashlar_sharding.exhausted) END
+        seqcycle OR pg_sequence_last_value(seqrelid) IS DISTINCT FROM last END
     ORDER BY c.oid
   LOOP
     EXECUTE format('ALTER SEQUENCE %s NO CYCLE', t.name);

@@ -20,7 +20,9 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.sql.Types;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -152,6 +154,25 @@ class ReplicatedDataSourceTest {
           assertThat(otherService.describe()).containsPattern("n1: replica .* \\(not used\\)"));
     }
     assertThatNoCommitEscapesTheSession();
+  }
+
+  /** Both kinds of commit used to escape the session, whose next read was then stale. */
+  @Test
+  @Tag("ci")
+  void autoCommitWritesAreTrackedOrRejected() throws SQLException {
+    start(1, "fsync=off");
+    stopReplay(1);
+
+    try (Connection connection = db.getConnection();
+        Statement updatable =
+            connection.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE)) {
+      assertThatThrownBy(() -> updatable.executeQuery("select * from note"))
+          .hasMessageContaining("inside a transaction");
+    }
+    assertThatThrownBy(() ->
+            update(db, "do $$ begin insert into note values (1); commit; raise 'late'; end $$"))
+        .hasMessageContaining("late");
+    assertThat(read("select count(*) from note")).isEqualTo("1");
   }
 
   private void assertThatEachConnectionStaysOnOneNode() throws SQLException {
