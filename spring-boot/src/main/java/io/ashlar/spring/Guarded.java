@@ -46,7 +46,9 @@ public @interface Guarded {
   /**
    * {@return whether repeating this method is harmless, even if its writes have not been rolled
    * back} By default, a method is not retried inside its caller's writing transaction, after a
-   * commit, or after it has called an {@code @Async} method in an application with transactions.
+   * commit, or after it has called an {@code @Async} method in an application with transactions. In
+   * such an application, a method that returns a future, a {@code Mono} or a {@code Flux} can have
+   * a retry only if it is idempotent.
    */
   boolean idempotent() default false;
 }

@@ -16,12 +16,15 @@ import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.RedisClient;
 import java.io.IOException;
 import java.io.Serializable;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
@@ -40,6 +44,7 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
@@ -233,6 +238,8 @@ class CacheTest {
                 .hasMessageContaining("needs a toString()");
             assertThatThrownBy(() -> cache.put("a", new Object()))
                 .hasMessageContaining("make it Serializable");
+            assertThatThrownBy(() -> cache.putIfAbsent("a", 1))
+                .hasMessageContaining("no atomic putIfAbsent");
             assertThat(manager.healthDetails().get("items")).isEqualTo("connected to Redis");
 
             try (RedisClient client = RedisClient.create(redis.uri())) {
@@ -371,5 +378,54 @@ class CacheTest {
     assertThat(Keys.text(new LinkedHashSet<>(List.of("a", "b"))))
         .isEqualTo(Keys.text(new LinkedHashSet<>(List.of("b", "a"))));
     assertThat(Keys.text(new Id(1))).contains(Id.class.getName());
+  }
+
+  enum Currency {
+    CAD,
+    USD;
+
+    @Override
+    public String toString() {
+      return "$";
+    }
+  }
+
+  /**
+   * A lookup of no ids must not get the entry of a method without parameters, which has all rows.
+   */
+  @Test
+  void keysWithTheSamePartsOrTheSameStringStayDistinct() {
+    assertThat(
+            Stream.of(
+                    SimpleKey.EMPTY,
+                    List.of(),
+                    Set.of(),
+                    Map.of(),
+                    Optional.empty(),
+                    new int[0],
+                    Currency.CAD,
+                    Currency.USD,
+                    ByteBuffer.wrap(new byte[] {1}),
+                    ByteBuffer.wrap(new byte[] {2}))
+                .map(Keys::text))
+        .doesNotHaveDuplicates();
+    assertThat(Keys.text(new ArrayList<>(List.of(1)))).isEqualTo(Keys.text(List.of(1)));
+  }
+
+  /** The key v2::a of the cache items would be the key a of the cache items::v2. */
+  @ParameterizedTest
+  @ValueSource(strings = {"items::v2", "items:"})
+  void sharedCacheRejectsANameThatOverlapsTheKeysOfAnother(String name) {
+    runner
+        .withInitializer(context ->
+            context
+                .getEnvironment()
+                .getPropertySources()
+                .addFirst(
+                    new MapPropertySource(
+                        "own", Map.of("ashlar.cache.caches.[" + name + "].shared", true))))
+        .run(context ->
+            assertThat(Applications.messages(context.getStartupFailure()))
+                .contains("must not contain ::"));
   }
 }

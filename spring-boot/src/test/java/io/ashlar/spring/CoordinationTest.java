@@ -18,6 +18,7 @@ import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.spring.rpc.RpcClients;
 import io.ashlar.testkit.process.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -195,6 +196,34 @@ class CoordinationTest {
     try (ConfigurableApplicationContext app = Applications.builder(yaml, Greeter.class).run()) {
       assertThat(app.getBean(Greeter.class).greeting()).isEqualTo("welcome");
     }
+  }
+
+  /** The web server listens on all interfaces, and the rpc server on one. */
+  @Test
+  @Tag("ci")
+  void eachServerRegistersAnAddressThatClientsCanReach() {
+    Applications.runner(Warehouse.class)
+        .withPropertyValues(
+            "server.address=0.0.0.0",
+            "local.server.port=8080",
+            "ashlar.rpc.server.port=0",
+            "ashlar.rpc.server.address=localhost",
+            "ashlar.coordination.raft.members=" + members,
+            "ashlar.coordination.timeout=1m",
+            "ashlar.coordination.time-to-live=1m",
+            "ashlar.coordination.registration.service=prices",
+            "ashlar.coordination.registration.rpc-service=stock")
+        .run(app -> {
+          AvailabilityChangeEvent.publish(
+              app.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+
+          assertThat(operator.registry().lookup("prices"))
+              .extracting(Endpoint::id)
+              .containsExactly(InetAddress.getLocalHost().getHostAddress() + ":8080");
+          assertThat(operator.registry().lookup("stock"))
+              .extracting(Endpoint::id)
+              .containsExactly("localhost:" + app.getEnvironment().getProperty("local.rpc.port"));
+        });
   }
 
   @Test

@@ -3,7 +3,10 @@ package io.ashlar.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.resilience.Guard;
+import io.ashlar.spring.guard.Guards;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -14,12 +17,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.ReactiveTransactionManager;
@@ -29,6 +38,8 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.client.ResourceAccessException;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -66,11 +77,38 @@ class GuardCombinationsTest {
     String unpaid(Iterator<Exception> failures) {
       return "unpaid";
     }
+  }
 
+  static class MonoOrders {
     @Guarded("stock")
     @Transactional
     public Mono<String> payAndNotify() {
       return Mono.error(new IOException());
+    }
+  }
+
+  static class FluxOrders {
+    @Guarded("stock")
+    public Flux<String> pay() {
+      return Flux.empty();
+    }
+  }
+
+  static class FutureOrders {
+    @Guarded("stock")
+    public CompletableFuture<String> pay() {
+      return new CompletableFuture<>();
+    }
+  }
+
+  @SuppressWarnings("serial")
+  static class FailingManager extends CountingManager {
+    RuntimeException failure = new DataAccessResourceFailureException("the connection broke");
+
+    @Override
+    protected void doCommit(DefaultTransactionStatus status) {
+      commits++;
+      throw failure;
     }
   }
 
@@ -141,9 +179,8 @@ class GuardCombinationsTest {
           assertThatThrownBy(() ->
                   orders.pay(List.of(new IllegalStateException(), commits, commits).iterator()))
               .isSameAs(commits);
-          assertThatThrownBy(orders.payAndNotify()::block).hasCauseInstanceOf(IOException.class);
 
-          assertThat(context.getBean(CountingManager.class).commits).isEqualTo(2);
+          assertThat(context.getBean(CountingManager.class).commits).isOne();
         });
   }
 
@@ -290,5 +327,100 @@ class GuardCombinationsTest {
     retrying(IdempotentFacade.class)
         .withBean(ReactiveTransactionManager.class, () -> manager)
         .run(context -> assertThat(context).hasNotFailed());
+  }
+
+  /**
+   * The database may have committed before its response was lost, but Spring reports a rollback.
+   */
+  @Test
+  void failedCommitIsRetriedOnlyIfTheDatabaseHasRejectedIt() {
+    retrying(Facade.class, FailingManager.class)
+        .withPropertyValues(
+            "ashlar.guards.stock.retry.budget=false",
+            "ashlar.guards.stock.retry-on=java.lang.Exception")
+        .run(context -> {
+          Facade facade = context.getBean(Facade.class);
+          FailingManager manager = context.getBean(FailingManager.class);
+          Callable<?> write = () -> new TransactionTemplate(manager).execute(status -> "written");
+
+          assertThatThrownBy(() -> facade.call(write)).isSameAs(manager.failure);
+          assertThat(manager.commits).isOne();
+
+          for (RuntimeException rejection :
+              List.of(
+                  new CannotAcquireLockException("conflict"), new DuplicateKeyException("taken"))) {
+            manager.commits = 0;
+            manager.failure = rejection;
+            assertThatThrownBy(() -> facade.call(write)).isSameAs(rejection);
+            assertThat(manager.commits).isEqualTo(3);
+          }
+
+          manager.commits = 0;
+          Callable<?> ignoreFirstFailure =
+              () -> {
+                assertThatThrownBy(write::call).isSameAs(manager.failure);
+                return write.call();
+              };
+          assertThatThrownBy(() -> facade.call(ignoreFirstFailure)).isSameAs(manager.failure);
+          assertThat(manager.commits).isEqualTo(2);
+        });
+  }
+
+  /** Such a result does its work after the method has returned, where no commit can be observed. */
+  @ParameterizedTest
+  @ValueSource(classes = {MonoOrders.class, FluxOrders.class, FutureOrders.class})
+  void retryOfAnAsynchronousResultIsRejectedIfThereAreTransactions(Class<?> bean) {
+    retrying(bean, CountingManager.class)
+        .run(context ->
+            assertThat(context).getFailure().hasMessageContaining("set idempotent = true"));
+  }
+
+  /** Code that calls a guard directly commits and then fails. */
+  @Test
+  void guardWithoutTheAnnotationRepeatsACommitOnlyIfItIsIdempotent() {
+    retrying(CountingManager.class)
+        .run(context -> {
+          Guards guards = context.getBean(Guards.class);
+          CountingManager manager = context.getBean(CountingManager.class);
+          Callable<?> commitAndFail =
+              () -> {
+                throw new IOException(
+                    new TransactionTemplate(manager).<String>execute(status -> "written"));
+              };
+          Guard guard = guards.get("stock");
+
+          assertThat(guard.call(() -> "read")).isEqualTo("read");
+          assertThatThrownBy(() -> guard.call(commitAndFail::call)).hasMessage("written");
+          assertThat(manager.commits).isOne();
+          assertThatThrownBy(
+                  () -> guard.callAsync(() -> CompletableFuture.completedFuture(1)).join())
+              .hasMessageContaining("Guards.idempotent()");
+
+          assertThatThrownBy(() -> guards.idempotent().get("stock").call(commitAndFail::call))
+              .hasMessage("written");
+          assertThat(manager.commits).isEqualTo(1 + 3);
+        });
+  }
+
+  /** RestClient reports a read timeout with the same exception as a refused connection. */
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 3"})
+  void listedWrapperDoesNotRetryATimeout(boolean isWrapped, int expected) {
+    SocketTimeoutException timeout = new SocketTimeoutException();
+    Exception failure = isWrapped ? new ResourceAccessException("POST", timeout) : timeout;
+    retrying(Facade.class)
+        .withPropertyValues("ashlar.guards.stock.retry-on=" + failure.getClass().getName())
+        .run(context -> {
+          AtomicInteger attempts = new AtomicInteger();
+          Callable<?> post =
+              () -> {
+                attempts.incrementAndGet();
+                throw failure;
+              };
+
+          assertThatThrownBy(() -> context.getBean(Facade.class).call(post)).isSameAs(failure);
+
+          assertThat(attempts).hasValue(expected);
+        });
   }
 }

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.spring.config.Discovery;
 import io.ashlar.spring.guard.Guards;
 import io.ashlar.spring.http.HttpServices;
 import java.io.IOException;
@@ -13,14 +16,17 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.StreamingHttpOutputMessage;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
 @Timeout(120)
@@ -82,5 +88,52 @@ class HttpServicesTest {
     } finally {
       server.stop(0);
     }
+  }
+
+  private static ApplicationContextRunner withPricesInTheRegistry() {
+    Discovery registry =
+        name ->
+            EndpointSource.fixed(
+                name.startsWith("prices") ? List.of(Endpoint.of("a", "127.0.0.1", 1)) : List.of());
+    return Applications.runner()
+        .withBean(Discovery.class, () -> registry)
+        .withPropertyValues("ashlar.http.discovery=true");
+  }
+
+  /** Prepares a request, and returns the endpoints that the service then has. */
+  private static Map<?, ?> discover(HttpServices services, String name) throws IOException {
+    services
+        .around(new SimpleClientHttpRequestFactory())
+        .createRequest(URI.create("lb://" + name), HttpMethod.GET);
+    return (Map<?, ?>) services.healthDetails().get(name);
+  }
+
+  /** A gateway takes the name from a request, and the first client writes it in capitals. */
+  @Test
+  void nameInAnotherCaseDoesNotHideADiscoveredService() {
+    withPricesInTheRegistry()
+        .run(context -> {
+          HttpServices services = context.getBean(HttpServices.class);
+
+          assertThat(discover(services, "PRICES")).isEmpty();
+          assertThat(discover(services, "prices")).hasSize(1);
+        });
+  }
+
+  /** A client requests more unknown names than the limit of discovered services. */
+  @Test
+  void unknownNamesDoNotPreventDiscovery() {
+    withPricesInTheRegistry()
+        .run(context -> {
+          HttpServices services = context.getBean(HttpServices.class);
+          discover(services, "prices");
+
+          for (int i = 0; i < 300; i++) {
+            discover(services, "unknown" + i);
+          }
+
+          assertThat(discover(services, "prices2")).hasSize(1);
+          assertThat(services.healthDetails()).containsKey("prices").hasSizeLessThanOrEqualTo(256);
+        });
   }
 }

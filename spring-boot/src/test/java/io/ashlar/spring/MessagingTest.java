@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -186,6 +188,27 @@ class MessagingTest {
           inboxes.start();
           assertThat(registry.find("ashlar.messaging.inbox.lag").gauges()).hasSize(2);
         });
+  }
+
+  @Scope("prototype")
+  static class Prototype {
+    @InboxListener(topic = "a", group = "prototype")
+    void handle(String payload) {}
+  }
+
+  @Scope(value = "prototype", proxyMode = ScopedProxyMode.TARGET_CLASS)
+  static class Scoped {
+    @InboxListener(topic = "a", group = "scoped")
+    void handle(String payload) {}
+  }
+
+  /** Without an inbox, the annotation would silently have no effect. */
+  @Test
+  void listenerThatIsNotASingletonHasAnInbox() {
+    application(Prototype.class, Scoped.class)
+        .run(context ->
+            assertThat(context.getBean(Inboxes.class).healthDetails())
+                .containsOnlyKeys("prototype/a", "scoped/a"));
   }
 
   @Test

@@ -128,6 +128,11 @@ class MistakesTest {
     public void read(String user) {}
   }
 
+  static class UnknownIndex {
+    @Guarded(value = "stock", key = "#p1")
+    public void read(String user) {}
+  }
+
   static class KeyWithoutLimit {
     @Guarded(value = "stock", key = "#user")
     public void read(String user) {}
@@ -159,6 +164,7 @@ class MistakesTest {
         Arguments.of(GuardedFallback.class, "its own @Guarded would be ignored"),
         Arguments.of(WrongFallback.class, "the fallback other must be"),
         Arguments.of(UnknownVariable.class, "the key uses #usr, but the parameters are [user]"),
+        Arguments.of(UnknownIndex.class, "the key uses #p1"),
         Arguments.of(KeyWithoutLimit.class, "ashlar.guards.stock.rate-limit.per-key=true"),
         Arguments.of(Reactive.class, "return a CompletableFuture"),
         Arguments.of(PlainFuture.class, "return a CompletableFuture"),

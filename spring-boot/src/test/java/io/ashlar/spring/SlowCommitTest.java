@@ -36,7 +36,8 @@ class SlowCommitTest {
   @EnableTransactionManagement
   static class Advices {}
 
-  @Guarded("orders")
+  /** Asynchronous results need the attribute, so only the rules for timeouts protect them. */
+  @Guarded(value = "orders", idempotent = true)
   static class Orders {
     @Autowired JdbcTemplate jdbc;
 
@@ -45,6 +46,7 @@ class SlowCommitTest {
       return cell;
     }
 
+    @Guarded("orders")
     @Transactional
     public String value(String cell) {
       return insert(cell);
@@ -71,6 +73,7 @@ class SlowCommitTest {
       return future(cell);
     }
 
+    @Guarded("orders")
     @Cacheable("orders")
     public String cachedValue(String cell) {
       return insert(cell);

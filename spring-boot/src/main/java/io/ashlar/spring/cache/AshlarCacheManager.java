@@ -150,6 +150,14 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
           .section()
           .invalid("shared", true, "needs the dependency io.lettuce:lettuce-core");
     }
+    if (name.contains("::") || name.endsWith(":")) {
+      throw options
+          .section()
+          .invalid(
+              "shared",
+              true,
+              "the name must not contain :: or end with a colon, because :: separates it from the key");
+    }
     CacheProperties.Settings own = options.own();
     if (own != null && own.expireAfterAccess() != null) {
       throw options

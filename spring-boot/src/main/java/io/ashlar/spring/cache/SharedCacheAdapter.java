@@ -110,6 +110,14 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
             .formatted(getName()));
   }
 
+  /** The inherited method would let several concurrent callers succeed. */
+  @Override
+  public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+    throw new UnsupportedOperationException(
+        "The shared cache %s has no atomic putIfAbsent. Use get and put, or a lock"
+            .formatted(getName()));
+  }
+
   /** Makes a change that a guard's time limit must not stop, because it may follow a commit. */
   private static void uninterruptibly(Runnable change, Runnable onFailure) {
     boolean wasInterrupted = Thread.interrupted();

@@ -63,7 +63,7 @@ class AshlarClusterAutoConfiguration {
             .map(cluster::withListenAddress)
             .orElse(cluster);
     return Optional.ofNullable(properties.sslBundle())
-        .map(bundles::tls)
+        .map(bundles::mutualTls)
         .map(listening::withTls)
         .orElse(listening);
   }

@@ -4,6 +4,7 @@ import io.ashlar.network.Tls;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
+import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
@@ -19,10 +20,30 @@ public record Bundles(BeanFactory beans) {
    * @throws IllegalArgumentException if there is no such bundle
    */
   public Tls tls(String name) {
+    return Tls.ofContext(find(name).createSslContext());
+  }
+
+  /**
+   * {@return the certificates of a bundle that also authenticates clients}
+   *
+   * @param name the name of the bundle
+   * @throws IllegalArgumentException if there is no such bundle, or it has no truststore
+   */
+  public Tls mutualTls(String name) {
+    if (find(name).getStores().getTrustStore() == null) {
+      throw new IllegalArgumentException(
+          "the bundle "
+              + name
+              + " needs a truststore, or any certificate of a public authority would be accepted");
+    }
+    return tls(name);
+  }
+
+  private SslBundle find(String name) {
     try {
       SslBundles bundles =
           beans.getBeanProvider(SslBundles.class).getIfAvailable(DefaultSslBundleRegistry::new);
-      return Tls.ofContext(bundles.getBundle(name).createSslContext());
+      return bundles.getBundle(name);
     } catch (NoSuchSslBundleException e) {
       throw new IllegalArgumentException("spring.ssl.bundle has no such bundle", e);
     }

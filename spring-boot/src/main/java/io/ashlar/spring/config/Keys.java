@@ -1,8 +1,11 @@
 package io.ashlar.spring.config;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Date;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +28,9 @@ public final class Keys {
         }
       };
 
+  private static final List<Class<?>> COLLECTION_TYPES =
+      List.of(List.class, Set.class, Map.class, Collection.class);
+
   private Keys() {}
 
   /**
@@ -44,11 +50,15 @@ public final class Keys {
     if (parts != null) {
       Stream<String> texts = parts.stream().map(Keys::escaped);
       return (key instanceof Set || key instanceof Map ? texts.sorted() : texts)
-          .collect(
-              Collectors.joining(
-                  "", key instanceof Record ? "~" + key.getClass().getName() + "[" : "~[", "]"));
+          .collect(Collectors.joining("", "~" + typeOf(key).getName() + "[", "]"));
     }
-    if (!HAS_TO_STRING.get(key.getClass())) {
+    if (key instanceof Enum<?> constant) {
+      return "~" + constant.getDeclaringClass().getName() + ":" + constant.name();
+    } else if (key instanceof ByteBuffer buffer) { // Its string omits the content.
+      byte[] content = new byte[buffer.remaining()];
+      buffer.get(buffer.position(), content);
+      return "~java.nio.ByteBuffer:" + HexFormat.of().formatHex(content);
+    } else if (!HAS_TO_STRING.get(key.getClass())) {
       throw new IllegalArgumentException(
           "the key "
               + key.getClass().getName()
@@ -59,6 +69,16 @@ public final class Keys {
         + key.getClass().getName()
         + ":"
         + (key.getClass() == Date.class ? ((Date) key).toInstant() : key);
+  }
+
+  /** Collections are equal regardless of their implementation. */
+  private static Class<?> typeOf(Object key) {
+    for (Class<?> type : COLLECTION_TYPES) {
+      if (type.isInstance(key)) {
+        return type;
+      }
+    }
+    return key.getClass();
   }
 
   /** Returns null for a key that is not composite. */

@@ -63,8 +63,8 @@ record CoordinationProperties(
    *
    * @param service Name under which the web server is registered. Default: it is not registered.
    * @param rpcService Name under which the rpc server is registered. Default: it is not registered.
-   * @param host Host to which clients connect. Default: server.address, or else the address of the
-   *     local host name.
+   * @param host Host to which clients connect. Default: the server's listen address, or else the
+   *     address of the local host name.
    * @param port Port to which clients of the web server connect. Default: the one it listens on.
    * @param weight Share of calls in relation to other instances.
    * @param zone Location, for zone-aware policies.

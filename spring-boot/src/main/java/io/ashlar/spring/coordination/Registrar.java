@@ -71,8 +71,18 @@ final class Registrar
       } else if (!registrations.isEmpty()) {
         registrations.forEach(registration -> registration.setHealthy(isReady));
       } else if (isReady) {
-        register("service", properties.service(), properties.port(), "local.server.port");
-        register("rpc-service", properties.rpcService(), null, "local.rpc.port");
+        register(
+            "service",
+            properties.service(),
+            properties.port(),
+            "local.server.port",
+            "server.address");
+        register(
+            "rpc-service",
+            properties.rpcService(),
+            null,
+            "local.rpc.port",
+            "ashlar.rpc.server.address");
       }
     } finally {
       lock.unlock();
@@ -80,7 +90,11 @@ final class Registrar
   }
 
   private void register(
-      String property, @Nullable String service, @Nullable Integer given, String portProperty) {
+      String property,
+      @Nullable String service,
+      @Nullable Integer given,
+      String portProperty,
+      String addressProperty) {
     Coordinators.SECTION
         .child("registration")
         .set(
@@ -95,7 +109,7 @@ final class Registrar
                 throw new IllegalArgumentException(
                     "there is no such server: " + portProperty + " is not set");
               }
-              String host = host();
+              String host = host(addressProperty);
               Endpoint instance =
                   Endpoint.of(host + ":" + port, host, port)
                       .withWeight(properties.weight())
@@ -105,12 +119,13 @@ final class Registrar
             });
   }
 
-  private String host() {
+  private String host(String addressProperty) {
     String host =
         properties.host() != null
             ? properties.host()
-            : context.getEnvironment().getProperty("server.address");
-    if (host != null) {
+            : context.getEnvironment().getProperty(addressProperty);
+    // Clients cannot connect to a wildcard address such as 0.0.0.0.
+    if (host != null && !host.matches("[0.:\\[\\]]*")) {
       return host;
     }
     try {

@@ -46,8 +46,11 @@ class AshlarGuardAutoConfiguration {
   /** Eager, so that a wrong value stops the start of a lazy application, too. */
   @Bean
   @Lazy(false)
-  Guards ashlarGuards(GuardProperties.ByName properties, Environment environment) {
-    return new Guards(properties, Part.GUARDS.isDisabled(environment));
+  Guards ashlarGuards(
+      GuardProperties.ByName properties,
+      Environment environment,
+      ConfigurableListableBeanFactory beans) {
+    return new Guards(properties, Part.GUARDS.isDisabled(environment), beans);
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -4,6 +4,7 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
@@ -12,18 +13,19 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -34,7 +36,7 @@ import org.springframework.util.ClassUtils;
  * again.
  *
  * <p>The same applies to writes that may commit later: those in the caller's transaction, and those
- * of an {@code @Async} method.
+ * of an {@code @Async} method. It also applies to a commit that has failed with an unknown outcome.
  *
  * <p>An instance serves the attempts of one call.
  */
@@ -47,6 +49,16 @@ final class CommitOnce {
   private static final ThreadLocal<CommitOnce> CURRENT = new ThreadLocal<>();
   private static final String ATTRIBUTE = CommitOnce.class.getName();
 
+  private static final int MAX_CAUSES = 16;
+
+  /** One attempt of a guarded call. */
+  interface Attempt {
+    Object run() throws Throwable;
+  }
+
+  /** Whether a commit has begun during the running attempt. */
+  private volatile boolean hasBegunCommit;
+
   private volatile boolean mayCommitLater;
   private volatile boolean hasCommitted;
   private volatile Object result;
@@ -54,8 +66,6 @@ final class CommitOnce {
 
   /** The guarded call around the running attempt, or null. */
   private volatile CommitOnce outer;
-
-  private CommitOnce() {}
 
   static boolean isTransactional(Method method, Class<?> owner) {
     return HAS_TRANSACTIONS
@@ -67,10 +77,14 @@ final class CommitOnce {
                     || found.isPresent("jakarta.transaction.Transactional"));
   }
 
-  static boolean hasReactiveManager(BeanFactory beans) {
+  static boolean hasManager(ListableBeanFactory beans) {
     return HAS_TRANSACTIONS
-        && beans instanceof ListableBeanFactory listable
-        && listable.getBeanNamesForType(ReactiveTransactionManager.class, true, false).length > 0;
+        && beans.getBeanNamesForType(TransactionManager.class, true, false).length > 0;
+  }
+
+  static boolean hasReactiveManager(ListableBeanFactory beans) {
+    return HAS_TRANSACTIONS
+        && beans.getBeanNamesForType(ReactiveTransactionManager.class, true, false).length > 0;
   }
 
   static CommitOnce of(ProxyMethodInvocation invocation) {
@@ -84,12 +98,16 @@ final class CommitOnce {
     return hasCommitted;
   }
 
-  Object proceed(ProxyMethodInvocation invocation) throws Throwable {
+  /**
+   * Runs an attempt, or repeats the previous outcome. The log message calls it by the given name.
+   */
+  @SuppressWarnings("unchecked") // rethrows whatever the attempt throws
+  <X extends Throwable> Object proceed(Object name, Attempt attempt) throws X {
     if (hasCommitted || mayCommitLater) {
       LoggerFactory.getLogger(CommitOnce.class)
           .warn(
-              "{} is not retried, because its writes could be applied twice. If that is harmless, set idempotent = true in its @Guarded",
-              invocation.getMethod());
+              "{} is not retried, because its writes could be applied twice. If that is harmless, set idempotent = true in its @Guarded, or use Guards.idempotent()",
+              name);
     } else {
       // The caller's transaction would keep the writes of every attempt.
       mayCommitLater =
@@ -98,18 +116,31 @@ final class CommitOnce {
       outer = CURRENT.get();
       CURRENT.set(this);
       try {
-        result = invocation.invocableClone().proceed();
+        result = attempt.run();
         failure = null;
       } catch (Throwable e) {
         failure = e;
       } finally {
         CURRENT.set(outer);
       }
+      if (hasBegunCommit && !isRejectedByDatabase(failure)) {
+        hasCommitted = true;
+      }
+      hasBegunCommit = false;
     }
     if (failure != null) {
-      throw failure;
+      throw (X) failure;
     }
     return result;
+  }
+
+  /** Only these failures prove that a commit was rolled back. A lost connection does not. */
+  private static boolean isRejectedByDatabase(@Nullable Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .anyMatch(cause ->
+            cause instanceof ConcurrencyFailureException
+                || cause instanceof DataIntegrityViolationException);
   }
 
   /** Listens to every transaction manager. Loaded only if Spring's transactions are present. */
@@ -166,13 +197,23 @@ final class CommitOnce {
       return bean;
     }
 
-    /**
-     * A commit that has lost a conflict is safe to retry. After other failures its outcome is
-     * unknown.
-     */
+    /** Spring reports most failed commits as rollbacks, although they may have succeeded. */
+    @Override
+    public void beforeCommit(TransactionExecution transaction) {
+      if (!transaction.isReadOnly()) {
+        for (CommitOnce call = CURRENT.get(); call != null; call = call.outer) {
+          // The attempt has continued after an earlier commit, whose outcome is therefore hidden.
+          if (call.hasBegunCommit) {
+            call.hasCommitted = true;
+          }
+          call.hasBegunCommit = true;
+        }
+      }
+    }
+
     @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-      if (!transaction.isReadOnly() && !(failure instanceof ConcurrencyFailureException)) {
+      if (!transaction.isReadOnly()) {
         for (CommitOnce call = CURRENT.get(); call != null; call = call.outer) {
           call.hasCommitted = true;
         }

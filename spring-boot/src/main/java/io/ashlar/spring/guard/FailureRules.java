@@ -49,7 +49,7 @@ final class FailureRules {
 
   /**
    * An attempt that has timed out may have had its effect, so even a listed superclass such as
-   * Exception does not retry it.
+   * Exception does not retry it. Nor does a listed wrapper that also carries other failures.
    */
   boolean retries(Throwable failure) {
     FailureKind kind = FailureKind.of(failure);
@@ -60,7 +60,9 @@ final class FailureRules {
       return false;
     }
     if (kind.outcome() == Outcome.TIMEOUT && kind.maybeExecuted()) {
-      return retried.contains(TimeoutException.class) || retried.contains(failure.getClass());
+      return retried.contains(TimeoutException.class)
+          || (retried.contains(failure.getClass())
+              && failure.getClass().getSimpleName().matches(".*Time(out|Limit).*"));
     }
     return failure instanceof RetryHint
         || (retried.isEmpty() ? !isMistake(failure) : isListed(failure, retried));

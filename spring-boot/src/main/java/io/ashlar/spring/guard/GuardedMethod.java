@@ -77,13 +77,14 @@ final class GuardedMethod {
           CommitOnce.HAS_TRANSACTIONS
               && !annotation.idempotent()
               && (isTransactional || guard.retry != null);
-      if (guard.retry != null && tracksCommits && CommitOnce.hasReactiveManager(beans)) {
-        throw new IllegalArgumentException(
-            "a retry could repeat a reactive transaction that has committed; use a guard without retries, or set idempotent = true if repeating the method is harmless");
+      if (guard.retry != null && tracksCommits) {
+        guards.requireObservableCommits(isAsync || isMono || isFlux);
       }
       key = annotation.key().isEmpty() ? null : parse(annotation.key());
       Guard unused =
-          key == null ? guards.get(annotation.value()) : guards.get(annotation.value(), "");
+          key == null
+              ? guards.idempotent().get(annotation.value())
+              : guards.idempotent().get(annotation.value(), "");
       fallbacks =
           annotation.fallback().isEmpty()
               ? null
@@ -121,10 +122,13 @@ final class GuardedMethod {
     return expression;
   }
 
-  private static void requireKnownVariables(SpelNode node, List<String> parameters) {
+  private void requireKnownVariables(SpelNode node, List<String> parameters) {
     if (node instanceof VariableReference) {
       String name = node.toStringAST().substring(1);
-      if (!parameters.contains(name) && !name.matches("[ap]\\d+|root|this")) {
+      boolean isIndex =
+          name.matches("[ap]\\d{1,3}")
+              && Integer.parseInt(name.substring(1)) < method.getParameterCount();
+      if (!isIndex && !parameters.contains(name) && !name.matches("root|this")) {
         throw new IllegalArgumentException(
             "the key uses #"
                 + name
@@ -241,7 +245,8 @@ final class GuardedMethod {
       throws X {
     try {
       if (tracksCommits) {
-        return CommitOnce.of(invocation).proceed(invocation);
+        return CommitOnce.of(invocation)
+            .proceed(method, () -> invocation.invocableClone().proceed());
       }
       return (guard.retry == null && !isMono && !isFlux ? invocation : invocation.invocableClone())
           .proceed();

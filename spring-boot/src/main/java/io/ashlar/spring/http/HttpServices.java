@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.springframework.http.client.ClientHttpRequestFactory;
 
 /**
@@ -47,9 +49,13 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
 
   private final Map<String, Route> routes =
       new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER);
+
+  /** Case-sensitive, as the registry is. Changed under the lock. */
+  private final Map<String, Route> discovered = new ConcurrentHashMap<>();
+
   private final Endpoints endpoints;
   private final Function<String, Route> discovery;
-  private final int maxRoutes;
+  private final int maxDiscovered;
 
   /** Orders the additions of routes and listeners, and closing. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -65,7 +71,7 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
       Endpoints endpoints) {
     this.endpoints = endpoints;
     this.discovery = name -> route(name, DISCOVERED, guards, customizers);
-    this.maxRoutes = properties.services().size() + (properties.discovery() ? MAX_DISCOVERED : 0);
+    this.maxDiscovered = properties.discovery() ? MAX_DISCOVERED : 0;
     try {
       if (properties.discovery() && !endpoints.hasRegistry()) {
         throw new Section("ashlar.http")
@@ -99,7 +105,7 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
     Guard guard =
         guardName == null
             ? Guard.none()
-            : section.child("guard").build(() -> guards.get(guardName));
+            : section.child("guard").build(() -> guards.idempotent().get(guardName));
     Guard withoutRetry = guardName == null ? Guard.none() : guards.withoutRetry(guardName);
     LoadBalancerBuilder builder =
         LoadBalancer.builder()
@@ -125,30 +131,41 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
 
   private Route routeOf(URI uri) {
     String name = String.valueOf(uri.getAuthority());
-    Route route = routes.get(name);
+    Route route = routes.getOrDefault(name, discovered.get(name));
     return route == null ? discover(name) : route;
   }
 
   private Route discover(String name) {
     lock.lock();
     try {
-      Route route = routes.get(name);
+      Route route = discovered.get(name);
       if (route != null) {
         return route;
-      } else if (isClosed || routes.size() >= maxRoutes) {
+      }
+      if (discovered.size() >= maxDiscovered) {
+        removeServicesWithoutEndpoints();
+      }
+      if (isClosed || discovered.size() >= maxDiscovered) {
         throw new IllegalArgumentException(
-            "ashlar.http.services."
-                + name
-                + " is not configured; the services are "
-                + routes.keySet());
+            "ashlar.http.services." + name + " is not configured; the services are " + names());
       }
       Route added = discovery.apply(name);
-      routes.put(name, added);
+      discovered.put(name, added);
       listeners.forEach(listener -> listener.accept(added.balancer()));
       return added;
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Keeps unknown names from displacing real services. A later request discovers them again. */
+  private void removeServicesWithoutEndpoints() {
+    discovered.forEach((name, route) -> {
+      if (route.balancer().snapshot().members().isEmpty()) {
+        discovered.remove(name);
+        route.balancer().close();
+      }
+    });
   }
 
   /** Passes the present balancers and each later one to a listener. */
@@ -163,7 +180,9 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
   }
 
   private List<LoadBalancer> balancers() {
-    return routes.values().stream().map(Route::balancer).toList();
+    return Stream.concat(routes.values().stream(), discovered.values().stream())
+        .map(Route::balancer)
+        .toList();
   }
 
   @Override
@@ -200,6 +219,10 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
 
   @Override
   public String toString() {
-    return "HttpServices" + routes.keySet();
+    return "HttpServices" + names();
+  }
+
+  private List<String> names() {
+    return balancers().stream().map(LoadBalancer::name).toList();
   }
 }

@@ -80,7 +80,7 @@ class AshlarKvAutoConfiguration {
             .map(cluster::withListenAddress)
             .orElse(cluster);
     return Optional.ofNullable(properties.sslBundle())
-        .map(bundles::tls)
+        .map(bundles::mutualTls)
         .map(cluster::withTls)
         .orElse(cluster);
   }

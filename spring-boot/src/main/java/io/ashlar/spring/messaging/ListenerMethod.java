@@ -10,6 +10,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
@@ -31,7 +32,10 @@ record ListenerMethod(
     List<ListenerMethod> found = new ArrayList<>();
     MethodIntrospector.MetadataLookup<InboxListener> lookup =
         method -> AnnotatedElementUtils.findMergedAnnotation(method, InboxListener.class);
-    for (String name : beans.getBeanNamesForType(Object.class, false, false)) {
+    for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
+      if (ScopedProxyUtils.isScopedTarget(name)) {
+        continue; // Its proxy is a bean, too.
+      }
       Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
       if (type != null && !type.getName().startsWith("org.springframework.")) {
         Class<?> userType = ClassUtils.getUserClass(type);

@@ -72,10 +72,15 @@ final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
     }
     Tls.ClientAuth clientAuth =
         Objects.requireNonNullElse(properties.clientAuth(), Tls.ClientAuth.NONE);
+    Bundles bundles = new Bundles(context);
     SECTION.set(
         "ssl-bundle",
         properties.sslBundle(),
-        bundle -> builder.tls(new Bundles(context).tls(bundle).withClientAuth(clientAuth)));
+        bundle ->
+            builder.tls(
+                clientAuth == Tls.ClientAuth.NONE
+                    ? bundles.tls(bundle)
+                    : bundles.mutualTls(bundle).withClientAuth(clientAuth)));
     SECTION.set("drain-time", properties.drainTime(), builder::drainTime);
     SECTION.set("max-calls", properties.maxCalls(), builder::maxCalls);
     SECTION.set(
