@@ -198,7 +198,7 @@ public final class TcpTransport implements Transport {
     Objects.requireNonNull(handlers, "handlers");
     requireOpen();
     if (tls != null) {
-      tls.requireIdentity();
+      tls.requireServerOptions();
     }
     ChannelFuture binding =
         serverBootstrap

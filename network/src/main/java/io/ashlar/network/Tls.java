@@ -134,7 +134,8 @@ public final class Tls {
   }
 
   /**
-   * {@return a copy with the given client authentication mode} Default: {@link ClientAuth#NONE}.
+   * {@return a copy with the given client authentication mode} Default: {@link ClientAuth#NONE}. A
+   * server with another mode also needs {@link #withTrust(Path)}, or a context.
    *
    * @param clientAuth {@link ClientAuth#REQUIRED} for mutual TLS
    */
@@ -157,8 +158,16 @@ public final class Tls {
     return identity instanceof Credentials.PemFiles files ? files.privateKey() : null;
   }
 
-  boolean canServe() {
-    return identity != null || context != null;
+  /** Checks that these options are complete enough for a server. */
+  void requireServerOptions() {
+    if (context != null) {
+      return;
+    } else if (identity == null) {
+      throw new IllegalStateException("a server needs a certificate: Tls.ofIdentity");
+    } else if (clientAuth != ClientAuth.NONE && trust == null) {
+      throw new IllegalStateException(
+          "a server that authenticates clients would accept any certificate from a public authority: name your own authority with Tls.withTrust");
+    }
   }
 
   boolean hasOwnProtocols() {

@@ -37,10 +37,8 @@ final class TlsHandlers {
   }
 
   /** Checks that this side can be a server. */
-  void requireIdentity() {
-    if (!options.canServe()) {
-      throw new IllegalStateException("a server needs a certificate: Tls.ofIdentity");
-    }
+  void requireServerOptions() {
+    options.requireServerOptions();
   }
 
   /**

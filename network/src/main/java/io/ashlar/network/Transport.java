@@ -44,7 +44,7 @@ public interface Transport extends AutoCloseable {
    * @return the listener, which is ready
    * @throws UncheckedIOException if the address cannot be used
    * @throws IllegalStateException if the transport is closed, or is encrypted and has no
-   *     certificate
+   *     certificate, or authenticates clients without trusted authorities of its own
    */
   Listener listen(InetSocketAddress address, HandlerFactory handlers);
 

@@ -237,6 +237,18 @@ class TlsTransportTest extends TransportContractTest {
     });
   }
 
+  /** With the JDK's authorities, any certificate from a public authority would be admitted. */
+  @Test
+  void serverThatAuthenticatesClientsMustNameItsAuthorities() throws Exception {
+    Transport mutual =
+        transport(
+            identity("server", authority, "localhost").withClientAuth(Tls.ClientAuth.REQUIRED));
+
+    assertThatThrownBy(() -> mutual.listen(address(), connection -> new Recorder()))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("Tls.withTrust");
+  }
+
   @Test
   void invalidFilesAreNamed() throws IOException {
     Path broken = Files.writeString(folder.resolve("broken.pem"), "no certificate");
