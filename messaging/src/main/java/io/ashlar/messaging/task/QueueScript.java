@@ -7,20 +7,31 @@ import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.engine.Futures;
 import io.ashlar.messaging.engine.Resources;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.resilience.concurrent.Waits;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisNoScriptException;
 import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Calls the operations of {@code queue.lua} on the keys of one queue. Thread-safe. */
+/**
+ * Calls the operations of {@code queue.lua} on the keys of one queue. Replaces a connection that
+ * leads to a demoted primary, or that Lettuce has not restored. Thread-safe.
+ */
 final class QueueScript {
   /** The name in spans. */
   static final String SYSTEM = "redis";
@@ -28,17 +39,30 @@ final class QueueScript {
   private static final String TEXT = Resources.read(QueueScript.class, "queue.lua");
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
-  private final RedisScriptingAsyncCommands<byte[], byte[]> redis;
-  private final Runnable disconnect;
+  /** Lettuce has no exception types for these failures in all supported versions. */
+  private static final Pattern NEEDS_NEW_CONNECTION =
+      Pattern.compile("READONLY You|Currently not connected");
+
+  private final Supplier<Connection> connector;
   private final String hash;
   private final String name;
   private final byte[][] keys;
 
-  QueueScript(RedisScriptingAsyncCommands<byte[], byte[]> redis, Runnable disconnect, String name) {
-    this.redis = redis;
-    this.disconnect = disconnect;
+  // Guarded by this.
+  private @Nullable CompletableFuture<Connection> current;
+  private boolean isClosed;
+
+  /** A connection to a server or a cluster. */
+  record Connection(
+      StatefulConnection<byte[], byte[]> channel,
+      RedisScriptingAsyncCommands<byte[], byte[]> commands) {}
+
+  QueueScript(Supplier<Connection> connector, String name) {
+    this.connector = connector;
     this.name = name;
-    hash = redis.digest(TEXT);
+    Connection first = connector.get();
+    current = CompletableFuture.completedFuture(first);
+    hash = first.commands.digest(TEXT);
     // The braces put all keys of a queue on one node of a cluster.
     keys = new byte[][] {("ashlar:tasks:1:{" + name + "}").getBytes(UTF_8)};
   }
@@ -81,29 +105,63 @@ final class QueueScript {
             .toArray(byte[][]::new);
     String action = "run \"" + operation + "\" for the queue " + name + " in Redis";
     try {
-      return await(() -> redis.evalsha(hash, ScriptOutputType.MULTI, keys, encoded), action);
+      return await(redis -> redis.evalsha(hash, ScriptOutputType.MULTI, keys, encoded), action);
     } catch (MessagingException e) {
       if (e.getCause() instanceof RedisNoScriptException) { // The server is new or was restarted.
-        return await(() -> redis.eval(TEXT, ScriptOutputType.MULTI, keys, encoded), action);
+        return await(redis -> redis.eval(TEXT, ScriptOutputType.MULTI, keys, encoded), action);
       }
       throw e;
     }
   }
 
-  private static Reply await(Supplier<Future<List<byte[]>>> command, String action) {
+  private Reply await(
+      Function<RedisScriptingAsyncCommands<byte[], byte[]>, Future<List<byte[]>>> command,
+      String action) {
+    Deadline deadline = Waits.within(MAX_WAIT);
+    CompletableFuture<Connection> connection = connect(action);
     try {
-      Future<List<byte[]>> reply = command.get();
+      Future<List<byte[]>> reply =
+          command.apply(Futures.await(connection, deadline, action).commands);
       try {
-        return new Reply(Futures.await(reply, Waits.within(MAX_WAIT), action).iterator());
+        return new Reply(Futures.await(reply, deadline, action).iterator());
       } finally {
         reply.cancel(false); // Otherwise Lettuce would send it when it has reconnected.
       }
-    } catch (RedisException e) {
-      throw new MessagingException("cannot " + action + ": " + e, e);
+    } catch (MessagingException | RedisException | CancellationException e) {
+      if (NEEDS_NEW_CONNECTION.matcher(e.toString()).find()) {
+        discard(connection);
+      }
+      throw e instanceof MessagingException known
+          ? known
+          : new MessagingException("cannot " + action + ": " + e, e);
     }
   }
 
-  void close() {
-    disconnect.run();
+  /** Connects in another thread, because Lettuce would block beyond the caller's deadline. */
+  private synchronized CompletableFuture<Connection> connect(String action) {
+    if (isClosed) {
+      throw new MessagingException("cannot " + action + ": the queue is closed", null);
+    }
+    if (current == null || current.isCompletedExceptionally()) {
+      current =
+          CompletableFuture.supplyAsync(
+              connector, task -> Threads.daemon("ashlar-tasks-" + name + "-connect", task).start());
+    }
+    return current;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A newer connection must stay.
+  private synchronized void discard(CompletableFuture<Connection> connection) {
+    if (connection == current) {
+      current = null;
+      Object unused = connection.thenCompose(open -> open.channel.closeAsync());
+    }
+  }
+
+  synchronized void close() {
+    isClosed = true;
+    if (current != null) {
+      discard(current);
+    }
   }
 }

@@ -93,7 +93,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
         type,
         () -> {
           var connection = redis.connect(ByteArrayCodec.INSTANCE);
-          return new QueueScript(connection.async(), connection::close, name);
+          return new QueueScript.Connection(connection, connection.async());
         });
   }
 
@@ -114,7 +114,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
         type,
         () -> {
           var connection = redis.connect(ByteArrayCodec.INSTANCE);
-          return new QueueScript(connection.async(), connection::close, name);
+          return new QueueScript.Connection(connection, connection.async());
         });
   }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class TaskQueueBuilder<T> {
   private static final int MAX_NAME_LENGTH = 200;
 
-  private final Supplier<QueueScript> connector;
+  private final Supplier<QueueScript.Connection> connector;
   private final String name;
   private final TypeRegistry<Class<T>> types;
   private Serializer serializer = Serializer.json();
@@ -39,7 +39,7 @@ public final class TaskQueueBuilder<T> {
   private Duration retention = Duration.ofDays(1);
   private Duration shutdownTimeout = Duration.ofSeconds(30);
 
-  TaskQueueBuilder(String name, Class<T> type, Supplier<QueueScript> connector) {
+  TaskQueueBuilder(String name, Class<T> type, Supplier<QueueScript.Connection> connector) {
     this.name = Checks.name("name", name);
     Checks.range("name.length", name.length(), 1, MAX_NAME_LENGTH);
     this.types = TypeRegistry.<Class<T>>empty().with(requireNonNull(type, "type"), type);
@@ -209,7 +209,7 @@ public final class TaskQueueBuilder<T> {
   private TaskQueue<T> connect(@Nullable TaskHandler<T> handler) {
     QueueScript script;
     try {
-      script = connector.get();
+      script = new QueueScript(connector, name);
     } catch (RedisException e) {
       throw new MessagingException("cannot connect the queue " + name + " to Redis: " + e, e);
     }

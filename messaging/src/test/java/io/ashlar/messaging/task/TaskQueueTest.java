@@ -16,7 +16,10 @@ import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.testkit.redis.RedisServer;
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.KillArgs;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.io.IOException;
@@ -588,6 +591,37 @@ class TaskQueueTest {
     test.own(server::resume);
 
     eventually(() -> assertThat(ending.getNow(null)).isInstanceOf(InterruptedException.class));
+  }
+
+  /** The address now leads to the new primary, but the old one keeps its connections. */
+  @Test
+  @Tag("ci")
+  void queueFollowsASwitchoverBehindOneAddress() {
+    RedisURI address = RedisURI.create(test.own(RedisServer.start()).uri());
+    RedisClient client = test.own(RedisClient.create(address));
+    TaskQueue<String> queue =
+        test.own(TaskQueue.builder(client, name, String.class).buildWithoutWorkers());
+
+    test.own(client.connect()).sync().replicaof("127.0.0.1", 1);
+    address.setPort(server.port());
+
+    assertThatThrownBy(() -> queue.submit("rejected")).hasMessageContaining("READONLY");
+    String id = queue.submit("accepted").id();
+    assertThat(test.own(builder().buildWithoutWorkers()).state(id)).isEqualTo(TaskState.READY);
+  }
+
+  /** The application has disabled Lettuce's reconnects, because they can repeat commands. */
+  @Test
+  @Tag("ci")
+  void workersRecoverFromAResetWithoutAutoReconnect() {
+    RedisClient client = test.own(RedisClient.create(server.uri()));
+    client.setOptions(ClientOptions.builder().autoReconnect(false).build());
+    test.own(TaskQueue.builder(client, name, String.class).build(runs::add));
+
+    commands().clientKill(KillArgs.Builder.typeNormal());
+    test.own(builder().buildWithoutWorkers()).submit("after the reset");
+
+    eventually(() -> assertThat(runs).isNotEmpty());
   }
 
   static class Item {
