@@ -38,8 +38,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Outcomes.</b> A {@link Outcome#SUCCESS} shows how long a call takes. A {@link
  * Outcome#TIMEOUT}, including that of a time limiter around this bulkhead, is a sign of overload,
- * and can lower the limit. Other outcomes say nothing about the limit, because an invalid request,
- * for example, fails quickly regardless of the load.
+ * and can lower the limit. Further calls that a request makes after its time limit has expired do
+ * not add to that. Other outcomes say nothing about the limit, because an invalid request, for
+ * example, fails quickly regardless of the load.
  *
  * <p><b>How it works.</b> A permit is a long: the start of the call in nanoseconds modulo
  * 2<sup>48</sup>, and the number of running calls. Taking a permit is a compare-and-set and a read
@@ -230,7 +231,13 @@ public final class AdaptiveBulkhead implements Guard {
    * @return the outcome for {@link #release}
    */
   public Outcome outcomeOf(@Nullable Throwable failure) {
-    return judged(Attempt.outcome(failure), failure);
+    Outcome outcome = Attempt.outcome(failure);
+    if (outcome != Outcome.TIMEOUT) {
+      return judged(outcome, failure);
+    }
+    // One late request that continues to make calls must not lower the limit for all callers.
+    Attempt attempt = Attempt.current();
+    return attempt == null || attempt.claimTimeout(this) ? outcome : Outcome.NONE;
   }
 
   private Outcome judged(Outcome outcome, @Nullable Throwable failure) {
@@ -409,12 +416,13 @@ public final class AdaptiveBulkhead implements Guard {
       return stage.toCompletableFuture();
     }
     Attempt attempt = Attempt.current();
+    boolean beganLate = Attempt.isStopped();
     return new GuardedFuture<T>() {
       private volatile Outcome outcome = Outcome.NONE;
 
       @Override
       protected void onResult(@Nullable Object result, @Nullable Throwable failure) {
-        outcome = judged(Attempt.outcome(attempt, failure), failure);
+        outcome = beganLate ? Outcome.NONE : judged(Attempt.outcome(attempt, failure), failure);
       }
 
       @Override

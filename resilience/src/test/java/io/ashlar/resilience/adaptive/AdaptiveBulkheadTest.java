@@ -2,11 +2,14 @@ package io.ashlar.resilience.adaptive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.within;
 
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.VirtualTime;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
+import io.ashlar.resilience.timeout.TimeLimitExceededException;
+import io.ashlar.resilience.timeout.TimeLimiter;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -478,5 +482,27 @@ class AdaptiveBulkheadTest {
         .hasToString(
             "AdaptiveBulkhead[name=stock, limit=20, inFlight=0,"
                 + " algorithm=AimdLimit[limit=20]]");
+  }
+
+  /** A batch job ignores the interrupt of its time limit, and the service answers every call. */
+  @Test
+  void requestThatContinuesAfterItsTimeLimitCountsAsOneTimeout() {
+    TimeLimiter limiter = TimeLimiter.builder(MILLI).inCallerThread().build();
+
+    assertThatThrownBy(() ->
+            limiter.call(() -> {
+              assertThat(catchThrowable(new CountDownLatch(1)::await)).isNotNull();
+              for (int i = 0; i < 60; i++) {
+                bulkhead.call(() -> 1);
+                CompletableFuture<Integer> response = new CompletableFuture<>();
+                var unused = bulkhead.callAsync(() -> response);
+                response.complete(1);
+              }
+              return 1;
+            }))
+        .isInstanceOf(TimeLimitExceededException.class);
+    call(Duration.ofSeconds(2));
+
+    assertThat(recorder.last().drops()).isEqualTo(1);
   }
 }
