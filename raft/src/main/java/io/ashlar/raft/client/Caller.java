@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -283,6 +284,20 @@ public final class Caller {
       } else {
         Object unused = settings.loop.schedule(withPump, nanos, TimeUnit.NANOSECONDS);
       }
+    } catch (RejectedExecutionException e) {
+      // The route has closed this caller, or is about to.
+    }
+  }
+
+  /**
+   * Completes a future in the event loop after a delay. If it completes earlier, the timer is
+   * cancelled, so that a long delay does not retain it.
+   */
+  public <T> void completeOnTimeout(CompletableFuture<T> future, T value, long nanos) {
+    try {
+      Future<?> timer =
+          settings.loop.schedule(() -> future.complete(value), nanos, TimeUnit.NANOSECONDS);
+      Object unused = future.whenComplete((result, failure) -> timer.cancel(false));
     } catch (RejectedExecutionException e) {
       // The route has closed this caller, or is about to.
     }

@@ -171,7 +171,7 @@ public final class FencedLock {
       if (token == 0 && left <= 0) {
         result.complete(Optional.empty());
       } else if (token == 0 && waitNanos < Long.MAX_VALUE / 2) {
-        caller.schedule(() -> result.complete(Optional.empty()), left);
+        caller.completeOnTimeout(result, Optional.empty(), left);
       }
       Object unused =
           lease.end().acceptEither(result.handle((hold, failure) -> true), done -> expired());

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.raft.MembershipChange;
 import io.ashlar.raft.RaftException;
 import io.ashlar.raft.VirtualGroup;
+import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Delayed;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,6 +35,24 @@ class LockTest {
 
     assertThat(first.isHeld()).isTrue();
     assertThat(others).noneMatch(CompletableFuture::isDone);
+  }
+
+  /** A contended request may wait for an hour, but gets the lock within a second. */
+  @Test
+  void grantedRequestLeavesNoTimerBehind() {
+    String leader = group.leader();
+    FencedLock lock = group.map(leader).lock("report");
+    FencedLock.Hold first = group.result(lock.acquire());
+    CompletableFuture<FencedLock.Hold> second =
+        Deadline.after(Duration.ofHours(1)).call(() -> List.of(lock.acquire())).get(0);
+    group.run(500);
+
+    first.close();
+    group.result(second).close();
+
+    assertThat(group.simulation.node(leader).executor().shutdownNow())
+        .isNotEmpty()
+        .noneMatch(task -> task instanceof Delayed timer && timer.getDelay(TimeUnit.MINUTES) > 10);
   }
 
   @Test
