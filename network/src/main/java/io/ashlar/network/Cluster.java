@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  */
 public final class Cluster {
-  private static final Pattern NAME = Pattern.compile("[^\\s=,#\\p{Cc}]{1,200}");
+  private static final Pattern NAME = Pattern.compile("[^\\s=,#\\p{Cc}\\p{Cs}]{1,200}");
   private static final String CLIENT = "#client";
 
   private final String name;
@@ -148,15 +148,18 @@ public final class Cluster {
    * Checks the name of a node or a cluster.
    *
    * @param option the option's name, for the error message
-   * @param name from 1 to 200 characters, none of which is a space, {@code =}, {@code ,} or {@code
-   *     #}
+   * @param name from 1 to 200 Unicode characters, none of which is a space, {@code =}, {@code ,} or
+   *     {@code #}
    * @return the name
    * @throws IllegalArgumentException if the name is not valid
    */
   public static String requireName(String option, String name) {
     if (!NAME.matcher(Objects.requireNonNull(name, option)).matches()) {
       throw new IllegalArgumentException(
-          option + "=" + name + ", must be a name of 1 to 200 characters without spaces, = , or #");
+          option
+              + "="
+              + name
+              + ", must be a name of 1 to 200 Unicode characters without spaces, = , or #");
     }
     return name;
   }

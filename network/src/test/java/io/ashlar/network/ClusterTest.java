@@ -61,4 +61,14 @@ class ClusterTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(message);
   }
+
+  /** It would be sent as a question mark, and so become the name of another node. */
+  @Test
+  void nameMustNotContainHalfOfASurrogatePair() {
+    String name = "node" + Character.toString(0x1F600);
+
+    assertThat(Cluster.requireName("name", name)).isEqualTo(name);
+    assertThatThrownBy(() -> Cluster.requireName("name", name.substring(0, 5)))
+        .hasMessageContaining("Unicode characters");
+  }
 }
