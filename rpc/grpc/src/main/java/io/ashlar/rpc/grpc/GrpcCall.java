@@ -30,7 +30,10 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
    * gRPC reports that it is ready while fewer bytes are unsent. The base cost of a stream covers
    * them.
    */
-  private static final int READY_THRESHOLD_BYTES = 4 << 10;
+  private static final int READY_THRESHOLD_BYTES = 128;
+
+  /** The objects that gRPC and Netty keep for each unsent message, however small it is. */
+  private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
   /** Stands for a message that could not be decompressed. Its byte is not valid in Protobuf. */
   static final ByteInput UNREADABLE = new ByteInput(new byte[1], 0, 1);
@@ -54,6 +57,7 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
   private int windowBytes;
   private long arrivingBytes;
   private long unsentBytes;
+  private long unsentOverheadBytes;
 
   private boolean sentHeaders;
   private boolean sentStatus;
@@ -200,9 +204,11 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
 
   @Override
   public void writeMessages(int number, ByteInput batch) {
-    if (!tryReserve(batch.remaining())) {
+    long overheadBytes = countMessages(batch) * MESSAGE_OVERHEAD_BYTES;
+    if (!tryReserve(batch.remaining() + overheadBytes)) {
       return;
     }
+    unsentOverheadBytes += overheadBytes;
     unsentBytes += batch.remaining();
     while (batch.remaining() > 0) {
       int length = (int) batch.readVarint();
@@ -210,6 +216,16 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
       batch.skip(length);
     }
     onReady();
+  }
+
+  private static long countMessages(ByteInput batch) {
+    ByteInput rest = new ByteInput(batch.array(), batch.position(), batch.remaining());
+    long count = 0;
+    while (rest.remaining() > 0) {
+      rest.skip((int) rest.readVarint());
+      count++;
+    }
+    return count;
   }
 
   private void send(ByteInput message) {
@@ -225,8 +241,9 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
     if (unsentBytes > 0 && grpc.isReady()) {
       ByteOutput credit = new ByteOutput(5);
       credit.writeVarint(unsentBytes);
-      call.memory().release(unsentBytes);
+      call.memory().release(unsentBytes + unsentOverheadBytes);
       unsentBytes = 0;
+      unsentOverheadBytes = 0;
       pass(FrameLayout.CREDIT, credit);
     }
   }

@@ -452,6 +452,34 @@ class GrpcServerTest {
         .contains("name is missing");
   }
 
+  @RpcName("demo.Strings")
+  interface Strings {
+    String prefix(int length);
+  }
+
+  /** Half of an emoji arrived as a question mark. */
+  @Test
+  void resultWithAnUnpairedSurrogateFailsTheCall() throws Exception {
+    builder.service(Strings.class, length -> "a😀".substring(0, length));
+    start();
+
+    assertThat(client.start("Strings/prefix", "length: 3").results()).hasSize(1);
+    assertThat(client.start("Strings/prefix", "length: 2").finish().isOk()).isFalse();
+  }
+
+  /**
+   * Unread streams of small messages filled the heap while the budget counted a twentieth of it.
+   */
+  @Test
+  @Tag("ci")
+  void budgetCountsTheOverheadOfEachUnsentMessage() throws Exception {
+    start();
+
+    client.start("Types/count", "limit: 9000000000");
+
+    await().until(() -> usedBytes() > 200_000);
+  }
+
   /** Sends the first parameter once for each of the encoded values. */
   private String callWithValues(String method, ByteString... values) throws Exception {
     UnknownFieldSet.Builder fields = UnknownFieldSet.newBuilder();

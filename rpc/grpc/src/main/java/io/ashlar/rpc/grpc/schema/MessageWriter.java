@@ -100,11 +100,26 @@ record MessageWriter(int depth) {
     return switch (field.getJavaType()) {
       case ENUM -> field.getEnumType().findValueByName(((Enum<?>) value).name());
       case INT -> ((Number) value).intValue();
-      case STRING -> value.toString();
+      case STRING -> requireEncodable(field, value.toString());
       case BYTE_STRING -> UnsafeByteOperations.unsafeWrap((byte[]) value);
       case MESSAGE -> time(value);
       default -> value;
     };
+  }
+
+  /** Protobuf would replace an unpaired surrogate with a question mark. */
+  private static String requireEncodable(FieldDescriptor field, String text) {
+    int index = 0;
+    while (index < text.length()) {
+      int codePoint = text.codePointAt(index);
+      if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
+        throw new CodecException(
+            field.getFullName()
+                + " has half of a surrogate pair, which UTF-8 cannot encode; cut strings between code points");
+      }
+      index += Character.charCount(codePoint);
+    }
+    return text;
   }
 
   private static Message time(Object value) {
