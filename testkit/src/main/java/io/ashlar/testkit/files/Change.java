@@ -1,5 +1,7 @@
 package io.ashlar.testkit.files;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,17 @@ sealed interface Change {
     @Override
     public boolean covers(long at) {
       return position <= at && at < position + bytes.length;
+    }
+
+    /** Returns the part of this write within a range of file positions, if there is one. */
+    List<Write> within(long from, long to) {
+      long start = Math.max(position, from);
+      long end = Math.min(position + bytes.length, to);
+      if (start >= end) {
+        return List.of();
+      }
+      byte[] part = Arrays.copyOfRange(bytes, (int) (start - position), (int) (end - position));
+      return List.of(new Write(sequence, start, part));
     }
 
     long firstSector() {

@@ -239,8 +239,8 @@ final class CrashFileChannel extends FileChannel {
     fileSystem.disk().write(file, to, taken, fileSystem.now());
     fileSystem.reloadMappings(file, to, count);
     outcome.throwIfOutOfMemory();
-    if (mode.forcesWrites()) {
-      fileSystem.disk().force(file, mode.forcesMetadata());
+    if (mode.forcesWrites() && count > 0) {
+      fileSystem.disk().forceRange(file, to, count, mode.forcesMetadata());
     }
     int left = count;
     for (ByteBuffer source : sources) {

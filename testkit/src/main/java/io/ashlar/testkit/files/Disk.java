@@ -186,15 +186,47 @@ final class Disk {
 
   /** Makes a file's bytes durable, and with {@code metadata} its growth against any policy. */
   void force(Inode.OfFile file, boolean metadata) {
+    force(file, metadata, List.of());
+  }
+
+  /**
+   * Makes the sectors of a synchronous write durable, together with earlier truncations. As with
+   * {@code O_SYNC} on Linux, earlier writes to other sectors remain unsynced.
+   */
+  void forceRange(Inode.OfFile file, long position, int length, boolean metadata) {
+    int sector = Change.Write.SECTOR_BYTES;
+    long start = position / sector * sector;
+    long end = (position + length + sector - 1) / sector * sector;
+    List<Change.OfFile> forced = new ArrayList<>();
+    List<Change.Write> remaining = new ArrayList<>();
+    for (Change.OfFile change : file.unsynced) {
+      if (change instanceof Change.Write write) {
+        forced.addAll(write.within(start, end));
+        remaining.addAll(write.within(0, start));
+        remaining.addAll(write.within(end, Long.MAX_VALUE));
+      } else {
+        forced.add(change);
+        List<Change.Write> earlier = List.copyOf(remaining);
+        remaining.clear();
+        earlier.forEach(
+            write -> remaining.addAll(write.within(0, change.sizeAfter(Long.MAX_VALUE))));
+      }
+    }
+    file.unsynced = forced;
+    force(file, metadata, remaining);
+  }
+
+  private void force(Inode.OfFile file, boolean metadata, List<Change.Write> remaining) {
     Stored.OfFile before = durableState.file(file.number);
     boolean grows = metadata && before.forcedSize() < before.image().size();
     if ((!file.unsynced.isEmpty() || grows || file.touched) && isReachable(file)) {
-      Content.Image image = file.diverged ? replayed(before, file) : file.content.image();
+      Content.Image image =
+          file.diverged || !remaining.isEmpty() ? replayed(before, file) : file.content.image();
       long forcedSize = metadata ? image.size() : Math.min(before.forcedSize(), image.size());
       durableState.put(
           file.number, new Stored.OfFile(image, forcedSize, before.links(), file.modified));
     }
-    file.unsynced = new ArrayList<>();
+    file.unsynced = new ArrayList<>(remaining);
     file.touched = false;
     review(file.number);
   }

@@ -32,7 +32,8 @@ import java.util.Map;
  *       chooses one version of it, at least as new as the newest write that survived. Sectors past
  *       the end of the file are invisible, and sectors within it that were never written read as
  *       zeros: the well-known file of the right length full of zeros after power loss. A truncation
- *       is also a version of the size. If it is lost, the truncated bytes reappear.
+ *       is also a version of the size. If it is lost, the truncated bytes reappear, even next to
+ *       sectors that were written after it.
  *   <li><b>Names.</b> A directory change is atomic - a rename over a file shows the old or the new
  *       one, whole - and independent of every other, except that it is lost together with an
  *       earlier change it needs ({@link LostNames}): a file cannot be renamed unless it was
@@ -132,6 +133,7 @@ final class PowerLoss {
   private Content rebuilt(Stored.OfFile before, List<Change.OfFile> changes) {
     Map<Long, Integer> reached = new HashMap<>();
     int newest = -1;
+    int newestTruncation = -1;
     long lastByte = 0;
     for (int i = 0; i < changes.size(); i++) {
       if (changes.get(i) instanceof Change.Write write) {
@@ -144,6 +146,7 @@ final class PowerLoss {
         }
       } else if (survivors.contains(changes.get(i))) {
         newest = i;
+        newestTruncation = i;
       }
     }
     int version = survivors.sizeVersion(newest, changes.size());
@@ -152,6 +155,13 @@ final class PowerLoss {
     Content content = new Content(before.image());
     long size = before.image().size();
     for (int i = 0; i < changes.size(); i++) {
+      // A surviving sector does not imply that the inode was written after an earlier truncation.
+      if (version == newest
+          && i > newestTruncation
+          && changes.get(i) instanceof Change.Truncate lost) {
+        clearSectors(content, lost, i, reached);
+        continue;
+      }
       if (i <= version) {
         size = partly && i == newest ? Math.max(size, lastByte) : changes.get(i).sizeAfter(size);
       }
@@ -163,6 +173,18 @@ final class PowerLoss {
     }
     content.resize(size);
     return content;
+  }
+
+  /** Applies a lost truncation to the sectors that reached the disk in a later version. */
+  private static void clearSectors(
+      Content content, Change.Truncate truncation, int index, Map<Long, Integer> reached) {
+    reached.forEach((sector, version) -> {
+      long start = Math.max(truncation.size(), sector * Change.Write.SECTOR_BYTES);
+      long length = (sector + 1) * Change.Write.SECTOR_BYTES - start;
+      if (version > index && length > 0) {
+        content.write(start, new byte[(int) length], 0, (int) length);
+      }
+    });
   }
 
   private static void writeSectors(

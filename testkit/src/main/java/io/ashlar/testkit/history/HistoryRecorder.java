@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * @param <O> the output type
  */
 public final class HistoryRecorder<I, O> {
-  private final LongSupplier time;
+  private final LongSupplier invocationTime;
+  private final LongSupplier returnTime;
   private final boolean timed;
   private final AtomicInteger processes = new AtomicInteger();
   private final Queue<Call<I, O>> calls = new ConcurrentLinkedQueue<>();
@@ -54,7 +55,14 @@ public final class HistoryRecorder<I, O> {
 
   private HistoryRecorder(@Nullable LongSupplier clock) {
     timed = clock != null;
-    time = clock == null ? new AtomicLong()::getAndIncrement : new Clocked(clock);
+    if (clock == null) {
+      invocationTime = new AtomicLong()::getAndIncrement;
+      returnTime = invocationTime;
+    } else {
+      Clocked clocked = new Clocked(clock);
+      invocationTime = clocked::invocationTime;
+      returnTime = clocked::returnTime;
+    }
   }
 
   /**
@@ -74,17 +82,31 @@ public final class HistoryRecorder<I, O> {
    * Supplies timestamps from a clock. Simultaneous events are placed one nanosecond apart to
    * preserve their order.
    */
-  private static final class Clocked implements LongSupplier {
+  private static final class Clocked {
     private final LongSupplier clock;
     private long latest = Long.MIN_VALUE;
     private long last = Long.MIN_VALUE;
+    private long latestInvocation = Long.MIN_VALUE;
 
     Clocked(LongSupplier clock) {
       this.clock = clock;
     }
 
-    @Override
-    public synchronized long getAsLong() {
+    synchronized long invocationTime() {
+      long time = next();
+      latestInvocation = Math.max(latestInvocation, time);
+      return time;
+    }
+
+    /**
+     * An operation may have observed any operation that has been invoked so far, so it must not
+     * appear to precede one, even if the clock has gone back since then.
+     */
+    synchronized long returnTime() {
+      return Math.max(latestInvocation, next());
+    }
+
+    private long next() {
       long now = clock.getAsLong();
       // Simulated time is ahead while an event waits for its disk, and goes back after it.
       last = now >= latest ? Math.max(last + 1, now) : now;
@@ -111,7 +133,7 @@ public final class HistoryRecorder<I, O> {
    * @return the open call, to be completed once
    */
   public Call<I, O> invoke(int process, I input) {
-    Call<I, O> call = new Call<>(time, process, input);
+    Call<I, O> call = new Call<>(process, input, invocationTime.getAsLong(), returnTime);
     calls.add(call);
     return call;
   }
@@ -150,6 +172,11 @@ public final class HistoryRecorder<I, O> {
     for (Call<I, O> call : calls) {
       operations.add(call.soFar());
     }
+    // A response that was just copied may show the effect of a call that began after the loop had
+    // reached the end of the queue.
+    calls.stream()
+        .skip(operations.size())
+        .forEach(call -> operations.add(Operation.unknown(call.process, call.input, call.invoked)));
     return new History<>(operations, timed);
   }
 
@@ -160,17 +187,17 @@ public final class HistoryRecorder<I, O> {
    * @param <O> the output type
    */
   public static final class Call<I, O> {
-    private final LongSupplier time;
+    private final LongSupplier returnTime;
     private final int process;
     private final I input;
     private final long invoked;
     private final AtomicReference<@Nullable Operation<I, O>> completed = new AtomicReference<>();
 
-    private Call(LongSupplier time, int process, I input) {
-      this.time = time;
+    private Call(int process, I input, long invoked, LongSupplier returnTime) {
+      this.returnTime = returnTime;
       this.process = process;
       this.input = Objects.requireNonNull(input, "input");
-      this.invoked = time.getAsLong();
+      this.invoked = invoked;
     }
 
     /**
@@ -187,7 +214,7 @@ public final class HistoryRecorder<I, O> {
               "the output of "
                   + input
                   + " is null: take a value for nothing, such as Reply.done() or Optional.empty()");
-      complete(Operation.ok(process, input, output, invoked, returned()));
+      complete(Operation.ok(process, input, output, invoked, returnTime.getAsLong()));
     }
 
     /**
@@ -196,7 +223,7 @@ public final class HistoryRecorder<I, O> {
      * @throws IllegalStateException if the call has already been completed
      */
     public void fail() {
-      complete(Operation.failed(process, input, invoked, returned()));
+      complete(Operation.failed(process, input, invoked, returnTime.getAsLong()));
     }
 
     /**
@@ -206,10 +233,6 @@ public final class HistoryRecorder<I, O> {
      */
     public void unknown() {
       complete(Operation.unknown(process, input, invoked));
-    }
-
-    private long returned() {
-      return Math.max(invoked, time.getAsLong());
     }
 
     private void complete(Operation<I, O> operation) {

@@ -202,12 +202,13 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Deletes a file, or a folder with its content. Does nothing if it is absent.
+   * Deletes a file, or a folder with its content. Does nothing if it is absent, and does not follow
+   * symbolic links.
    *
    * @param file the file or folder
    */
   public static void delete(File file) {
-    File[] files = file.listFiles();
+    File[] files = Files.isSymbolicLink(file.toPath()) ? null : file.listFiles();
     if (files != null) {
       Stream.of(files).forEach(ServerProcess::delete);
     }

@@ -37,6 +37,9 @@ public final class FaultInjector {
   /** The faults that a test has planned itself and that have not had their time. */
   private final Set<FaultStartEvent> outstanding = new LinkedHashSet<>();
 
+  /** The faults that were due, and whose disk operation has not come. */
+  private final Set<FaultStartEvent> awaitingOperation = new LinkedHashSet<>();
+
   /** The faults that have struck and last, in the order they struck. */
   private final Set<FaultEndEvent> lasting = new LinkedHashSet<>();
 
@@ -226,11 +229,12 @@ public final class FaultInjector {
   /**
    * Stops injecting faults, so that a test can check that the system recovers and makes progress.
    *
-   * <p>Pending faults are canceled. Ongoing faults end now, in the order in which they began:
-   * partitions heal, nodes restart and resume, clocks run at their normal rate. The network's
-   * default conditions keep their latency and bandwidth, but no longer drop, duplicate or hold back
-   * messages. Destroyed data stay destroyed, a wall clock keeps its error, and a fault planned
-   * without an end continues.
+   * <p>Pending faults are canceled, but a fault of {@link #plan} that is due and still waits for
+   * its disk operation fails the {@link SimulationCheck}. Ongoing faults end now, in the order in
+   * which they began: partitions heal, nodes restart and resume, clocks run at their normal rate.
+   * The network's default conditions keep their latency and bandwidth, but no longer drop,
+   * duplicate or hold back messages. Destroyed data stay destroyed, a wall clock keeps its error,
+   * and a fault planned without an end continues.
    *
    * <p>Faults that the test applied by hand stay, too: partitions, slowness and pauses end with
    * {@link SimulatedNetwork#heal}, and conditions set for one link remain until the test changes
@@ -242,7 +246,7 @@ public final class FaultInjector {
         event -> event instanceof FaultStartEvent || event instanceof FaultEndEvent);
     simulation.nodes().forEach(node -> node.crashes().clear());
     crashesOfRoles.clear();
-    outstanding.clear();
+    outstanding.retainAll(awaitingOperation);
     List<FaultEndEvent> endEvents = List.copyOf(lasting);
     endEvents.forEach(FaultEndEvent::run);
     simulation.network().spareMessages();
@@ -275,6 +279,13 @@ public final class FaultInjector {
    */
   public Map<FaultKind, Integer> rejections() {
     return Collections.unmodifiableMap(rejections);
+  }
+
+  /** Returns the {@link #rejections}, plus the faults whose disk operation has never come. */
+  Map<FaultKind, Integer> missed() {
+    Map<FaultKind, Integer> missed = new EnumMap<>(rejections);
+    awaitingOperation.forEach(strike -> missed.merge(strike.fault.kind(), 1, Integer::sum));
+    return Collections.unmodifiableMap(missed);
   }
 
   /** Records a message fault that was sampled, unless this run is to go without it. */
@@ -363,6 +374,7 @@ public final class FaultInjector {
     private void awaitOperation() {
       List<String> names = resolve(fault.nodes());
       if (!names.isEmpty() && simulation.node(names.get(0)).hasObservedDisk()) {
+        awaitingOperation.add(this);
         simulation.node(names.get(0)).crashes().addAtOperation(this, Math.max(1, fault.amount()));
       } else if (fault.kind() == FaultKind.BLACKOUT) {
         blackOutAll();
@@ -388,6 +400,8 @@ public final class FaultInjector {
       fault.nodes().forEach(name -> blackOut(simulation.node(name)));
       if (restarts.isEmpty()) {
         conclude(FaultEffects.Effect.POINTLESS);
+      } else {
+        fault.nodes().forEach(name -> simulation.node(name).losePowerAfterKill());
       }
     }
 
@@ -422,6 +436,7 @@ public final class FaultInjector {
 
     private void conclude(FaultEffects.Effect effect) {
       outstanding.remove(this);
+      awaitingOperation.remove(this);
       note(effect.kind());
       if (!effect.happened()) {
         rejections.merge(fault.kind(), 1, Integer::sum);

@@ -18,7 +18,9 @@ public interface NodeProgram {
 
   /**
    * Called after the node has crashed. Its timers and handlers have ended; a dead process cannot
-   * act, so this is for the test's own records and for releasing real resources.
+   * act, so this is for the test's own records and for releasing real resources. It is called a
+   * second time if a {@link FaultKind#BLACKOUT} strikes while the process is still down after a
+   * kill.
    *
    * @param node the node, down
    * @param kind how it went down

@@ -276,6 +276,17 @@ public final class SimulatedNode {
     fileSystemOfTheDead = before;
   }
 
+  /** Cuts the power of a machine whose process was killed, and which still has its page cache. */
+  void losePowerAfterKill() {
+    if (!up && power) {
+      simulation.trace().add(TraceKind.NODE_CRASHED, index, -1, 0, 0, CrashKind.POWER_LOSS.name());
+      power = false;
+      simulation.network().crashed(this, CrashKind.POWER_LOSS);
+      leaveDisk(CrashKind.POWER_LOSS);
+      program.crashed(this, CrashKind.POWER_LOSS);
+    }
+  }
+
   /**
    * Begins the next incarnation of the node at the present instant; if the node itself calls this,
    * after the running event. Does nothing if the node is up.

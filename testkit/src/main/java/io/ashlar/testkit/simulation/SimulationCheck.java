@@ -334,7 +334,7 @@ public final class SimulationCheck {
         simulation.elapsed(),
         simulation.faults().applied(),
         simulation.faults().counts(),
-        simulation.faults().rejections(),
+        simulation.faults().missed(),
         simulation.reached(),
         simulation.trace().notes(SHOWN_EVENTS),
         simulation.trace().messages(SHOWN_EVENTS),

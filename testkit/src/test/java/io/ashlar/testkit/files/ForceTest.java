@@ -178,6 +178,27 @@ class ForceTest {
     assertThat(disk.outcomes(CrashPolicy.GROWTH_LOST, "/file")).containsExactly("bb");
   }
 
+  /** A header that was written with DSYNC also made the unsynced data behind it durable. */
+  @Test
+  void synchronousWriteMakesOnlyItsOwnSectorsDurable() throws IOException {
+    disk.givenDurable("/file", 4_096, 'a');
+
+    try (FileChannel buffered = disk.open("/file", WRITE);
+        FileChannel synchronous = disk.open("/file", WRITE, DSYNC)) {
+      write(buffered, 0, bytes(3_000, 'b'));
+      buffered.truncate(2_000);
+      write(synchronous, 600, bytes(10, 'c'));
+
+      assertThat(disk.outcomesAsRuns(CrashPolicy.LOSE_UNSYNCED, "/file"))
+          .containsExactly("512a88b10c414b976a");
+      assertThat(disk.outcomesAsRuns(CrashPolicy.ENTRIES_LOST, "/file"))
+          .containsExactly("600b10c1390b");
+      buffered.force(true);
+      assertThat(disk.outcomesAsRuns(CrashPolicy.LOSE_UNSYNCED, "/file"))
+          .containsExactly("600b10c1390b");
+    }
+  }
+
   /** Red when Disk.force takes a file without unsynced bytes for settled. */
   @Test
   void aModificationTimeIsDurableOnceItsFileOrDirectoryIsForced() throws IOException {

@@ -41,6 +41,22 @@ class PowerLossTest {
     }
   }
 
+  /** A log that drops its tail and appends without an fsync in between can get that tail back. */
+  @Test
+  void truncationCanBeLostAlthoughALaterWriteSurvives() throws IOException {
+    disk.givenDurable("/file", 2_048, 'a');
+
+    try (FileChannel file = disk.open("/file", WRITE)) {
+      file.truncate(100);
+      write(file, 100, bytes(12, 'b'));
+    }
+
+    assertThat(disk.outcomesAsRuns(CrashPolicy.REORDERED, "/file"))
+        .containsExactly("100a" + "12b" + "4000" + "1536a");
+    assertThat(disk.outcomesAsRuns(CrashPolicy.RANDOM_SUBSET, "/file"))
+        .contains("2048a", "100a", "100a12b", "100a12b40001536a");
+  }
+
   /** Red when Content.resize does not clear the tail of the last page. */
   @Test
   void aTruncatedAndExtendedFileShowsZerosNotOldBytes() throws IOException {

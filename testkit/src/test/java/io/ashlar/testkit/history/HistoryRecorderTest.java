@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.testkit.history.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -127,5 +130,42 @@ class HistoryRecorderTest {
     assertThatThrownBy(() -> Operation.ok(0, "a", 1, 5, 4))
         .hasMessage("returned=4, must be >= invoked=5");
     assertThat(Operation.failed(0, "a", 0, 1)).hasToString("process 0: a -> failed");
+  }
+
+  /** A simulated thread that waits for its disk runs ahead, and other threads see its writes. */
+  @Test
+  void responseNeverPrecedesAnEarlierInvocationWhenTheClockGoesBack() {
+    AtomicLong clock = new AtomicLong(2_000);
+    HistoryRecorder<RegisterModel.Input<Integer>, Reply<Integer>> timed =
+        HistoryRecorder.timedBy(clock::get);
+
+    timed.invoke(0, new RegisterModel.Write<>(1)).ok(Reply.done());
+    clock.set(1_000);
+    timed.invoke(1, new RegisterModel.Read<>()).ok(Reply.value(1));
+
+    LinearizabilityChecker.ofDefaults(new RegisterModel<>(0)).assertLinearizable(timed.history());
+  }
+
+  /** A history that was taken while clients ran could have a read without the write that it saw. */
+  @Test
+  @Tag("ci")
+  void historyContainsEveryCallThatBeganBeforeOneOfItsResponses() {
+    AtomicReference<HistoryRecorder<String, Integer>> current = new AtomicReference<>(recorder);
+    CompletableFuture<Void> client =
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 200_000; i++) {
+            HistoryRecorder<String, Integer> next = new HistoryRecorder<>();
+            var read = next.invoke(0, "read");
+            current.set(next);
+            next.invoke(1, "write");
+            read.ok(1);
+          }
+        });
+
+    while (!client.isDone()) {
+      List<Operation<String, Integer>> seen = current.get().history().operations();
+      assertThat(seen.size() == 1 && seen.get(0).outcome() == Outcome.OK).isFalse();
+    }
+    client.join();
   }
 }

@@ -54,4 +54,18 @@ class ServerProcessTest {
       assertThat(up).exists();
     }
   }
+
+  /** PostgreSQL links to its tablespaces, whose folders can also hold the user's own files. */
+  @Test
+  void closeDoesNotDeleteFilesBehindASymbolicLink() throws IOException {
+    Path outside = Files.createDirectory(parent.resolve("outside"));
+    Path file = Files.createFile(outside.resolve("file"));
+    ServerProcess server = start("exec sleep 600", isReady::get, Duration.ofMinutes(2));
+    Files.createSymbolicLink(parent.resolve("server").resolve("link"), outside);
+
+    server.close();
+
+    assertThat(file).exists();
+    assertThat(parent.resolve("server")).doesNotExist();
+  }
 }

@@ -355,6 +355,6 @@ class DiskTimeTest {
       hash = hash * 31 + result.traceHash();
     }
 
-    assertThat(Long.toHexString(hash)).isEqualTo("2b516e2aa7b72491");
+    assertThat(Long.toHexString(hash)).isEqualTo("58bdd0baff263357");
   }
 }

@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystem;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -208,5 +209,31 @@ class PowerLossOfNodesTest {
 
   private static byte[] bytes(int number) {
     return ByteBuffer.allocate(Integer.BYTES).putInt(0, number).array();
+  }
+
+  /** A node that was down after a kill kept its unsynced writes through a blackout. */
+  @Test
+  void blackoutAlsoStrikesThePageCacheOfAKilledNode() {
+    Duration second = Duration.ofSeconds(1);
+    Set<Boolean> survivals = new LinkedHashSet<>();
+    for (int seed = 0; seed < 20; seed++) {
+      Simulation simulation =
+          Simulation.builder(seed).disk(node -> CrashFileSystem.create()).build();
+      SimulatedNode killed =
+          simulation.addNode("killed", node -> Files.createFile(node.fileSystem().getPath("/new")));
+      simulation.addNode("other", node -> {});
+      simulation.runFor(second);
+      killed.crash(CrashKind.PROCESS_KILL);
+
+      simulation
+          .faults()
+          .plan(
+              new PlannedFault(FaultKind.BLACKOUT, second, second, List.of("killed", "other"), 0));
+      simulation.runFor(MINUTE);
+
+      survivals.add(Files.exists(killed.fileSystem().getPath("/new")));
+    }
+
+    assertThat(survivals).containsExactlyInAnyOrder(true, false);
   }
 }

@@ -92,7 +92,7 @@ class SimulationTest {
       hash = hash * 31 + result.traceHash();
     }
 
-    assertThat(Long.toHexString(hash)).isEqualTo("84d23fbf15b1e20f");
+    assertThat(Long.toHexString(hash)).isEqualTo("451f6e460f7b7d6a");
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.LinearizabilityChecker;
 import io.ashlar.testkit.history.RegisterModel;
@@ -179,5 +180,27 @@ class SweepTest {
     assertThatThrownBy(() -> check.sweep(1, 3))
         .isExactlyInstanceOf(AssertionError.class)
         .hasMessageStartingWith("no client ever got a response in 3 seeds from 1");
+  }
+
+  /** Nodes that never used their simulated disks passed a test of power losses. */
+  @Test
+  void faultWhoseDiskOperationNeverComesFailsTheTest() {
+    FaultKind kind = FaultKind.POWER_LOSS_AT_OPERATION;
+    Scenario planned =
+        simulation -> {
+          simulation.addNode("a", node -> {});
+          simulation.faults().plan(new PlannedFault(kind, SECOND, SECOND, List.of("a"), 1));
+          simulation.runFor(SECOND.multipliedBy(2));
+          simulation.faults().cease();
+        };
+
+    assertThatThrownBy(() -> withDisks(simulation -> faults(simulation, kind)).sweep(1, 3))
+        .hasMessageContainingAll(kind + " was planned", "never happened");
+    assertThat(withDisks(planned).run(1).failure()).hasMessageContaining("before [" + kind);
+  }
+
+  private static SimulationCheck withDisks(Scenario scenario) {
+    return SimulationCheck.of(scenario)
+        .withOptions(options -> options.disk(node -> CrashFileSystem.create()));
   }
 }
