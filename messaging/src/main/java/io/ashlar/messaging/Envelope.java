@@ -35,11 +35,32 @@ public final class Envelope {
    * @param key messages with equal keys keep their order; null if the order does not matter
    * @param headers names and values
    * @param payload the content, or null for a {@link Tombstone}
+   * @throws InvalidMessageException if the key or a header has an unpaired surrogate
    */
   public Envelope(@Nullable String key, Map<String, String> headers, byte @Nullable [] payload) {
     this.key = key;
     this.headers = Map.copyOf(headers);
     this.payload = payload == null ? null : payload.clone();
+    if (key != null) {
+      requireEncodable("the key", key);
+    }
+    this.headers.forEach((name, value) -> {
+      requireEncodable("a header name", name);
+      requireEncodable(name, value);
+    });
+  }
+
+  /** Rejects a string in which UTF-8 would silently replace a character with a question mark. */
+  static void requireEncodable(String what, String string) {
+    for (int i = 0; i < string.length(); ) {
+      int codePoint = string.codePointAt(i);
+      if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
+        throw new InvalidMessageException(
+            what + " has an unpaired surrogate at index " + i + ", which UTF-8 cannot represent",
+            null);
+      }
+      i += Character.charCount(codePoint);
+    }
   }
 
   /** {@return the key, or null if there is none} */

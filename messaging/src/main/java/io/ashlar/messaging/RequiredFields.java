@@ -220,7 +220,7 @@ record RequiredFields(BiFunction<Object, Class<?>, @Nullable Object> convert) {
   private static boolean isZero(@Nullable Object value) {
     return value instanceof Number number
         ? number.doubleValue() == 0
-        : String.valueOf(value).matches("false|0(\\.0*)?");
+        : String.valueOf(value).matches("false|\\x00|0(\\.0*)?");
   }
 
   /** Makes {@code orderId} and {@code order_id} equal, whichever naming strategy the mapper has. */

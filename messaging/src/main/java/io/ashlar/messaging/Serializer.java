@@ -7,6 +7,7 @@ import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.Format;
 import io.ashlar.network.codec.JacksonCodec;
 import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * an {@code Optional} or annotated with {@code @Nullable}. So declare a field as nullable when you
  * add it to an existing type.
  *
- * <p>Every serializer passes a {@code byte[]} unchanged and a {@code String} as UTF-8.
+ * <p>Every serializer passes a {@code byte[]} unchanged and a {@code String} as UTF-8. Malformed
+ * UTF-8 and unpaired surrogates are errors.
  */
 public final class Serializer {
   private static final Serializer JSON = ofCodec(JacksonCodec::ofDefaults);
@@ -117,6 +119,7 @@ public final class Serializer {
       return bytes;
     }
     if (value instanceof String string) {
+      Envelope.requireEncodable("the payload", string);
       return string.getBytes(UTF_8);
     }
     try {
@@ -140,10 +143,10 @@ public final class Serializer {
     if (type == byte[].class) {
       return type.cast(bytes);
     }
-    if (type == String.class) {
-      return type.cast(new String(bytes, UTF_8));
-    }
     try {
+      if (type == String.class) {
+        return type.cast(UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+      }
       return type.cast(requireNonNull(reader.read(bytes, type), "the payload is null"));
     } catch (Exception | LinkageError | StackOverflowError e) {
       throw new InvalidMessageException(

@@ -1,5 +1,6 @@
 package io.ashlar.messaging;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -112,5 +113,39 @@ class SerializerTest {
     assertThat(
             Serializer.json().deserialize(Serializer.json().serialize(time), OffsetDateTime.class))
         .hasToString(time.toString());
+  }
+
+  /** A string that was cut in the middle of an emoji must not arrive with a question mark. */
+  @Test
+  void rejectsAnUnpairedSurrogateInAPayloadKeyOrHeader() {
+    String emoji = Character.toString(0x1f600);
+    String half = emoji.substring(0, 1);
+
+    assertThat(serializer.serialize(emoji)).hasSize(4);
+    assertThatThrownBy(() -> serializer.serialize(half))
+        .isInstanceOf(InvalidMessageException.class);
+    assertThatThrownBy(() -> new Envelope(half, Map.of(), null)).hasMessageContaining("the key");
+    assertThatThrownBy(() -> new Envelope("a", Map.of("title", half), null))
+        .hasMessageContaining("title");
+  }
+
+  /** A foreign producer writes Latin-1. */
+  @Test
+  void rejectsAStringPayloadThatIsNotUtf8() {
+    assertThatThrownBy(() -> serializer.deserialize("Müller".getBytes(ISO_8859_1), String.class))
+        .isInstanceOf(InvalidMessageException.class);
+  }
+
+  static final class Exam {
+    public char grade;
+  }
+
+  /** Jackson leaves the absent field at NUL. */
+  @Test
+  void rejectsAMissingCharField() {
+    assertThat(serializer.deserialize(serializer.serialize(new Exam()), Exam.class).grade)
+        .isEqualTo('\0');
+    assertThatThrownBy(() -> serializer.deserialize("{}".getBytes(UTF_8), Exam.class))
+        .hasMessageContaining("Exam.grade is missing");
   }
 }

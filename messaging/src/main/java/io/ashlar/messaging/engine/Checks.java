@@ -1,16 +1,24 @@
 package io.ashlar.messaging.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.Serializer;
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Checks of arguments, with messages that name the value and its range. */
 public final class Checks {
   private static final int MAX_NAME_LENGTH = 249;
   private static final Duration MIN_TIME = Duration.ofMillis(1);
   private static final Duration MAX_TIME = Duration.ofDays(36_500);
+  private static final Pattern FRACTION =
+      Pattern.compile("(?<!\\d)\\d{1,99}+\\.\\d{1,99}(E[+-]?\\d{1,3})?");
 
   private Checks() {}
 
@@ -39,9 +47,12 @@ public final class Checks {
 
   /** Checks an identifier that PostgreSQL can store and index. */
   public static String id(String what, String id) {
-    if (requireNonNull(id, what).isEmpty() || id.length() > 500 || id.indexOf(0) >= 0) {
+    if (requireNonNull(id, what).isEmpty()
+        || id.length() > 500
+        || id.indexOf(0) >= 0
+        || !UTF_8.newEncoder().canEncode(id)) {
       throw new IllegalArgumentException(
-          what + "=\"" + id + "\", must be 1 to 500 characters without NUL");
+          what + "=\"" + id + "\", must be 1 to 500 characters without NUL or unpaired surrogates");
     }
     return id;
   }
@@ -88,12 +99,23 @@ public final class Checks {
 
   /** Rejects a value whose deserialized copy has lost data. */
   public static void complete(Serializer serializer, byte[] bytes, Object copy) {
-    // Only the lengths are compared, because a set may come back in another order.
-    if (serializer.serialize(copy).length < bytes.length) {
+    // Unequal bytes prove nothing, because a set may come back in another order.
+    byte[] copied = serializer.serialize(copy);
+    if (copied.length < bytes.length
+        || (!Arrays.equals(copied, bytes) && !fractions(copied).containsAll(fractions(bytes)))) {
       throw new InvalidMessageException(
           copy.getClass().getName()
-              + " loses data when it is read, for example the fields of a subclass",
+              + " loses data when it is read, for example the fields of a subclass or the digits of a number",
           null);
     }
+  }
+
+  /** A decimal that was rounded to a double can be longer than before, so its value is compared. */
+  private static Set<BigDecimal> fractions(byte[] document) {
+    return FRACTION
+        .matcher(new String(document, UTF_8))
+        .results()
+        .map(match -> new BigDecimal(match.group()).stripTrailingZeros())
+        .collect(Collectors.toSet());
   }
 }

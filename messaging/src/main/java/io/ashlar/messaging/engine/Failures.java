@@ -40,7 +40,7 @@ public final class Failures {
               text.append(text.isEmpty() ? "" : "; caused by ").append(cause);
             }
           });
-    } catch (RuntimeException brokenMessage) {
+    } catch (Throwable brokenMessage) {
       text.append(failure.getClass().getName());
     }
     return text.substring(0, Math.min(text.length(), MAX_LENGTH)).replace('\0', '?');

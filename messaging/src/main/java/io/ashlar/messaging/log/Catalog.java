@@ -3,6 +3,7 @@ package io.ashlar.messaging.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.log.TopicHistory.Epoch;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.WriteAheadLog;
 import java.nio.file.Path;
@@ -71,7 +72,9 @@ final class Catalog {
           fields[2],
           fields[3],
           Integer.parseInt(fields[4]),
-          Stream.of(fields[5].split(",", -1)).map(Long::valueOf).toList());
+          new Epoch(
+              Integer.parseInt(fields[5]),
+              Stream.of(fields[6].split(",", -1)).map(Long::valueOf).toList()));
     } else {
       commits.put(
           new Key(fields[2], Integer.parseInt(fields[3]), fields[4]),
@@ -99,11 +102,16 @@ final class Catalog {
             }
           });
       TopicHistory history = history(topic, UUID.randomUUID().toString());
-      int epoch = history.startOffsets().size();
-      addEpoch(topic, history.topicId(), epoch, ends.stream().map(Bookmark::offset).toList());
-      writeEpoch(topic, history, epoch);
+      int index = history.epochs().size();
+      int id = UUID.randomUUID().hashCode() & Integer.MAX_VALUE;
+      addEpoch(
+          topic,
+          history.topicId(),
+          index,
+          new Epoch(id, ends.stream().map(Bookmark::offset).toList()));
+      writeEpoch(topic, history, index);
       log.sync(log.written());
-      return new TopicHistory(history.topicId(), List.copyOf(history.startOffsets()));
+      return new TopicHistory(history.topicId(), List.copyOf(history.epochs()));
     });
   }
 
@@ -130,8 +138,8 @@ final class Catalog {
     records = 0;
     Map.copyOf(topics).forEach(this::writeTopic);
     histories.forEach((topic, history) -> {
-      for (int epoch = 0; epoch < history.startOffsets().size(); epoch++) {
-        writeEpoch(topic, history, epoch);
+      for (int index = 0; index < history.epochs().size(); index++) {
+        writeEpoch(topic, history, index);
       }
     });
     Map.copyOf(commits).forEach(this::writeCommit);
@@ -148,20 +156,29 @@ final class Catalog {
     return histories.computeIfAbsent(topic, absent -> new TopicHistory(idIfNew, new ArrayList<>()));
   }
 
-  private void addEpoch(String topic, String topicId, int epoch, List<Long> startOffsets) {
-    List<List<Long>> known = history(topic, topicId).startOffsets();
-    if (epoch == known.size()) { // An interrupted compaction leaves records twice.
-      known.add(startOffsets);
+  private void addEpoch(String topic, String topicId, int index, Epoch epoch) {
+    List<Epoch> known = history(topic, topicId).epochs();
+    if (index == known.size()) { // An interrupted compaction leaves records twice.
+      known.add(epoch);
       epochs++;
     }
   }
 
-  private void writeEpoch(String topic, TopicHistory history, int epoch) {
+  private void writeEpoch(String topic, TopicHistory history, int index) {
+    Epoch epoch = history.epochs().get(index);
     String offsets =
-        history.startOffsets().get(epoch).stream()
-            .map(String::valueOf)
-            .collect(Collectors.joining(","));
-    write("epoch " + topic + " " + history.topicId() + " " + epoch + " " + offsets);
+        epoch.startOffsets().stream().map(String::valueOf).collect(Collectors.joining(","));
+    write(
+        "epoch "
+            + topic
+            + " "
+            + history.topicId()
+            + " "
+            + index
+            + " "
+            + epoch.id()
+            + " "
+            + offsets);
   }
 
   private void writeCommit(Key key, Bookmark at) {

@@ -114,6 +114,22 @@ public final class LogBus implements Bus {
         });
   }
 
+  /** A crash during the creation of a topic leaves empty partitions, but never messages. */
+  private void requireNoMessagesIn(Path folder) {
+    for (int i = 0; Files.isDirectory(folder.resolve(Integer.toString(i))); i++) {
+      Partition leftover = new Partition(folder.resolve(Integer.toString(i)), settings);
+      long end = leftover.highWatermark();
+      leftover.close();
+      if (end > 0) {
+        throw new MessagingException(
+            folder
+                + " has messages, but the catalog does not know this topic: restore the catalog,"
+                + " or delete the folder to accept the loss",
+            null);
+      }
+    }
+  }
+
   private Path folder(String topic) {
     return directory.resolve("topics").resolve(topic);
   }
@@ -139,6 +155,7 @@ public final class LogBus implements Bus {
       Topic topic = topics.get(name);
       if (topic == null) {
         catalog.verifyDirectory();
+        requireNoMessagesIn(folder);
         topic = new Topic(name, partitions, folder, settings, catalog);
         topics.put(name, topic);
       }

@@ -64,7 +64,8 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
   /**
    * An optional header that names the fact that a message reports, such as {@code reorder-17}.
    * Messages with equal topic, type, key and idempotency key get the same id, so an inbox handles
-   * only the first. The header itself is not sent.
+   * only the first of those from outboxes with the same {@linkplain OutboxBuilder#name name}. The
+   * value has 1 to 500 characters. The header itself is not sent.
    */
   public static final String IDEMPOTENCY_KEY = "ashlar-idempotency-key";
 
@@ -143,8 +144,8 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
    *     outbox. So is {@link Envelope#TYPE}, unless the payload is a string, bytes or a map and the
    *     headers have no id of another message
    * @return the id of the message
-   * @throws InvalidMessageException if the payload cannot be serialized and read back without loss,
-   *     or the broker would reject its size; nothing was written
+   * @throws InvalidMessageException if the payload cannot be serialized, its serialized form loses
+   *     data when it is read back, or the broker would reject its size; nothing was written
    * @throws MessagingException if the database fails; its cause is the {@link SQLException}
    * @throws IllegalStateException if the connection is in auto-commit mode or leads to another
    *     database or schema than the relay reads, or this outbox is closed
@@ -185,7 +186,7 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
     String idempotencyKey = all.remove(IDEMPOTENCY_KEY);
     UUID id =
         idempotencyKey != null
-            ? MessageIds.derive(kind + "\0" + idempotencyKey)
+            ? MessageIds.derive(kind + "\0" + Checks.id(IDEMPOTENCY_KEY, idempotencyKey))
             : DerivedIds.next(connection, kind).orElseGet(() -> MessageIds.next(now));
     all.putAll(OutboxHeaders.of(name, topic, id, now));
     all.computeIfAbsent(Envelope.TRACEPARENT, absent -> TraceParent.currentOrNew(id));

@@ -200,12 +200,13 @@ final class OutboxTables {
         " FROM ashlar_outbox_held WHERE failure IS NOT NULL AND id::text = coalesce(?, id::text)";
     // Excludes a claim, which could otherwise set a message aside behind a key that is free again.
     String lock = "UPDATE ashlar_outbox_lease SET token = token";
+    // A waiting message can have the id of the discarded one, through its idempotency key.
     String requeue =
         REQUEUE.formatted(
                 "ashlar_outbox_held WHERE (topic, key_hash) IN (SELECT topic, key_hash"
                     + dead
                     + ")")
-            + " WHERE id::text IS DISTINCT FROM ?";
+            + " WHERE failure IS NULL OR id::text IS DISTINCT FROM ?";
     return database.transaction(
         "release dead letters",
         connection -> {

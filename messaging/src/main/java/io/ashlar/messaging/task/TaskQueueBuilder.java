@@ -140,7 +140,8 @@ public final class TaskQueueBuilder<T> {
   }
 
   /**
-   * Sets how often an idle instance looks for delayed tasks and for those of other instances.
+   * Sets how often an idle instance looks for delayed tasks and for those of other instances. A
+   * {@link #timeout} can be enforced up to this interval late.
    *
    * @param interval at least 1 ms; 100 ms by default
    * @return this builder

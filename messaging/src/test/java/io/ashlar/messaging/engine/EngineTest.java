@@ -5,16 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.messaging.Fixture;
+import io.ashlar.messaging.Serializer;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.concurrent.Waits;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 class EngineTest {
   @Test
@@ -91,5 +95,46 @@ class EngineTest {
         .withMessage("n=3, must be from 1 to 2");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Checks.time("lease", ChronoUnit.FOREVER.getDuration()));
+  }
+
+  /** The inbox and the task queue cannot move on until they have stored this description. */
+  @Test
+  void describesAnExceptionWhoseMessageOverflowsTheStack() {
+    RuntimeException cyclic =
+        new RuntimeException() {
+          private static final long serialVersionUID = 1L;
+
+          @Override
+          public String getMessage() {
+            throw new StackOverflowError();
+          }
+        };
+
+    assertThat(Failures.describe(cyclic)).isEqualTo(cyclic.getClass().getName());
+  }
+
+  /** Two streams or tasks would otherwise share the id with a question mark. */
+  @Test
+  void rejectsAnIdWithAnUnpairedSurrogate() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Checks.id("id", "a" + Character.MIN_SURROGATE));
+  }
+
+  record Attributes(Map<String, Object> values) {}
+
+  /** An application's mapper reads an untyped fraction as a double, whose text can be longer. */
+  @Test
+  void rejectsAPayloadWhoseNumberIsRoundedWhenItIsRead() {
+    Serializer own = Serializer.json(new JsonMapper());
+
+    readBack(Serializer.json(), 1.0e7);
+    readBack(own, new BigDecimal("10000000.5"));
+    assertThatThrownBy(() -> readBack(own, new BigDecimal("12345678901234567.89")))
+        .hasMessageContaining("loses data");
+  }
+
+  private static void readBack(Serializer serializer, Number number) {
+    byte[] bytes = serializer.serialize(new Attributes(Map.of("amount", number)));
+    Checks.complete(serializer, bytes, serializer.deserialize(bytes, Attributes.class));
   }
 }

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.postgresql.PGConnection;
+import tools.jackson.databind.json.JsonMapper;
 
 class EventStoreTest {
   private static final Duration LONG = Duration.ofMinutes(2);
@@ -411,7 +412,8 @@ class EventStoreTest {
 
   @Test
   void eventThatWouldLoseDataIsNotAppended() throws SQLException {
-    EventStore<Object> careless = builder().event("Paid", Paid.class).build();
+    EventStore<Object> careless =
+        builder().serializer(Serializer.json(new JsonMapper())).event("Paid", Paid.class).build();
     Connection connection = begin();
     careless.append(connection, "a", 0, List.of(new Paid(new Payment())));
 

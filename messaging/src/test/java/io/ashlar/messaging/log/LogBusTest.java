@@ -11,6 +11,8 @@ import io.ashlar.messaging.BusContractTest;
 import io.ashlar.messaging.Delivery;
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.MessagingException;
+import io.ashlar.messaging.Position;
+import io.ashlar.messaging.PositionStore;
 import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.storage.log.Durability;
@@ -27,7 +29,9 @@ import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -267,5 +271,58 @@ class LogBusTest extends BusContractTest {
     }
 
     awaitStop(inbox(bus()), "another directory");
+  }
+
+  /** The restored copy is opened as often as the original was, and then grows past the position. */
+  @Test
+  void positionFromAfterABackupStopsItsPartitionInTheRestoredCopy() {
+    CrashFileSystem disk = CrashFileSystem.create();
+    try (LogBus bus = LogBus.builder(disk.getPath("/bus")).partitions(1).build()) {
+      bus.send(topic, numbered(0, 1));
+    }
+    Path backup = disk.crash(CrashPolicy.LOSE_UNSYNCED, new Random(1)).getPath("/bus");
+    Position position;
+    try (LogBus bus = LogBus.open(disk.getPath("/bus"));
+        Subscription subscription = bus.subscribe(topic, group)) {
+      bus.send(topic, numbered(1, 3));
+      position = receive(subscription, 3).get(2).next();
+    }
+    List<String> reasons = new ArrayList<>();
+    PositionStore store =
+        new PositionStore() {
+          @Override
+          public Optional<Position> load(int partition, Position initial) {
+            return Optional.of(position);
+          }
+
+          @Override
+          public void stop(int partition, String reason) {
+            reasons.add(reason);
+          }
+        };
+
+    LogBus restored = test.own(LogBus.open(backup));
+    restored.send(topic, numbered(3, 6));
+
+    assertThat(test.own(restored.subscribe(topic, group, store)).poll(Duration.ZERO)).isEmpty();
+    assertThat(reasons).containsExactly("the log was truncated below offset 3");
+  }
+
+  /** Without the catalog, the default number of partitions could hide messages or move keys. */
+  @Test
+  void topicWithMessagesIsRejectedIfTheCatalogIsLost() {
+    Path directory = test.directory();
+    try (LogBus bus = LogBus.builder(directory).partitions(1).build()) {
+      bus.send(topic, numbered(0, 1));
+      bus.createTopic("empty", 1);
+    }
+    Fixture.delete(directory.resolve("catalog").toFile());
+
+    LogBus reopened = test.own(LogBus.open(directory));
+
+    reopened.createTopic("empty", 1);
+    assertThatThrownBy(() -> reopened.subscribe(topic, group))
+        .isInstanceOf(MessagingException.class)
+        .hasMessageContaining("restore the catalog");
   }
 }

@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.MDC;
+import tools.jackson.databind.json.JsonMapper;
 
 class OutboxTest {
   @RegisterExtension final Fixture test = new Fixture();
@@ -428,7 +429,12 @@ class OutboxTest {
 
   @Test
   void sendRejectsAPayloadThatWouldLoseTheFieldsOfASubclass() {
-    Outbox outbox = test.own(Outbox.builder(test.database(), test.bus()).withoutRelay().build());
+    Outbox outbox =
+        test.own(
+            Outbox.builder(test.database(), test.bus())
+                .serializer(Serializer.json(new JsonMapper()))
+                .withoutRelay()
+                .build());
 
     test.transaction(connection -> outbox.send(connection, "orders", "a", new Cart(new Item())));
 
@@ -438,5 +444,30 @@ class OutboxTest {
         .isInstanceOf(InvalidMessageException.class)
         .hasMessageContaining("loses data");
     assertThat(outbox.backlog().messages()).isOne();
+  }
+
+  /** The application sends a corrected message before the operator discards the rejected one. */
+  @Test
+  void discardKeepsAWaitingMessageWithTheSameIdempotencyKey() {
+    Outbox outbox =
+        test.outbox((topic, envelopes) -> {
+          if (envelopes.stream().anyMatch(envelope -> envelope.payload().length == 0)) {
+            throw new InvalidMessageException("the payload is empty", null);
+          }
+          sent.addAll(envelopes);
+        });
+    Map<String, String> fact = Map.of(Outbox.IDEMPOTENCY_KEY, "invoice-17");
+    UUID id =
+        test.transaction(connection -> {
+          outbox.send(connection, "orders", "a", "", fact);
+          return outbox.send(connection, "orders", "a", "corrected", fact);
+        });
+    eventually(() ->
+        assertThat(outbox.listDeadLetters(9)).extracting(DeadLetter::waiting).containsExactly(1L));
+
+    assertThat(outbox.discard(id.toString())).isTrue();
+
+    assertThat(outbox.drain(Duration.ofMinutes(2))).isTrue();
+    assertThat(payloads()).containsExactly("corrected");
   }
 }

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.json.JsonMapper;
 
 class TaskQueueTest {
   private static final TaskOptions NOW = TaskOptions.ofDefaults();
@@ -637,7 +638,10 @@ class TaskQueueTest {
   @Test
   void rejectsATaskThatWouldLoseTheFieldsOfASubclass() {
     TaskQueue<Cart> queue =
-        test.own(TaskQueue.builder(redis, name, Cart.class).buildWithoutWorkers());
+        test.own(
+            TaskQueue.builder(redis, name, Cart.class)
+                .serializer(Serializer.json(new JsonMapper()))
+                .buildWithoutWorkers());
 
     assertThatThrownBy(() -> queue.submit(new Cart(new Sale()))).hasMessageContaining("loses data");
   }
