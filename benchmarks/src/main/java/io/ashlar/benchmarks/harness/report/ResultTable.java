@@ -63,10 +63,11 @@ final class ResultTable {
   private static String conditions(PublishedRow published) {
     Results run = published.run();
     String suite = published.row().suite();
-    return "A run of <code>%s</code> on %s with JDK %s%s.%s"
+    return "A run of <code>%s</code> on %s, at commit %s and with JDK %s%s.%s"
         .formatted(
             suite,
             run.started().replaceFirst("T.*", ""),
+            run.environment().commit(),
             run.environment().jdk(),
             OtherWork.signs(run).isPresent()
                 ? ", on a machine that showed signs of other work"
