@@ -262,8 +262,10 @@ class NodeSnapshotTest {
       for (String name : List.of("alpha", "beta")) {
         await().until(() -> cluster.texts(name).size() == 2);
         result(cluster.node(name).snapshot());
-        cluster.stop(name);
       }
+      // Neither stops earlier, because the other one may not know yet that "two" is committed.
+      cluster.stop("alpha");
+      cluster.stop("beta");
       cluster.start("alpha");
       cluster.start("beta");
       cluster.write("three");
