@@ -48,7 +48,8 @@ public @interface Guarded {
    * back} By default, a method is not retried inside its caller's writing transaction, after a
    * commit, or after it has called an {@code @Async} method in an application with transactions. In
    * such an application, a method that returns a future, a {@code Mono} or a {@code Flux} can have
-   * a retry only if it is idempotent.
+   * a retry only if it is idempotent. Likewise, a method that returns a future and has a guard with
+   * {@code max-wait} can be called inside a writing transaction only if it is idempotent.
    */
   boolean idempotent() default false;
 }

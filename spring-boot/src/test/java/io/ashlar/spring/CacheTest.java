@@ -17,7 +17,11 @@ import io.lettuce.core.RedisClient;
 import java.io.IOException;
 import java.io.Serializable;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.sql.Time;
+import java.sql.Timestamp;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.LinkedHashSet;
@@ -410,6 +414,49 @@ class CacheTest {
                 .map(Keys::text))
         .doesNotHaveDuplicates();
     assertThat(Keys.text(new ArrayList<>(List.of(1)))).isEqualTo(Keys.text(List.of(1)));
+  }
+
+  /** A client can send an unpaired surrogate in JSON, and so replace the entry of another key. */
+  @Test
+  void keysOfTheJdksTypesStayDistinctInUtf8() {
+    assertThat(
+            Stream.of(
+                    "a?",
+                    "a" + Character.MIN_HIGH_SURROGATE,
+                    "a" + Character.MIN_LOW_SURROGATE,
+                    Map.entry("a=b", "c"),
+                    Map.entry("a", "b=c"),
+                    new Time(1_000),
+                    new Time(1_500),
+                    Timestamp.from(Instant.ofEpochSecond(1, 1)),
+                    Timestamp.from(Instant.ofEpochSecond(1, 2)))
+                .map(key -> ByteBuffer.wrap(Keys.text(key).getBytes(StandardCharsets.UTF_8))))
+        .doesNotHaveDuplicates();
+    String teacup = Character.toString(0x1F375);
+    assertThat(Keys.text(teacup)).isEqualTo(teacup);
+  }
+
+  @Test
+  @Tag("ci")
+  void nullThatIsNotCachedRemovesTheOldValueAndNeedsNoRedis() {
+    try (RedisServer redis = RedisServer.startOrSkip()) {
+      runner
+          .withPropertyValues(
+              "ashlar.cache.caches.items.shared=true",
+              "ashlar.cache.caches.items.cache-nulls=false",
+              "ashlar.cache.redis.timeout=20s",
+              "ashlar.cache.redis.uris=" + redis.uri())
+          .run(context -> {
+            Cache cache = context.getBean(CacheManager.class).getCache("items");
+            cache.put("tea", 1);
+            cache.put("tea", null);
+            assertThat(cache.get("tea")).isNull();
+
+            redis.kill();
+
+            assertThat(context.getBean(Items.class).find("none")).isNull();
+          });
+    }
   }
 
   /** The key v2::a of the cache items would be the key a of the cache items::v2. */

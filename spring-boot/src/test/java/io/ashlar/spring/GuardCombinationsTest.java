@@ -7,6 +7,7 @@ import io.ashlar.resilience.Guard;
 import io.ashlar.spring.guard.Guards;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.sql.SQLException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -29,10 +30,12 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.support.SQLStateSQLExceptionTranslator;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
@@ -140,6 +143,28 @@ class GuardCombinationsTest {
     @Bean
     static BeanPostProcessor early(CountingManager manager) {
       return new BeanPostProcessor() {};
+    }
+  }
+
+  static class FutureFacade {
+    @Guarded("stock")
+    public CompletableFuture<String> write() {
+      return CompletableFuture.completedFuture("written");
+    }
+
+    @Guarded(value = "stock", idempotent = true)
+    public CompletableFuture<String> read() {
+      return CompletableFuture.completedFuture("read");
+    }
+  }
+
+  /** Passes all listener beans to the manager, as Spring Boot's auto-configuration does. */
+  static class BootsManager {
+    @Bean
+    CountingManager manager(List<TransactionExecutionListener> listeners) {
+      CountingManager manager = new CountingManager();
+      manager.setTransactionExecutionListeners(listeners);
+      return manager;
     }
   }
 
@@ -309,6 +334,86 @@ class GuardCombinationsTest {
               .hasMessage("stored");
 
           assertThat(context.getBean(CountingManager.class).commits).isOne();
+        });
+  }
+
+  @Test
+  void commitOfAnAsyncMethodIsNotRepeatedWithSpringBootsManager() {
+    retrying(Facade.class, Receipts.class, BootsManager.class)
+        .run(context -> {
+          Callable<?> storeAndFail =
+              () -> {
+                throw new IOException(context.getBean(Receipts.class).store().join());
+              };
+
+          assertThatThrownBy(() -> context.getBean(Facade.class).call(storeAndFail))
+              .hasMessage("stored");
+
+          assertThat(context.getBean(CountingManager.class).commits).isOne();
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void commitInAParentContextIsNotRepeated(boolean isAsync) {
+    new ApplicationContextRunner()
+        .withUserConfiguration(Receipts.class, CountingManager.class)
+        .run(parent -> {
+          CountingManager manager = parent.getBean(CountingManager.class);
+          Callable<?> storeAndFail =
+              () -> {
+                throw new IOException(
+                    isAsync
+                        ? parent.getBean(Receipts.class).store().join()
+                        : new TransactionTemplate(manager).<String>execute(status -> "stored"));
+              };
+
+          retrying(Facade.class)
+              .withParent(parent)
+              .run(child ->
+                  assertThatThrownBy(() -> child.getBean(Facade.class).call(storeAndFail))
+                      .hasMessage("stored"));
+
+          assertThat(manager.commits).isOne();
+        });
+  }
+
+  /** CockroachDB reports an ambiguous commit in this way, and Spring calls it a lock conflict. */
+  @ParameterizedTest
+  @CsvSource({"40003, 1", "40001, 3"})
+  void commitWhoseCompletionIsUnknownIsNotRepeated(String sqlState, int commits) {
+    retrying(Facade.class, FailingManager.class)
+        .run(context -> {
+          FailingManager manager = context.getBean(FailingManager.class);
+          manager.failure =
+              new SQLStateSQLExceptionTranslator()
+                  .translate("commit", null, new SQLException("failed", sqlState));
+          Callable<?> write = () -> new TransactionTemplate(manager).execute(status -> "written");
+
+          assertThatThrownBy(() -> context.getBean(Facade.class).call(write))
+              .isSameAs(manager.failure);
+
+          assertThat(manager.commits).isEqualTo(commits);
+        });
+  }
+
+  /** After a wait, the method started in another thread, and its writes survived a rollback. */
+  @ParameterizedTest
+  @CsvSource({"bulkhead, max-calls", "rate-limit, permits"})
+  void futureThatMayWaitForAPermitIsRejectedInAWritingTransaction(String part, String limit) {
+    Applications.runner(FutureFacade.class, CountingManager.class)
+        .withPropertyValues(
+            "ashlar.guards.stock." + part + "." + limit + "=10",
+            "ashlar.guards.stock." + part + ".max-wait=1m")
+        .run(context -> {
+          FutureFacade facade = context.getBean(FutureFacade.class);
+
+          assertThat(facade.write()).isCompletedWithValue("written");
+          new TransactionTemplate(context.getBean(CountingManager.class))
+              .executeWithoutResult(status -> {
+                assertThatThrownBy(facade::write).hasMessageContaining("Remove max-wait");
+                assertThat(facade.read()).isCompletedWithValue("read");
+              });
         });
   }
 

@@ -28,19 +28,15 @@ abstract class CacheAdapter extends AbstractValueAdaptingCache {
     return value == null && !isAllowNullValues() ? null : toStoreValue(value);
   }
 
-  abstract void store(Object key, Object stored);
+  /** Replaces what is stored for a key, or removes it if the argument is null. */
+  abstract void store(Object key, @Nullable Object stored);
 
   /** Returns what is stored for a key, and loads it once for all concurrent callers. */
   abstract @Nullable Object load(Object key, Callable<@Nullable Object> loader);
 
   @Override
   public final void put(Object key, @Nullable Object value) {
-    Object stored = stored(value);
-    if (stored == null) {
-      evict(key);
-    } else {
-      store(key, stored);
-    }
+    store(key, stored(value));
   }
 
   @Override

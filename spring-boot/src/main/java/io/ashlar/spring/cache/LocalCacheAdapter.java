@@ -63,8 +63,12 @@ final class LocalCacheAdapter extends CacheAdapter {
   }
 
   @Override
-  void store(Object key, Object stored) {
-    cache.put(key, stored);
+  void store(Object key, @Nullable Object stored) {
+    if (stored == null) {
+      cache.invalidate(key);
+    } else {
+      cache.put(key, stored);
+    }
   }
 
   @Override

@@ -142,10 +142,12 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
   }
 
   @Override
-  void store(Object key, Object stored) {
+  void store(Object key, @Nullable Object stored) {
     String text = Keys.text(key);
     try {
-      uninterruptibly(() -> cache.put(text, stored), () -> stale.add(text));
+      uninterruptibly(
+          stored == null ? () -> cache.invalidate(text) : () -> cache.put(text, stored),
+          () -> stale.add(text));
     } catch (RemoteStoreException e) {
       complain(e);
     }

@@ -1,6 +1,9 @@
 package io.ashlar.spring.config;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.sql.Timestamp;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Date;
@@ -29,7 +32,7 @@ public final class Keys {
       };
 
   private static final List<Class<?>> COLLECTION_TYPES =
-      List.of(List.class, Set.class, Map.class, Collection.class);
+      List.of(List.class, Set.class, Map.class, Map.Entry.class, Collection.class);
 
   private Keys() {}
 
@@ -41,6 +44,23 @@ public final class Keys {
    * @throws IllegalArgumentException if the string would differ for each object
    */
   public static String text(@Nullable Object key) {
+    String text = describe(key);
+    return hasUnpairedSurrogate(text)
+        ? text.chars().mapToObj(Integer::toHexString).collect(Collectors.joining(".", "~16:", ""))
+        : text;
+  }
+
+  /** UTF-8 cannot represent such a character, so Redis would get a question mark instead. */
+  private static boolean hasUnpairedSurrogate(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))) {
+        return !StandardCharsets.UTF_8.newEncoder().canEncode(text);
+      }
+    }
+    return false;
+  }
+
+  private static String describe(@Nullable Object key) {
     if (key == null) {
       return "~null";
     } else if (key instanceof String text) {
@@ -64,11 +84,16 @@ public final class Keys {
               + key.getClass().getName()
               + " needs a toString(), or an expression such as #user.id");
     }
-    // The string of a Date lacks the milliseconds.
     return "~"
         + key.getClass().getName()
         + ":"
-        + (key.getClass() == Date.class ? ((Date) key).toInstant() : key);
+        + (key instanceof Date date ? instantOf(date) : key);
+  }
+
+  /** The string of a date depends on the time zone, and most kinds omit the milliseconds. */
+  @SuppressWarnings("JavaUtilDate") // java.sql.Date and Time do not support toInstant()
+  private static Instant instantOf(Date date) {
+    return date instanceof Timestamp ? date.toInstant() : Instant.ofEpochMilli(date.getTime());
   }
 
   /** Collections are equal regardless of their implementation. */
@@ -97,6 +122,8 @@ public final class Keys {
       return map.entrySet().stream()
           .map(entry -> Arrays.asList(entry.getKey(), entry.getValue()))
           .toList();
+    } else if (key instanceof Map.Entry<?, ?> entry) {
+      return Arrays.asList(entry.getKey(), entry.getValue());
     } else if (key instanceof Optional<?> optional) {
       return optional.stream().toList();
     } else if (key instanceof Collection<?> elements) {

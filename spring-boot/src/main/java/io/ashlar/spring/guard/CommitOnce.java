@@ -2,6 +2,7 @@ package io.ashlar.spring.guard;
 
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,6 +14,8 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -51,6 +54,9 @@ final class CommitOnce {
 
   private static final int MAX_CAUSES = 16;
 
+  /** The SQL state "statement completion unknown", which Spring translates to a lock conflict. */
+  private static final String COMPLETION_UNKNOWN = "40003";
+
   /** One attempt of a guarded call. */
   interface Attempt {
     Object run() throws Throwable;
@@ -78,13 +84,20 @@ final class CommitOnce {
   }
 
   static boolean hasManager(ListableBeanFactory beans) {
-    return HAS_TRANSACTIONS
-        && beans.getBeanNamesForType(TransactionManager.class, true, false).length > 0;
+    return HAS_TRANSACTIONS && hasBean(beans, TransactionManager.class);
   }
 
   static boolean hasReactiveManager(ListableBeanFactory beans) {
-    return HAS_TRANSACTIONS
-        && beans.getBeanNamesForType(ReactiveTransactionManager.class, true, false).length > 0;
+    return HAS_TRANSACTIONS && hasBean(beans, ReactiveTransactionManager.class);
+  }
+
+  private static boolean hasBean(ListableBeanFactory beans, Class<?> type) {
+    return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false).length > 0;
+  }
+
+  static boolean isInWritingTransaction() {
+    return TransactionSynchronizationManager.isActualTransactionActive()
+        && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
   }
 
   static CommitOnce of(ProxyMethodInvocation invocation) {
@@ -110,9 +123,7 @@ final class CommitOnce {
               name);
     } else {
       // The caller's transaction would keep the writes of every attempt.
-      mayCommitLater =
-          TransactionSynchronizationManager.isActualTransactionActive()
-              && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+      mayCommitLater = isInWritingTransaction();
       outer = CURRENT.get();
       CURRENT.set(this);
       try {
@@ -136,11 +147,15 @@ final class CommitOnce {
 
   /** Only these failures prove that a commit was rolled back. A lost connection does not. */
   private static boolean isRejectedByDatabase(@Nullable Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-        .limit(MAX_CAUSES)
-        .anyMatch(cause ->
-            cause instanceof ConcurrencyFailureException
-                || cause instanceof DataIntegrityViolationException);
+    List<Throwable> causes =
+        Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
+    return causes.stream()
+            .anyMatch(cause ->
+                cause instanceof ConcurrencyFailureException
+                    || cause instanceof DataIntegrityViolationException)
+        && causes.stream()
+            .noneMatch(cause ->
+                cause instanceof SQLException sql && COMPLETION_UNKNOWN.equals(sql.getSQLState()));
   }
 
   /** Listens to every transaction manager. Loaded only if Spring's transactions are present. */
@@ -152,25 +167,40 @@ final class CommitOnce {
 
     Listener(ConfigurableListableBeanFactory beans) {
       this.beans = beans;
+      // A lazy manager may be created only after the first call of an @Async method.
+      hasManager = CommitOnce.hasManager(beans);
     }
 
-    /** Finds the managers that were created before this post-processor was registered. */
+    /**
+     * Finds the beans that this post-processor has missed: early ones, and those of parent
+     * contexts.
+     */
     @Override
     public void afterSingletonsInstantiated() {
       for (String name : beans.getSingletonNames()) {
         postProcessBeforeInitialization(beans.getSingleton(name), name);
       }
+      BeanFactory ancestor = beans.getParentBeanFactory();
+      while (ancestor instanceof ConfigurableListableBeanFactory parent) {
+        for (String name : parent.getSingletonNames()) {
+          postProcessBeforeInitialization(parent.getSingleton(name), name);
+          postProcessAfterInitialization(parent.getSingleton(name), name);
+        }
+        ancestor = parent.getParentBeanFactory();
+      }
     }
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-      if (bean instanceof ConfigurableTransactionManager manager
-          && !manager.getTransactionExecutionListeners().contains(this)) {
+      if (bean instanceof ConfigurableTransactionManager manager) {
+        hasManager = true;
         List<TransactionExecutionListener> listeners =
             new ArrayList<>(manager.getTransactionExecutionListeners());
-        listeners.add(this);
-        hasManager = true;
-        manager.setTransactionExecutionListeners(listeners);
+        // Spring Boot adds all listener beans to the managers that it configures.
+        if (listeners.stream().noneMatch(Listener.class::isInstance)) {
+          listeners.add(this);
+          manager.setTransactionExecutionListeners(listeners);
+        }
       }
       return bean;
     }

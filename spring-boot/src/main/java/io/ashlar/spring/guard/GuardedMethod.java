@@ -50,6 +50,7 @@ final class GuardedMethod {
   private final boolean isFlux;
   private final boolean isTransactional;
   private final boolean tracksCommits;
+  private final boolean mayLeaveTransaction;
   private final @Nullable Expression key;
   private final @Nullable Fallbacks fallbacks;
   private final BeanResolver beans;
@@ -77,6 +78,8 @@ final class GuardedMethod {
           CommitOnce.HAS_TRANSACTIONS
               && !annotation.idempotent()
               && (isTransactional || guard.retry != null);
+      mayLeaveTransaction =
+          CommitOnce.HAS_TRANSACTIONS && !annotation.idempotent() && guard.mayWait;
       if (guard.retry != null && tracksCommits) {
         guards.requireObservableCommits(isAsync || isMono || isFlux);
       }
@@ -166,6 +169,12 @@ final class GuardedMethod {
 
   @SuppressWarnings("unchecked") // the method's return type was checked
   private CompletableFuture<Object> invokeAsync(ProxyMethodInvocation invocation) {
+    if (mayLeaveTransaction && CommitOnce.isInWritingTransaction()) {
+      // Thrown even if a permit is free, so that the mistake does not first appear under load.
+      throw new IllegalStateException(
+          "@Guarded on %s: after waiting for a permit, the method would run in another thread, outside of its caller's transaction. Remove max-wait from %s, or call the method outside of the transaction; if it writes nothing, set idempotent = true"
+              .formatted(ClassUtils.getQualifiedMethodName(method), guard.section.prefix()));
+    }
     CompletableFuture<Object> guarded;
     try {
       guarded = callAsync(invocation, () -> (CompletionStage<Object>) proceed(invocation));

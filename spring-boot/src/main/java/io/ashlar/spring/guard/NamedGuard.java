@@ -53,6 +53,9 @@ final class NamedGuard {
 
   final Guard withoutRetry;
 
+  /** Whether a call may wait for a permit. An asynchronous call then starts in another thread. */
+  final boolean mayWait;
+
   NamedGuard(String name, GuardProperties properties, Consumer<ResilienceEvent> listener) {
     this.name = name;
     section = new Section("ashlar.guards." + name);
@@ -68,6 +71,13 @@ final class NamedGuard {
     bulkhead = bulkhead(properties.bulkhead(), section.child("bulkhead"));
     pipeline = pipeline(properties.deadline(), retry, listener);
     withoutRetry = pipeline(properties.deadline(), null, listener);
+    BulkheadSettings calls = properties.bulkhead();
+    mayWait =
+        (rate != null && isWait(rate.maxWait())) || (calls != null && isWait(calls.maxWait()));
+  }
+
+  private static boolean isWait(@Nullable Duration maxWait) {
+    return maxWait != null && !maxWait.isZero();
   }
 
   private Guard pipeline(
