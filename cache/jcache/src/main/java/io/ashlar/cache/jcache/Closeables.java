@@ -1,27 +1,25 @@
 package io.ashlar.cache.jcache;
 
 import java.io.Closeable;
-import java.io.IOException;
-import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
-/** Closes the objects created from a cache configuration, skipping those that are not closeable. */
+/**
+ * Closes the objects created from a cache configuration, skipping those that are not closeable. A
+ * failure is logged, so that the remaining objects and caches are still closed.
+ */
 final class Closeables {
   private Closeables() {}
 
   static void of(@Nullable Object... made) {
-    CacheException failure = null;
     for (Object closing : made) {
       try {
         if (closing instanceof Closeable closeable) {
           closeable.close();
         }
-      } catch (IOException | RuntimeException e) {
-        failure = failure == null ? new CacheException("cannot be closed: " + closing, e) : failure;
+      } catch (Exception e) {
+        System.getLogger(Closeables.class.getName())
+            .log(System.Logger.Level.WARNING, "Cannot close " + closing, e);
       }
-    }
-    if (failure != null) {
-      throw failure;
     }
   }
 }

@@ -49,6 +49,6 @@ final class Expirations {
     }
     return duration.isEternal()
         ? FOREVER
-        : Duration.of(duration.getDurationAmount(), duration.getTimeUnit().toChronoUnit());
+        : Duration.ofMillis(duration.getTimeUnit().toMillis(duration.getDurationAmount()));
   }
 }

@@ -183,7 +183,9 @@ final class JCache<K, V> implements Cache<K, V> {
     return slots.loading(
         keys,
         load -> {
-          Map<K, V> loaded = new HashMap<>(source.loadAll(keys));
+          Map<K, V> loaded = new HashMap<>(source.loadAll(new HashSet<>(keys)));
+          // A loader may return further keys, whose cached values can be newer.
+          loaded.keySet().retainAll(keys);
           loaded.values().removeIf(Objects::isNull);
           loaded.forEach((key, value) -> setLoaded(load, key, value, replaceExisting));
           return loaded;
@@ -277,10 +279,11 @@ final class JCache<K, V> implements Cache<K, V> {
 
   /**
    * With a writer, the keys stay locked, so that the cache and the store get their changes in the
-   * same order.
+   * same order. Listeners run last, so that their failure does not skip the remaining keys.
    */
   private void changeAll(Set<K> keys, Supplier<@Nullable CacheException> change) {
-    CacheException failure = settings.isWriteThrough() ? slots.withAll(keys, change) : change.get();
+    CacheException failure =
+        settings.isWriteThrough() ? slots.withAll(keys, change) : EventDispatcher.deferring(change);
     if (failure != null) {
       throw failure;
     }
@@ -527,7 +530,7 @@ final class JCache<K, V> implements Cache<K, V> {
 
   @Override
   public <C extends Configuration<K, V>> C getConfiguration(Class<C> type) {
-    return Unwrapping.to(type, settings);
+    return Unwrapping.to(type, new Settings<>(settings));
   }
 
   void showBeans() {

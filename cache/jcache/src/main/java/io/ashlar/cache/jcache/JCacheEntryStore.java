@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,6 +47,12 @@ final class JCacheEntryStore<K, V> {
 
   /** The keys that are absent and locked by an entry processor that is running the loader. */
   private final Set<K> loadingUnderLock = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The innermost slot of each locked key. Key locks are reentrant, so a writer or a processor can
+   * change its own key through the cache, and the enclosing operation must see that change.
+   */
+  private final Map<K, Slot> openSlots = new ConcurrentHashMap<>();
 
   /** Stores nothing. It lets threads share the load of a key, and detects cycles of loads. */
   private final LocalCache<K, V> sharedLoads;
@@ -162,6 +169,11 @@ final class JCacheEntryStore<K, V> {
     }
   }
 
+  /** Returns null if no listener wants the event, which saves copying its values. */
+  private @Nullable Event<K, V> eventIfWanted(EventType type, K key, V value, @Nullable V old) {
+    return listeners.want(type) ? event(type, key, value, old) : null;
+  }
+
   private Event<K, V> event(EventType type, K key, @Nullable V value, @Nullable V old) {
     return new Event<>(owner, type, copy(key), copyOrNull(value), copyOrNull(old));
   }
@@ -192,14 +204,18 @@ final class JCacheEntryStore<K, V> {
       if (locks.acquireUnless(key, loadingUnderLock::contains)) {
         return applyAndRelease(key, step);
       }
-      return step.apply(new Slot(key, false));
+      return step.apply(new Slot(key, false, null));
     });
   }
 
   private <T extends @Nullable Object> T applyAndRelease(K key, Function<Slot, T> operation) {
+    Slot enclosing = openSlots.get(key);
     try {
-      return operation.apply(new Slot(key, true));
+      Slot slot = new Slot(key, true, enclosing);
+      openSlots.put(key, slot);
+      return operation.apply(slot);
     } finally {
+      openSlots.compute(key, (same, innermost) -> enclosing);
       locks.release(key);
     }
   }
@@ -254,10 +270,12 @@ final class JCacheEntryStore<K, V> {
   final class Slot {
     final K key;
     private final boolean locked;
+    private final @Nullable Slot enclosing;
     private final long earlierClears = clearsEnded.get();
     private @Nullable ExpiringValue<V> held;
 
-    private Slot(K key, boolean locked) {
+    private Slot(K key, boolean locked, @Nullable Slot enclosing) {
+      this.enclosing = enclosing;
       this.locked = locked;
       this.key = key;
       if (locked) {
@@ -310,15 +328,18 @@ final class JCacheEntryStore<K, V> {
       if (old == null) {
         Duration lifetime = expirations.ofNew();
         if (isOver(lifetime)) {
+          hold(null);
           return false;
         }
-        keep(new ExpiringValue<>(copied, lifetime), event(EventType.CREATED, key, copied, null));
+        keep(
+            new ExpiringValue<>(copied, lifetime),
+            eventIfWanted(EventType.CREATED, key, copied, null));
         return true;
       }
       Duration lifetime = expirations.afterUpdate();
       keep(
           new ExpiringValue<>(copied, lifetime == null ? old.remainingLifetime() : lifetime),
-          event(EventType.UPDATED, key, copied, old.value()));
+          eventIfWanted(EventType.UPDATED, key, copied, old.value()));
       return true;
     }
 
@@ -326,8 +347,8 @@ final class JCacheEntryStore<K, V> {
       if (isOver(next.lifetime())) {
         change(() -> entries.invalidate(key));
         publish(event);
-        publish(event(EventType.EXPIRED, key, next.value(), next.value()));
-        held = null;
+        publish(eventIfWanted(EventType.EXPIRED, key, next.value(), next.value()));
+        hold(null);
       } else {
         K copied = copy(key);
         change(() -> {
@@ -337,7 +358,13 @@ final class JCacheEntryStore<K, V> {
             entries.invalidate(key);
           }
         });
-        held = next;
+        hold(next);
+      }
+    }
+
+    private void hold(@Nullable ExpiringValue<V> next) {
+      for (Slot slot = this; slot != null; slot = slot.enclosing) {
+        slot.held = next;
       }
     }
 
@@ -355,12 +382,12 @@ final class JCacheEntryStore<K, V> {
     boolean remove() {
       changed(key);
       ExpiringValue<V> old = held;
+      hold(null);
       if (old == null) {
         return false;
       }
       change(() -> entries.invalidate(key));
-      held = null;
-      publish(event(EventType.REMOVED, key, old.value(), old.value()));
+      publish(eventIfWanted(EventType.REMOVED, key, old.value(), old.value()));
       return true;
     }
   }
