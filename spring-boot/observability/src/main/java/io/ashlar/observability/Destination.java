@@ -32,6 +32,7 @@ final class Destination implements RecoveryListener {
   private @Nullable ResilientOutputStreamBase stream;
   private Object fileKey = "";
   private boolean isFailing;
+  private boolean mayEndInATornLine;
   private boolean hasConsoleFailed;
   private long failedStarts;
 
@@ -72,6 +73,7 @@ final class Destination implements RecoveryListener {
       if (appender instanceof FileAppender<?> file && file.getFile() != null) {
         reopenIfNeeded(file);
         watchNewStream();
+        endTornLine();
       }
       boolean wasFailing = isFailing;
       appender.doAppend(event);
@@ -118,9 +120,20 @@ final class Destination implements RecoveryListener {
       stream = current;
       fileKey = keyOf(file);
       isFailing = false;
+      mayEndInATornLine = true;
       current.addRecoveryListener(this);
+    }
+  }
+
+  /** Ends the fragment that a crash or a failed write has left, so that the next line is valid. */
+  private void endTornLine() {
+    if (mayEndInATornLine
+        && !isFailing
+        && stream != null
+        && appender instanceof FileAppender<?> file) {
+      mayEndInATornLine = false;
       if (endsInATornLine(file)) {
-        current.write('\n');
+        stream.write('\n');
       }
     }
   }
@@ -160,6 +173,7 @@ final class Destination implements RecoveryListener {
   @Override
   public void newFailure(IOException e) {
     isFailing = true;
+    mayEndInATornLine = true;
   }
 
   @Override
@@ -176,26 +190,32 @@ final class Destination implements RecoveryListener {
   }
 
   /** Skips the appender's encoder for an event that it has already encoded. */
-  private static final class EncodeOnce extends EncoderBase<ILoggingEvent> {
-    private final Encoder<ILoggingEvent> encoder;
+  private final class EncodeOnce extends EncoderBase<ILoggingEvent> {
+    private final Encoder<ILoggingEvent> original;
 
-    EncodeOnce(Encoder<ILoggingEvent> encoder) {
-      this.encoder = encoder;
+    EncodeOnce(Encoder<ILoggingEvent> original) {
+      this.original = original;
     }
 
     @Override
     public byte[] encode(ILoggingEvent event) {
-      return event instanceof EncodedEvent encoded ? encoded.bytes() : encoder.encode(event);
+      if (!(event instanceof EncodedEvent encoded)) {
+        return original.encode(event);
+      }
+      // This line may have caused a rotation, and a stream reports only the start of a failure.
+      watchNewStream();
+      endTornLine();
+      return encoded.bytes();
     }
 
     @Override
     public byte[] headerBytes() {
-      return encoder.headerBytes();
+      return original.headerBytes();
     }
 
     @Override
     public byte[] footerBytes() {
-      return encoder.footerBytes();
+      return original.footerBytes();
     }
   }
 }

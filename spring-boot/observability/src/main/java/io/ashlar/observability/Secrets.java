@@ -39,8 +39,13 @@ final class Secrets {
   private static final Pattern URL_PASSWORD =
       Pattern.compile("(://[^\\s/:]{0,200}+:)[^\\s/]{1,500}(?=@)");
 
+  /** PGP keys and encrypted PEM keys have headers before their Base64 text. */
   private static final Pattern PRIVATE_KEY =
-      Pattern.compile("(PRIVATE KEY(?: BLOCK)?-----)[\\w\\s+/=\\\\]{16,}+");
+      Pattern.compile(
+          "(PRIVATE KEY(?: BLOCK)?-----)"
+              + "(?:[\\s\\\\rn]{1,40}+(?:Version|Comment|Proc-Type): .*?(?=-----END|$)"
+              + "|[\\w\\s+/=\\\\]{16,}+)",
+          Pattern.DOTALL);
 
   private static final Pattern WORD = Pattern.compile("[\\w-]*+");
 
@@ -61,13 +66,16 @@ final class Secrets {
     // BadCredentialsException is followed by a message, not by a secret.
     String noClass = "(?!(?<=(?-i:Exception|Error)): )";
     String separator = "\\\\?[\"']?[ \\t]{0,40}+(?:=>|[=:]|%3D)(?:\\r?\\n {1,40}+| )?";
-    // Only before an equals sign, because TokenService.java:42 is not an assignment.
-    String path = "[\\w.-]{0,60}+(?:]|%5D)?(?==)";
+    // Only in quotes or before an equals sign, because TokenService.java:42 is not an assignment.
+    String path = "[\\w.-]{0,60}+(?:[\"']?]|%5D)?(?==|\\\\?[\"'] ?:)";
     Pattern assignment =
         Pattern.compile(
             "(" + names + "(?:" + path + "|" + suffix + ")" + noClass + separator + ")" + value,
             flags);
-    Pattern element = Pattern.compile("(<[\\w:]{0,20}?" + names + "[^<>]{0,200}+>)[^<]++", flags);
+    // Without an end tag only one line is masked, because List<Token> may precede a stack trace.
+    String content = "(?:\\s*+<!\\[CDATA\\[.*?(?:]]>|$)|[^<]++(?=</)|\\s*+[^<\\r\\n]++)";
+    Pattern element =
+        Pattern.compile("(<[\\w:-]{0,20}?" + names + "[^<>]{0,200}+>)" + content, flags);
     Pattern option = Pattern.compile("(--[\\w-]{0,20}?" + names + suffix + " )\\S++", flags);
     named = List.of(HEADER, element, option, assignment);
   }

@@ -77,6 +77,14 @@ class JsonLineEncoderTest {
         "token.value=hunter2",
         "-----BEGIN PGP PRIVATE KEY BLOCK-----\n\nlQOYBFlQOYBFlQOYBF\nhunter2\n",
         "<wsse:Password Type=\"x\">hunter2</wsse:Password>",
+        "-----BEGIN PGP PRIVATE KEY BLOCK-----\nVersion: GnuPG v2\n\nhunter2\n-----END",
+        "-----BEGIN RSA PRIVATE KEY-----\\nProc-Type: 4,ENCRYPTED\\n\\nhunter2",
+        "<client-secret>hunter2</client-secret>",
+        "<password><![CDATA[hunter2]]></password>",
+        "<password>\n  a\n  hunter2\n</password>",
+        "<password>\n  hunter2",
+        "{\"jwt.secret.value\":\"hunter2\"}",
+        "params['password']=hunter2",
         "run --db-password hunter2",
         "next=%2Fa%3Ftoken%3Dhunter2"
       })
@@ -128,6 +136,14 @@ class JsonLineEncoderTest {
 
     assertThat(line.get("error.stack_trace").asString())
         .contains("characters omitted", "root cause");
+  }
+
+  /** The type argument was once taken for an XML element that contains the whole stack trace. */
+  @Test
+  void genericTypeInAMessageDoesNotMaskTheStackTrace() {
+    Exception failure = new Exception("no List<Token> found", new Exception("root cause"));
+
+    assertThat(encode("a", failure).get("error.stack_trace").asString()).contains("root cause");
   }
 
   @Test

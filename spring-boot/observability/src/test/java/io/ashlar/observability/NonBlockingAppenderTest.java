@@ -17,6 +17,7 @@ import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.encoder.EchoEncoder;
 import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.recovery.ResilientOutputStreamBase;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.TriggeringPolicyBase;
@@ -31,6 +32,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -307,6 +309,19 @@ class NonBlockingAppenderTest {
             super.openFile(name);
           }
         };
+    rotateAtEachError(file, folder);
+    start(file);
+    appender.onExit(); // From now on, each call waits for its line.
+
+    hasDescriptors.set(false);
+    log.error("rotates");
+    hasDescriptors.set(true);
+    log.info("recovered");
+
+    assertThat(folder.resolve("a.json")).content().contains("recovered", "1 log lines were lost");
+  }
+
+  private void rotateAtEachError(RollingFileAppender<ILoggingEvent> file, Path folder) {
     file.setName("file");
     file.setFile(folder.resolve("a.json").toString());
     file.setEncoder(new JsonLineEncoder());
@@ -325,15 +340,46 @@ class NonBlockingAppenderTest {
         };
     atAnError.start();
     file.setTriggeringPolicy(atAnError);
+  }
+
+  /** The first failure of the new file once went unnoticed, and so did the following ones. */
+  @Test
+  void linesAfterARotationOnAFullDiskAreCounted(@TempDir Path folder) {
+    assumeTrue(Files.exists(Path.of("/dev/full")), "needs /dev/full");
+    AtomicBoolean isFull = new AtomicBoolean();
+    RollingFileAppender<ILoggingEvent> file =
+        new RollingFileAppender<>() {
+          @Override
+          public void openFile(String name) throws IOException {
+            super.openFile(isFull.get() ? "/dev/full" : name);
+          }
+        };
+    rotateAtEachError(file, folder);
+    start(file);
+    isFull.set(true);
+
+    log.error("rotates");
+    log.info("follows");
+    appender.stop();
+
+    assertThat(List.of(lost("error"), lost("info"))).containsExactly(1.0, 1.0);
+  }
+
+  /** The line was once appended to the fragment, which made it invalid without counting a loss. */
+  @Test
+  void firstLineAfterAPartialWriteStartsOnItsOwnLine(@TempDir Path folder) throws IOException {
+    Path path = folder.resolve("a.json");
+    FileAppender<ILoggingEvent> file = fileAppender(path);
     start(file);
     appender.onExit(); // From now on, each call waits for its line.
+    log.info("first");
+    Files.writeString(path, "{\"torn", StandardOpenOption.APPEND);
+    ((ResilientOutputStreamBase) file.getOutputStream()).postIOFailure(new IOException("full"));
 
-    hasDescriptors.set(false);
-    log.error("rotates");
-    hasDescriptors.set(true);
+    log.info("dropped while Logback recovers");
     log.info("recovered");
 
-    assertThat(folder.resolve("a.json")).content().contains("recovered", "1 log lines were lost");
+    assertThat(path).content().contains("{\"torn\n{", "recovered", "1 log lines were lost");
   }
 
   /** The lines once went to the deleted file. */
