@@ -1,5 +1,6 @@
 package io.ashlar.testkit.clock;
 
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -10,21 +11,38 @@ import org.jspecify.annotations.Nullable;
  * a violation can show the events around it. Outside of a scenario there is no such time.
  */
 public final class RunClock {
-  private static final ThreadLocal<@Nullable LongSupplier> CURRENT = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable Run> CURRENT = new ThreadLocal<>();
+
+  private record Run(LongSupplier clock, Consumer<Boolean> historyListener) {}
 
   private RunClock() {}
 
   /** Returns the virtual time of the current thread's scenario, in nanoseconds, or null. */
   public static @Nullable LongSupplier current() {
-    return CURRENT.get();
+    Run run = CURRENT.get();
+    return run == null ? null : run.clock();
   }
 
-  /** Sets the clock of the current thread's scenario; null when the scenario has ended. */
-  public static void set(@Nullable LongSupplier clock) {
-    if (clock == null) {
-      CURRENT.remove();
-    } else {
-      CURRENT.set(clock);
+  /**
+   * Reports a checked history to the current thread's scenario.
+   *
+   * @return false if the thread runs no scenario
+   */
+  public static boolean reportHistory(boolean hasResponse) {
+    Run run = CURRENT.get();
+    if (run != null) {
+      run.historyListener().accept(hasResponse);
     }
+    return run != null;
+  }
+
+  /** Begins a scenario. The listener learns for each checked history whether it has a response. */
+  public static void begin(LongSupplier clock, Consumer<Boolean> historyListener) {
+    CURRENT.set(new Run(clock, historyListener));
+  }
+
+  /** Ends the current thread's scenario. */
+  public static void end() {
+    CURRENT.remove();
   }
 }

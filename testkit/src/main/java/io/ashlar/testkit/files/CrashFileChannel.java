@@ -15,6 +15,7 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * A channel for a file, or for a directory that is opened only to call {@link #force}.
@@ -149,7 +150,7 @@ final class CrashFileChannel extends FileChannel {
     List<ByteBuffer> buffers = Arrays.asList(targets).subList(offset, offset + length);
     buffers.forEach(CrashFileChannel::requireFillable);
     return interruptibly(() -> {
-      long count = readAt(position, buffers);
+      long count = readAt(() -> position, buffers);
       position += Math.max(count, 0);
       return count;
     });
@@ -160,13 +161,15 @@ final class CrashFileChannel extends FileChannel {
     requireNotNegative("position", from);
     requireReadable();
     requireFillable(target);
-    return (int) interruptibly(() -> readAt(from, List.of(target)));
+    return (int) interruptibly(() -> readAt(() -> from, List.of(target)));
   }
 
-  private long readAt(long from, List<ByteBuffer> targets) throws IOException {
+  private long readAt(LongSupplier offset, List<ByteBuffer> targets) throws IOException {
     Inode.OfFile file = file();
     long wanted = remaining(targets);
-    FaultPlan.Outcome outcome = announce(OperationKind.READ, from, wanted);
+    FaultPlan.Outcome outcome = announce(OperationKind.READ, offset.getAsLong(), wanted);
+    // During an injected delay, other threads may have moved the position.
+    long from = offset.getAsLong();
     long available = file.content.size() - from;
     if (wanted == 0 || available <= 0) {
       return wanted == 0 ? 0 : -1;
@@ -211,9 +214,8 @@ final class CrashFileChannel extends FileChannel {
     requireWritable();
     List<ByteBuffer> buffers = Arrays.asList(sources).subList(offset, offset + length);
     return interruptibly(() -> {
-      long start = mode.appends() ? file().content.size() : position;
-      long count = writeAt(start, buffers);
-      position = start + count;
+      long count = writeAt(() -> position, buffers);
+      position += count;
       return count;
     });
   }
@@ -222,18 +224,21 @@ final class CrashFileChannel extends FileChannel {
   public int write(ByteBuffer source, long to) throws IOException {
     requireNotNegative("position", to);
     requireWritable();
-    // As Linux does: an appending channel writes at the end, whatever position is given.
-    return (int)
-        interruptibly(() -> writeAt(mode.appends() ? file().content.size() : to, List.of(source)));
+    return (int) interruptibly(() -> writeAt(() -> to, List.of(source)));
   }
 
-  private long writeAt(long to, List<ByteBuffer> sources) throws IOException {
+  private long writeAt(LongSupplier requested, List<ByteBuffer> sources) throws IOException {
     Inode.OfFile file = file();
+    // As Linux does: an appending channel writes at the end, whatever position is given.
+    LongSupplier offset = mode.appends() ? file.content::size : requested;
     byte[] bytes = gathered(sources);
-    if (to > Content.LARGEST_SIZE - bytes.length) {
+    if (offset.getAsLong() > Content.LARGEST_SIZE - bytes.length) {
       throw new IOException("File too large");
     }
-    FaultPlan.Outcome outcome = met(fileSystem.announceWrite(path, file.number, to, bytes));
+    FaultPlan.Outcome outcome =
+        met(fileSystem.announceWrite(path, file.number, offset.getAsLong(), bytes));
+    // During an injected delay, other threads may have moved the position or the end of the file.
+    long to = offset.getAsLong();
     int count = Math.min(bytes.length, outcome.transferLimit());
     byte[] taken = count == bytes.length ? bytes : Arrays.copyOf(bytes, count);
     fileSystem.disk().write(file, to, taken, fileSystem.now());

@@ -224,9 +224,11 @@ public final class LinearizabilityChecker<S, I, O> {
     if (history.size() == 0) {
       throw new AssertionError("the history is empty, which shows nothing");
     }
-    if (RunClock.current() == null
-        && history.operations().stream()
-            .noneMatch(operation -> operation.outcome() == Operation.Outcome.OK)) {
+    boolean hasResponse =
+        history.operations().stream()
+            .anyMatch(operation -> operation.outcome() == Operation.Outcome.OK);
+    boolean simulated = RunClock.reportHistory(hasResponse);
+    if (!hasResponse && !simulated) {
       throw new AssertionError(
           "none of " + history.size() + " operations completed, which shows nothing");
     }

@@ -28,7 +28,14 @@ final class CommitLog {
   /** The entries after each number of commits, as text. */
   private final List<Map<String, String>> states = new ArrayList<>();
 
+  /** The changes of the last commit. */
+  private final List<Change> changes = new ArrayList<>();
+
   private int acknowledged;
+
+  private interface Change {
+    void applyTo(DurableStore store) throws IOException;
+  }
 
   CommitLog(SeededRandom random) {
     this.random = random;
@@ -37,24 +44,33 @@ final class CommitLog {
 
   /** Makes the changes of the next commit, which the caller then commits. */
   void next(DurableStore store) throws IOException {
-    put(store, NUMBER, ByteBuffer.allocate(Integer.BYTES).putInt(states.size()).array());
+    changes.clear();
+    put(NUMBER, ByteBuffer.allocate(Integer.BYTES).putInt(states.size()).array());
     for (int i = random.nextInt(4); i >= 0; i--) {
       byte[] key = {1, (byte) random.nextInt(KEYS)};
       if (random.nextInt(4) == 0) {
-        store.delete(key);
+        changes.add(target -> target.delete(key));
         state.remove(key);
       } else {
         byte[] value = new byte[random.nextInt(MAX_VALUE)];
         random.nextBytes(value);
-        put(store, key, value);
+        put(key, value);
       }
     }
     states.add(text(state.entrySet()));
+    applyLast(store);
   }
 
-  private void put(DurableStore store, byte[] key, byte[] value) throws IOException {
-    store.put(key, value);
+  private void put(byte[] key, byte[] value) {
+    changes.add(target -> target.put(key, value));
     state.put(key, value);
+  }
+
+  /** Makes the changes of the last commit. They are idempotent, so a caller may retry them. */
+  void applyLast(DurableStore store) throws IOException {
+    for (Change change : changes) {
+      change.applyTo(store);
+    }
   }
 
   /** Notes that the last commit was acknowledged as durable. */

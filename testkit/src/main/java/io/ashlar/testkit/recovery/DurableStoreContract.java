@@ -12,6 +12,7 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -116,12 +117,19 @@ public abstract class DurableStoreContract {
     CommitLog log = new CommitLog(random.fork("commits"));
     SeededRandom chance = random.fork("crashes");
     int[] images = {0};
+    List<Throwable> failures = new ArrayList<>();
     disk.onOperation(operation -> {
-      images[0] += recover(disk, CrashPolicy.LOSE_UNSYNCED, log, chance);
-      if (chance.nextInt(sample()) == 0) {
-        for (CrashPolicy policy : policies()) {
-          images[0] += recover(disk, policy, log, chance);
+      try {
+        images[0] += recover(disk, CrashPolicy.LOSE_UNSYNCED, log, chance);
+        if (chance.nextInt(sample()) == 0) {
+          for (CrashPolicy policy : policies()) {
+            images[0] += recover(disk, policy, log, chance);
+          }
         }
+      } catch (RuntimeException | Error e) {
+        // The failure is thrown from a file operation of the store, which may catch it.
+        failures.add(e);
+        throw e;
       }
     });
 
@@ -140,12 +148,16 @@ public abstract class DurableStoreContract {
       log.acknowledge();
     }
 
+    if (!failures.isEmpty()) {
+      fail("a crash image was not recovered, and the store caught the failure", failures.get(0));
+    }
     recover(disk, CrashPolicy.LOSE_UNSYNCED, log, chance);
     assertTrue(images[0] > commits(), "images=" + images[0]);
   }
 
   /**
-   * After a failed {@code force}, a store acknowledges no commit that a power loss can undo.
+   * After a failed {@code force}, a store acknowledges no commit that a power loss can undo. The
+   * test retries a rejected commit, and the store may reject the retry too.
    *
    * @throws IOException if the store cannot be opened
    */
@@ -159,15 +171,20 @@ public abstract class DurableStoreContract {
       store.commit();
       log.acknowledge();
       disk.injectAt(nth, FileFault.ioError(), OperationKind.FORCE);
-      try {
-        for (int i = 0; i < 20; i++) {
-          log.next(store);
+      int consecutiveRejections = 0;
+      for (int i = 0; i < 20 && consecutiveRejections < 2; i++) {
+        try {
+          if (consecutiveRejections == 0) {
+            log.next(store);
+          } else {
+            log.applyLast(store);
+          }
           store.commit();
           log.acknowledge();
-          recover(disk, CrashPolicy.LOSE_UNSYNCED, log, SeededRandom.of(nth));
+          consecutiveRejections = 0;
+        } catch (IOException | RuntimeException rejected) {
+          consecutiveRejections++;
         }
-      } catch (IOException | RuntimeException rejected) {
-        // A store may reject all that follows; it must not acknowledge it.
         recover(disk, CrashPolicy.LOSE_UNSYNCED, log, SeededRandom.of(nth));
       }
     }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * has only one operation at a time.
  *
  * <p>It counts requests and responses as situations ({@link Simulation#reached()}). A sweep in
- * which no client ever got a response fails, because it has shown nothing.
+ * which no client ever got a response fails, because it has shown nothing. An exception from the
+ * protocol or from the generator of operations fails the run.
  *
  * <p>Pass a separate instance to {@link Simulation#addNode} for each client node. If the network
  * duplicates a request, it arrives twice: the servers must deduplicate it, as they would in
@@ -166,8 +167,20 @@ public final class RecordingClient<I, O> implements NodeProgram {
 
     void pause() {
       long nanos = pause.nanos(node.random());
-      ScheduledFuture<?> unused =
-          node.executor().schedule(this::begin, nanos, TimeUnit.NANOSECONDS);
+      ScheduledFuture<?> unused = schedule(this::begin, nanos);
+    }
+
+    /** Schedules a step whose exception fails the run, because no caller reads its future. */
+    private ScheduledFuture<?> schedule(Runnable step, long delayNanos) {
+      Runnable reporting =
+          () -> {
+            try {
+              step.run();
+            } catch (RuntimeException | Error e) {
+              node.simulation().fail(e);
+            }
+          };
+      return node.executor().schedule(reporting, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private void begin() {
@@ -176,8 +189,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
       input = next;
       call = recorder.invoke(process, next);
       node.simulation().reached(ASKED);
-      pendingTimeout =
-          node.executor().schedule(this::giveUp, timeout.toNanos(), TimeUnit.NANOSECONDS);
+      pendingTimeout = schedule(this::giveUp, timeout.toNanos());
       send(number);
     }
 
@@ -195,9 +207,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
       if (output == null) {
         nextServer();
         int request = number;
-        ScheduledFuture<?> unused =
-            node.executor()
-                .schedule(() -> send(request), RETRY_PAUSE.toNanos(), TimeUnit.NANOSECONDS);
+        ScheduledFuture<?> unused = schedule(() -> send(request), RETRY_PAUSE.toNanos());
         return;
       }
       call.ok(output);

@@ -369,12 +369,14 @@ public final class SimulatedNode {
    * be another node's.
    */
   void act(Runnable action) {
+    // A segment for a node that is down can time out, which runs a handler of its live sender.
+    boolean wasUp = up;
     int incarnation = incarnations;
     acting++;
     try {
       action.run();
     } catch (RuntimeException | Error thrown) {
-      boolean died = !up || incarnations != incarnation;
+      boolean died = wasUp && (!up || incarnations != incarnation);
       if (!died
           || thrown instanceof VirtualTimeLeakException
           || thrown instanceof VirtualMachineError) {

@@ -5,6 +5,7 @@ import io.ashlar.testkit.history.NotLinearizableError;
 import io.ashlar.testkit.random.DeltaDebugging;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -161,7 +162,7 @@ public final class SimulationCheck {
    *
    * <p>The sweep also fails if it did not test what it was meant to: if a situation of {@link
    * #demanding} was never reached, if a kind of fault was planned and never happened, or if no
-   * {@link RecordingClient} ever got a response.
+   * {@link RecordingClient} and no checked history ever got a response.
    *
    * @param firstSeed the first seed
    * @param count how many seeds, at least 1
@@ -296,16 +297,20 @@ public final class SimulationCheck {
             .traceUntil(traceUntil);
     options.accept(builder);
     Simulation simulation = builder.build();
-    RunClock.set(simulation.ticker());
+    Set<Boolean> responses = new HashSet<>();
+    RunClock.begin(simulation.ticker(), responses::add);
     try {
       scenario.run(simulation);
       requireAllPlannedFaults(simulation);
       requireRun(simulation);
+      if (responses.equals(Set.of(false))) {
+        simulation.reached(Sweep.NO_RESPONSE);
+      }
       return new Attempt(simulation, null);
     } catch (Throwable thrown) {
       return new Attempt(simulation, thrown);
     } finally {
-      RunClock.set(null);
+      RunClock.end();
     }
   }
 

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Accumulates the totals of a sweep, and keeps the failing run with the fewest faults. */
 final class Sweep {
+  /** The situation of a run that has checked histories, none of which has a response. */
+  static final String NO_RESPONSE = "no history has a response";
+
   private static final int SHOWN_SEEDS = 10;
   private static final int RUNS_PER_LINE = 1_000;
 
@@ -41,7 +44,7 @@ final class Sweep {
   void run(LongFunction<SimulationResult> scenario) {
     long end = plan.firstSeed() + plan.seeds();
     if (plan.threads() == 1) {
-      for (long seed = plan.firstSeed(); seed < end; seed++) {
+      for (long seed = plan.firstSeed(); seed != end; seed++) {
         add(scenario.apply(seed));
       }
       return;
@@ -49,7 +52,7 @@ final class Sweep {
     ExecutorService threads = Executors.newFixedThreadPool(plan.threads());
     try {
       Deque<CompletableFuture<SimulationResult>> begun = new ArrayDeque<>();
-      for (long next = plan.firstSeed(); next < end; next++) {
+      for (long next = plan.firstSeed(); next != end; next++) {
         long seed = next;
         begun.add(CompletableFuture.supplyAsync(() -> scenario.apply(seed), threads));
         if (begun.size() > RUNS_AHEAD * plan.threads()) {
@@ -112,8 +115,10 @@ final class Sweep {
   SweepResult conclude(List<String> demanded) {
     SweepResult result =
         new SweepResult(plan.firstSeed(), runs, events, elapsed, faultCounts, rejections, reached);
-    if (reached.containsKey(RecordingClient.ASKED)
-        && !reached.containsKey(RecordingClient.COMPLETED)) {
+    boolean unanswered =
+        reached.containsKey(RecordingClient.ASKED)
+            && !reached.containsKey(RecordingClient.COMPLETED);
+    if (unanswered || reached.getOrDefault(NO_RESPONSE, 0) == runs) {
       throw new AssertionError("no client ever got a response in " + result);
     }
     for (String situation : demanded) {

@@ -241,7 +241,7 @@ public final class Trace {
   /** Adds bytes that arrive at a node. */
   void arrived(TraceKind kind, Link link, long number, byte[] bytes) {
     link(kind, link, number, bytes.length);
-    if (payloads != null && kept > 0) {
+    if (payloads != null && simulation.now() <= until) {
       payloads[slot(kept - 1)] = bytes.clone();
     }
   }

@@ -18,12 +18,14 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -384,5 +386,25 @@ class FaultTest {
         .isInstanceOf(OutOfMemoryError.class);
     assertThatThrownBy(() -> Files.delete(path)).isInstanceOf(OutOfMemoryError.class);
     assertThat(Files.readAllBytes(path)).containsExactly(7);
+  }
+
+  /** A delayed write overwrote the bytes that another thread had written in the meantime. */
+  @ParameterizedTest
+  @EnumSource(names = {"APPEND", "WRITE"})
+  void delayedWriteFollowsTheWritesThatOvertookIt(StandardOpenOption mode) throws IOException {
+    AtomicReference<FileChannel> shared = new AtomicReference<>();
+    CrashFileSystem slow =
+        CrashFileSystem.builder()
+            .sleeper(nanos ->
+                assertThatNoException().isThrownBy(() -> shared.get().write(UTF_8.encode("fast "))))
+            .build();
+    slow.injectAt(1, FileFault.delay(Duration.ofSeconds(1)), OperationKind.WRITE);
+
+    try (FileChannel channel = FileChannel.open(slow.getPath("/file"), CREATE, mode)) {
+      shared.set(channel);
+      channel.write(UTF_8.encode("slow"));
+    }
+
+    assertThat(Files.readString(slow.getPath("/file"))).isEqualTo("fast slow");
   }
 }

@@ -30,6 +30,8 @@ final class ToyStore implements DurableStore {
     WRITES_IN_PLACE,
     /** Continues after an fsync that has failed. */
     IGNORES_FAILED_FORCES,
+    /** Reports a failed fsync, but only repeats the fsync when the commit is retried. */
+    RETRIES_ONLY_THE_FORCE,
     /** Does not store empty values. */
     DROPS_EMPTY_VALUES
   }
@@ -37,6 +39,7 @@ final class ToyStore implements DurableStore {
   private final Path directory;
   private final Mutant mutant;
   private final TreeMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
+  private boolean forceFailed;
 
   ToyStore(Path directory, Mutant mutant) throws IOException {
     this.directory = directory;
@@ -76,6 +79,10 @@ final class ToyStore implements DurableStore {
 
   @Override
   public void commit() throws IOException {
+    if (forceFailed && mutant == Mutant.RETRIES_ONLY_THE_FORCE) {
+      forceNames(directory);
+      return;
+    }
     Path data = directory.resolve("data");
     Path next = mutant == Mutant.WRITES_IN_PLACE ? data : directory.resolve("next");
     try (FileChannel file = FileChannel.open(next, CREATE, WRITE, TRUNCATE_EXISTING)) {
@@ -113,6 +120,7 @@ final class ToyStore implements DurableStore {
     try {
       file.force(true);
     } catch (IOException e) {
+      forceFailed = true;
       if (mutant != Mutant.IGNORES_FAILED_FORCES) {
         throw e;
       }

@@ -2,14 +2,17 @@ package io.ashlar.testkit.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.testkit.random.SeededRandom;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -41,12 +44,41 @@ class ToyStoreTest extends DurableStoreContract {
         switch (broken) {
           case NONE -> List.of();
           case DROPS_EMPTY_VALUES -> List.of("lives", "crashes", "forces");
-          case IGNORES_FAILED_FORCES -> List.of("forces");
+          case IGNORES_FAILED_FORCES, RETRIES_ONLY_THE_FORCE -> List.of("forces");
           case RENAMES_BEFORE_FORCE, FORCES_NO_NAMES, WRITES_IN_PLACE ->
               List.of("crashes", "forces");
         };
     assertThat(rules).isSubsetOf(expected);
     assertThat(rules.isEmpty()).isEqualTo(expected.isEmpty());
+  }
+
+  /** A store that ignored errors of an optional step hid the failed recoveries during that step. */
+  @Test
+  void failedRecoveryBreaksTheContractEvenIfTheStoreCatchesIt() {
+    DurableStoreContract contract =
+        new DurableStoreContract() {
+          private int opened;
+
+          @Override
+          protected DurableStore open(Path directory) throws IOException {
+            if (++opened == 2) {
+              throw new IllegalStateException("cannot recover");
+            }
+            if (opened == 1) {
+              assertThatThrownBy(() -> Files.createFile(directory.resolveSibling("optional")));
+            }
+            return new ToyStore(directory, ToyStore.Mutant.NONE);
+          }
+
+          @Override
+          protected int commits() {
+            return 2;
+          }
+        };
+
+    assertThatThrownBy(() -> contract.leavesAPrefixOfTheCommitsAfterACrash(SeededRandom.of(1)))
+        .isInstanceOf(AssertionError.class)
+        .hasRootCauseMessage("cannot recover");
   }
 
   private static void note(List<String> broken, String rule, ThrowingCallable test) {

@@ -2,6 +2,7 @@ package io.ashlar.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.Operation;
@@ -119,5 +120,22 @@ class RecordingClientTest {
         .isThrownBy(() ->
             RecordingClient.of(
                 recorder, List.of(), new ReplicatedRegister.Requests(), r -> new Write<>(1)));
+  }
+
+  /** A future kept the exception, so the client stopped and its short history passed. */
+  @Test
+  void exceptionFromTheGeneratorOfOperationsFailsTheRun() {
+    server("leader", 1);
+    simulation.addNode(
+        "client",
+        RecordingClient.of(
+            recorder,
+            List.of("leader"),
+            new ReplicatedRegister.Requests(),
+            random -> {
+              throw new IllegalStateException("no operation");
+            }));
+
+    assertThatThrownBy(() -> simulation.runFor(Duration.ofSeconds(2))).hasMessage("no operation");
   }
 }

@@ -468,4 +468,28 @@ class SimulatedConnectionTest {
       return received.toString(UTF_8);
     }
   }
+
+  /** The exception was dropped as if the dead peer had thrown it. */
+  @Test
+  void exceptionFromATimeoutHandlerFailsTheRunWhileThePeerIsDown() {
+    run(1);
+    SimulatedConnection connection =
+        a.connect(
+            "b",
+            PORT,
+            new ConnectionHandler() {
+              @Override
+              public void onBytes(SimulatedConnection ignored, byte[] bytes) {}
+
+              @Override
+              public void onEnd(SimulatedConnection ignored, End end) {
+                throw new AssertionError(end);
+              }
+            });
+    run(1);
+    b.crash(CrashKind.POWER_LOSS);
+    connection.send(bytes("request"));
+
+    assertThatThrownBy(() -> simulation.runFor(Duration.ofMinutes(1))).hasMessage("TIMED_OUT");
+  }
 }

@@ -203,4 +203,30 @@ class SweepTest {
     return SimulationCheck.of(scenario)
         .withOptions(options -> options.disk(node -> CrashFileSystem.create()));
   }
+
+  /** Only a {@link RecordingClient} used to make a sweep notice that all responses were missing. */
+  @Test
+  void failsOnlyIfNoCheckedHistoryHasAResponse() {
+    SimulationCheck check =
+        SimulationCheck.of(simulation -> {
+          HistoryRecorder<Input<Integer>, Reply<Integer>> recorder = new HistoryRecorder<>();
+          var read = recorder.invoke(0, new Read<>());
+          if (simulation.seed() == 3) {
+            read.ok(Reply.value(0));
+          }
+          LinearizabilityChecker.ofDefaults(new RegisterModel<>(0))
+              .assertLinearizable(recorder.history());
+        });
+
+    assertThatThrownBy(() -> check.sweep(1, 2)).hasMessageContaining("ever got a response");
+    assertThat(check.sweep(1, 3).runs()).isEqualTo(3);
+  }
+
+  @Test
+  void seedsWrapAroundAfterTheLargestOne() {
+    SimulationCheck check = SimulationCheck.of(simulation -> {});
+
+    assertThat(check.sweep(Long.MAX_VALUE, 2).runs()).isEqualTo(2);
+    assertThat(check.sweep(new SweepPlan(Long.MAX_VALUE, 2, 2)).runs()).isEqualTo(2);
+  }
 }

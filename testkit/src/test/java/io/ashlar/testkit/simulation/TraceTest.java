@@ -75,4 +75,18 @@ class TraceTest {
     a.send("a", message);
     return simulation.trace().hash();
   }
+
+  /** The last message before a violation was reported with the bytes of the run's last message. */
+  @Test
+  void messagesAfterTheCutoffDoNotReplaceTheTextOfEarlierOnes() {
+    Simulation cut = Simulation.builder(1).traceUntil(500_000_000).build();
+    cut.describeMessages(bytes -> "value " + bytes[0]);
+    cut.addNode("b", node -> node.onMessage((from, bytes) -> {}));
+    SimulatedNode sender = cut.addNode("a", node -> node.send("b", new byte[] {1}));
+    cut.runFor(Duration.ofSeconds(1));
+
+    sender.send("b", new byte[] {2});
+
+    assertThat(cut.trace().messages(10)).hasSize(2).allMatch(line -> line.endsWith("value 1"));
+  }
 }
