@@ -127,8 +127,9 @@ public final class PostgresServer implements AutoCloseable {
     Origin unlessPresent =
         (programs, launcher, data) -> {
           if (!Files.exists(data)) {
-            // A start that is interrupted must not leave half a database.
-            Path draft = data.resolveSibling("draft");
+            // A start that is interrupted must not leave half a database. The folder is deleted
+            // first, so it has a name that the user's own files do not have.
+            Path draft = data.resolveSibling(".ashlar-draft");
             ServerProcess.delete(draft.toFile());
             initdb(programs, launcher, draft);
             Files.move(draft, data);
