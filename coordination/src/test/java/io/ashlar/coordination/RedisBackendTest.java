@@ -7,10 +7,14 @@ import io.ashlar.coordination.redis.RedisLocks;
 import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisException;
+import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -132,5 +136,64 @@ class RedisBackendTest extends DistributedLockContract {
     cable.heal();
 
     assertThat(locks.lock("report").tryAcquire(Clients.LONG)).isPresent();
+  }
+
+  /** The application's command timeout expires before the timeout of the locks. */
+  @Test
+  void locksRecoverFromASilentConnectionWithAShortCommandTimeout() {
+    Cable cable = clients.cable();
+    RedisClient client = clients.closing(RedisClient.create("redis://127.0.0.1:" + cable.port()));
+    client.setOptions(
+        ClientOptions.builder()
+            .timeoutOptions(TimeoutOptions.enabled(Duration.ofMillis(200)))
+            .build());
+    LockProvider locks = clients.closing(RedisLocks.of(client, clients.options));
+
+    cable.silence();
+
+    awaitAnyLock(locks);
+  }
+
+  /** A dead primary sends no redirect, and without reconnects Lettuce has no reason to refresh. */
+  @Test
+  void locksFollowAFailoverInARedisCluster() {
+    String[] settings = {"--cluster-enabled", "yes", "--cluster-announce-ip", "127.0.0.1"};
+    RedisServer primary = clients.closing(RedisServer.startOrSkip(settings));
+    RedisServer replica = clients.closing(RedisServer.start(settings));
+    RedisClient operator = clients.closing(RedisClient.create(primary.uri()));
+    var first = operator.connect().sync();
+    var second = clients.closing(RedisClient.create(replica.uri())).connect().sync();
+    first.clusterAddSlots(IntStream.range(0, 16_384).toArray());
+    Clients.eventually()
+        .ignoreExceptionsInstanceOf(RedisException.class)
+        .until(() -> {
+          second.clusterMeet("127.0.0.1", primary.port());
+          return second.clusterReplicate(first.clusterMyId()).equals("OK");
+        });
+    Clients.eventually()
+        .until(() ->
+            first.clusterNodes().contains("slave")
+                && second.clusterInfo().contains("cluster_state:ok"));
+    operator.close();
+    RedisClusterClient client = clients.closing(RedisClusterClient.create(primary.uri()));
+    client.setOptions(ClusterClientOptions.builder().autoReconnect(false).build());
+    LockProvider locks =
+        clients.closing(
+            RedisLocks.of(client, clients.options.withTimeToLive(Duration.ofSeconds(4))));
+    awaitAnyLock(locks);
+
+    primary.kill();
+    second.clusterFailover(false, true);
+
+    awaitAnyLock(locks);
+  }
+
+  /**
+   * Uses a new name for each attempt, because a request that has failed may have taken its lock.
+   */
+  private static void awaitAnyLock(LockProvider locks) {
+    Clients.eventually()
+        .ignoreException(BackendUnavailableException.class)
+        .until(() -> locks.lock(UUID.randomUUID().toString()).tryAcquire().isPresent());
   }
 }

@@ -7,6 +7,7 @@ import io.ashlar.coordination.engine.Scope;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.cluster.RedisClusterClient;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -53,16 +54,21 @@ public final class RedisLocks {
   }
 
   /**
-   * {@return locks on a Redis Cluster}
+   * {@return locks on a Redis Cluster} If a shard does not respond, the locks refresh the client's
+   * view of the topology, so they follow a failover without a periodic refresh.
    *
    * @param client the cluster client; the locks do not close it
    * @param options the options
    * @throws RedisConnectionException if the cluster is unreachable
    */
   public static LockProvider of(RedisClusterClient client, CoordinationOptions options) {
+    AtomicBoolean hasConnected = new AtomicBoolean();
     return open(
         options,
         () -> {
+          if (hasConnected.getAndSet(true)) {
+            client.refreshPartitions();
+          }
           var connection = client.connect();
           return new ScriptRunner.Connection(connection, connection.async());
         });

@@ -4,12 +4,15 @@ import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.coordination.CoordinationOptions;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.resilience.concurrent.Waits;
+import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
+import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -21,8 +24,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs Lua scripts on one shared connection. Lettuce reconnects after a reset, but does not notice
- * when a firewall silently drops a connection. This class therefore replaces a connection that
- * misses a timeout, that leads to a demoted primary, or that Lettuce has not restored.
+ * when a firewall silently drops a connection. This class therefore replaces the connection
+ * whenever a request ends without a reply, or the server has become a replica.
+ *
+ * <p>In a cluster, such a failure may concern only one shard, and connecting can then take a long
+ * time. The old connection therefore serves the other shards until its replacement is ready.
  *
  * <p>Lettuce may send a command again after reconnecting, so each script must tolerate that.
  * Thread-safe.
@@ -31,10 +37,12 @@ final class ScriptRunner {
   private final Supplier<Connection> connector;
   private final ThreadFactory threads = Threads.daemonFactory("ashlar-coordination-connect");
   private final long timeoutNanos;
+  private final boolean isCluster;
 
   // Guarded by this.
   private @Nullable CompletableFuture<Connection> current;
   private CompletableFuture<Boolean> lastSend = CompletableFuture.completedFuture(true);
+  private CompletableFuture<?> replacement = CompletableFuture.completedFuture(true);
   private boolean isClosed;
 
   /** A connection to a server or a cluster. */
@@ -46,7 +54,9 @@ final class ScriptRunner {
     this.connector = connector;
     // After a renewal has timed out, enough of the lease must be left for another one.
     this.timeoutNanos = Math.min(options.timeout().toNanos(), options.timeToLive().toNanos() / 4);
-    this.current = CompletableFuture.completedFuture(connector.get());
+    Connection first = connector.get();
+    this.isCluster = first.channel instanceof StatefulRedisClusterConnection;
+    this.current = CompletableFuture.completedFuture(first);
   }
 
   /** Runs a script that returns an array, and waits for the result. */
@@ -85,39 +95,69 @@ final class ScriptRunner {
         .whenComplete((result, failure) -> {
           // An attempt to connect has the timeouts of the client, which allow for a handshake.
           if (failure != null && connection.isDone() && needsNewConnection(failure)) {
-            discard(connection);
+            replace(connection);
           }
         });
   }
 
-  /** Other failures concern one key or one shard, and must not abort the remaining requests. */
+  /** Other error replies concern one key, and must not abort the remaining requests. */
   private static boolean needsNewConnection(Throwable failure) {
-    String message = failure.toString();
-    return failure instanceof TimeoutException
-        || message.contains("READONLY")
-        || message.contains("Currently not connected");
+    return !(failure.getCause() instanceof RedisCommandExecutionException)
+        || failure.toString().contains("READONLY");
   }
 
   private CompletableFuture<Connection> connect() {
     if (current == null || current.isCompletedExceptionally()) {
-      current = CompletableFuture.supplyAsync(connector, task -> threads.newThread(task).start());
+      current = startConnecting();
       lastSend = CompletableFuture.completedFuture(true);
     }
     return current;
   }
 
-  @SuppressWarnings("ReferenceEquality") // A newer connection must stay.
-  private synchronized void discard(CompletableFuture<Connection> connection) {
-    if (connection == current) {
+  private CompletableFuture<Connection> startConnecting() {
+    return CompletableFuture.supplyAsync(connector, task -> threads.newThread(task).start());
+  }
+
+  // A newer connection must stay, and the inner future is the connection to close.
+  @SuppressWarnings({"ReferenceEquality", "FutureReturnValueIgnored"})
+  private synchronized void replace(CompletableFuture<Connection> connection) {
+    if (connection != current || !replacement.isDone()) {
+      return;
+    } else if (!isCluster) {
       current = null;
-      Object unused = connection.thenCompose(open -> open.channel.closeAsync());
+      disconnect(connection);
+      return;
     }
+    // The delay lets requests in flight finish, and limits the rate of attempts while a shard is
+    // down.
+    CompletableFuture<Connection> next = startConnecting();
+    replacement =
+        next.handle((open, failure) -> failure == null ? switchTo(next) : next)
+            .thenAcceptAsync(
+                ScriptRunner::disconnect,
+                CompletableFuture.delayedExecutor(
+                    timeoutNanos, TimeUnit.NANOSECONDS, Runnable::run));
+  }
+
+  /** Returns the connection that is no longer needed. */
+  private synchronized CompletableFuture<Connection> switchTo(CompletableFuture<Connection> next) {
+    if (isClosed) {
+      return next;
+    }
+    CompletableFuture<Connection> previous = Objects.requireNonNull(current);
+    current = next;
+    return previous;
+  }
+
+  private static void disconnect(CompletableFuture<Connection> connection) {
+    Object unused = connection.thenCompose(open -> open.channel.closeAsync());
   }
 
   synchronized void close() {
     isClosed = true;
     if (current != null) {
-      discard(current);
+      disconnect(current);
+      current = null;
     }
   }
 }
