@@ -1,5 +1,6 @@
 package io.ashlar.messaging.engine;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -99,15 +100,27 @@ public final class Checks {
 
   /** Rejects a value whose deserialized copy has lost data. */
   public static void complete(Serializer serializer, byte[] bytes, Object copy) {
-    // Unequal bytes prove nothing, because a set may come back in another order.
     byte[] copied = serializer.serialize(copy);
-    if (copied.length < bytes.length
-        || (!Arrays.equals(copied, bytes) && !fractions(copied).containsAll(fractions(bytes)))) {
+    if (hasLostData(bytes, copied) && hasLostData(withDecimalNotation(bytes), copied)) {
       throw new InvalidMessageException(
           copy.getClass().getName()
               + " loses data when it is read, for example the fields of a subclass or the digits of a number",
           null);
     }
+  }
+
+  /** Unequal bytes prove nothing, because a set may come back in another order. */
+  private static boolean hasLostData(byte[] bytes, byte[] copied) {
+    return copied.length < bytes.length
+        || (!Arrays.equals(copied, bytes) && !fractions(copied).containsAll(fractions(bytes)));
+  }
+
+  /** An untyped double such as 1.2345678E7 is read as a decimal, which is written as 12345678. */
+  private static byte[] withDecimalNotation(byte[] document) {
+    return FRACTION
+        .matcher(new String(document, ISO_8859_1))
+        .replaceAll(match -> new BigDecimal(match.group()).toString())
+        .getBytes(ISO_8859_1);
   }
 
   /** A decimal that was rounded to a double can be longer than before, so its value is compared. */

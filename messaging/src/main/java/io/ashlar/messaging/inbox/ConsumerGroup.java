@@ -6,6 +6,7 @@ import io.ashlar.messaging.format.MessageIds;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -26,11 +27,24 @@ record ConsumerGroup(Database database, UUID id, String topic, String name) {
       """;
 
   static ConsumerGroup join(Database database, String topic, String name) {
+    requireUnicode(database);
     database.requireSchema("messaging");
     ConsumerGroup group =
         new ConsumerGroup(database, MessageIds.hash(name + "/" + topic), topic, name);
     database.call("register the group " + name, group::register);
     return group;
+  }
+
+  /** A partition cannot move on until the id and the failure of its message have been stored. */
+  private static void requireUnicode(Database database) {
+    String encoding =
+        database.query("read the encoding", "SHOW server_encoding", row -> row.getString(1)).get(0);
+    if (!Set.of("UTF8", "SQL_ASCII").contains(encoding)) {
+      throw new IllegalStateException(
+          "the database has the encoding "
+              + encoding
+              + ", which cannot store every message id and failure: use a database with the encoding UTF8");
+    }
   }
 
   int register(Connection connection) throws SQLException {

@@ -246,7 +246,8 @@ public final class InboxBuilder {
    * Creates the inbox and starts receiving. The broker need not be running.
    *
    * @return the inbox, which the caller closes
-   * @throws IllegalStateException if no handler is registered, or the schema is not installed
+   * @throws IllegalStateException if no handler is registered, the schema is not installed, or the
+   *     database's encoding cannot store all of Unicode
    * @throws MessagingException if the database cannot be reached
    */
   public Inbox build() {

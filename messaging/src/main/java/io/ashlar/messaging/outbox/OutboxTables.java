@@ -42,6 +42,12 @@ final class OutboxTables {
       INSERT INTO ashlar_outbox SELECT seq, id, key_hash, written_at, topic, envelope FROM moved
       """;
 
+  private static final String CLAIM =
+      """
+      WITH lease AS (
+        UPDATE ashlar_outbox_lease SET token = ? WHERE topic = ? AND token = ? RETURNING topic, token)
+      SELECT seq, envelope FROM lease, ashlar_outbox_claim(lease.topic, lease.token, ?, ?, ?)
+      """;
   private static final String REJECT =
       """
       WITH rejected AS (
@@ -65,7 +71,11 @@ final class OutboxTables {
   /**
    * The right to send a topic. It remains valid after its duration until another relay takes it.
    */
-  record Lease(String topic, UUID writerId, UUID token, Duration duration) {}
+  record Lease(String topic, UUID writerId, UUID token, Duration duration) {
+    Lease withNewToken() {
+      return new Lease(topic, writerId, UUID.randomUUID(), duration);
+    }
+  }
 
   /** A claimed message. It has no envelope if it was set aside behind a dead letter. */
   record Claimed(long seq, @Nullable Envelope envelope) {}
@@ -117,9 +127,8 @@ final class OutboxTables {
         lease.token());
   }
 
-  /** Returns the oldest messages of a topic, or none if the lease is lost. */
-  List<Claimed> claim(Lease lease, int limit) {
-    String sql = "SELECT seq, envelope FROM ashlar_outbox_claim(?, ?, ?, ?, ?)";
+  /** Replaces a lease by its successor and returns the oldest messages, or none if it is lost. */
+  List<Claimed> claim(Lease lease, Lease successor, int limit) {
     Sql.Row<Claimed> message =
         row -> {
           byte[] bytes = row.getBytes("envelope");
@@ -129,8 +138,9 @@ final class OutboxTables {
     long millis = lease.duration().toMillis();
     return database.query(
         "claim messages",
-        sql,
+        CLAIM,
         message,
+        successor.token(),
         lease.topic(),
         lease.token(),
         millis,

@@ -32,6 +32,10 @@ import org.slf4j.LoggerFactory;
  * therefore never append a stale message to a key, whatever the clocks say. After any failure the
  * relay starts again at step 1.
  *
+ * <p>Each claim gives the lease a new token. A database that has lost the batch in a failover or a
+ * restore can assign its sequence numbers to other messages. It has then lost the token too, so
+ * step 5 cannot mark those messages as sent.
+ *
  * <p>A message that the broker rejects fails its whole batch. The relay halves the batch until that
  * message is alone, and then makes it a dead letter.
  *
@@ -85,14 +89,16 @@ final class TopicRelay {
       open = routes.openSession(topic, held.writerId());
       session = open;
     }
-    List<Claimed> claimed = tables.claim(held, batchLimit);
-    if (claimed.isEmpty() && !tables.renew(held)) {
+    OutboxTables.Lease successor = held.withNewToken();
+    List<Claimed> claimed = tables.claim(held, successor, batchLimit);
+    lease = successor;
+    if (claimed.isEmpty() && !tables.renew(successor)) {
       release();
       return true;
     }
     List<Claimed> batch = claimed.stream().filter(message -> message.envelope() != null).toList();
     if (!batch.isEmpty()) {
-      send(held, open, batch);
+      send(successor, open, batch);
     }
     return !claimed.isEmpty();
   }

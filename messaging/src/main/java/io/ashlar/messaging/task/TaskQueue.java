@@ -22,6 +22,7 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -194,6 +195,16 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
     T copy =
         settings.deserialize(
             new Envelope(null, TaskOptions.ofDefaults().withTypeOf(payload).values(), bytes));
+    // Strings and bytes bypass the serializer, so a queue of a wider type would parse their
+    // content.
+    if ((payload instanceof String || payload instanceof byte[])
+        && !Objects.deepEquals(payload, copy)) {
+      throw new InvalidMessageException(
+          "a "
+              + payload.getClass().getSimpleName()
+              + " would be read as a different value: wrap it in a record, or use a queue of that type",
+          null);
+    }
     Checks.complete(settings.serializer(), bytes, copy);
     Checks.size(name, bytes.length, submitter.maxMessageBytes(name));
     return bytes;

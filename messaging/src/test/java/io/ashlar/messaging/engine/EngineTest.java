@@ -1,6 +1,7 @@
 package io.ashlar.messaging.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -131,6 +132,13 @@ class EngineTest {
     readBack(own, new BigDecimal("10000000.5"));
     assertThatThrownBy(() -> readBack(own, new BigDecimal("12345678901234567.89")))
         .hasMessageContaining("loses data");
+  }
+
+  /** From ten million on, a double is written with an exponent, and its copy without one. */
+  @Test
+  void acceptsALargeUntypedDouble() {
+    assertThatCode(() -> readBack(Serializer.json(), 12_345_678.5)).doesNotThrowAnyException();
+    assertThatCode(() -> readBack(Serializer.json(), 12_345_678.0)).doesNotThrowAnyException();
   }
 
   private static void readBack(Serializer serializer, Number number) {

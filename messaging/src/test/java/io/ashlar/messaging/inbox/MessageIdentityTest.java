@@ -3,22 +3,28 @@ package io.ashlar.messaging.inbox;
 import static io.ashlar.messaging.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ashlar.messaging.DeadLetter;
 import io.ashlar.messaging.Delivery;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.Position;
+import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.outbox.Outbox;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** Which records are duplicates of each other, and which are not. */
 class MessageIdentityTest {
@@ -187,5 +193,23 @@ class MessageIdentityTest {
 
     eventually(() -> assertThat(supplier.stats().duplicates()).isOne());
     eventually(() -> assertThat(test.effects()).containsExactly("reorder-1", "reorder-2"));
+  }
+
+  /** An id or an exception with a euro sign could not be stored, and would block its partition. */
+  @Test
+  @Tag("ci")
+  void rejectsADatabaseThatCannotStoreUnicode() throws SQLException {
+    String name = Fixture.unique("latin");
+    try (Connection connection = test.database().getConnection()) {
+      Sql.update(connection, "CREATE DATABASE " + name + " ENCODING 'LATIN1' TEMPLATE template0");
+    }
+    PGSimpleDataSource latin = new PGSimpleDataSource();
+    latin.setUrl(test.database().getJdbcUrl());
+    latin.setDatabaseName(name);
+    InboxBuilder builder = Inbox.builder(latin, test.bus(), "orders", "billing");
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> builder.build(String.class, Fixture::record))
+        .withMessageContaining("encoding LATIN1");
   }
 }

@@ -249,7 +249,7 @@ class OutboxTest {
 
     OutboxTables tables = new OutboxTables(new Database(test.database()));
     OutboxTables.Lease lease = tables.acquire("orders", Duration.ofHours(1)).orElseThrow();
-    assertThat(tables.claim(lease, 100)).hasSize(5);
+    assertThat(tables.claim(lease, lease, 100)).hasSize(5);
   }
 
   @Test
@@ -469,5 +469,36 @@ class OutboxTest {
 
     assertThat(outbox.drain(Duration.ofMinutes(2))).isTrue();
     assertThat(payloads()).containsExactly("corrected");
+  }
+
+  /**
+   * The database fails over while a batch is in flight, and reuses that batch's sequence number.
+   */
+  @Test
+  void acknowledgementFromBeforeAFailoverDoesNotRemoveANewMessage() {
+    CompletableFuture<Boolean> inFlight = new CompletableFuture<>();
+    CompletableFuture<Boolean> failedOver = new CompletableFuture<>();
+    Sender slow =
+        (topic, envelopes) -> {
+          sent.addAll(envelopes);
+          if (payloads().contains("b lost")) {
+            inFlight.complete(true);
+            failedOver.join();
+          }
+        };
+    Outbox outbox = test.own(builder(slow).lease(Duration.ofMillis(50)).build());
+    test.send(outbox, "a replicated");
+    assertThat(outbox.drain(Duration.ofMinutes(2))).isTrue();
+    Runnable failOver = test.backUp("ashlar_outbox", "ashlar_outbox_lease");
+    test.send(outbox, "b lost");
+    eventually(() -> assertThat(inFlight).isDone());
+
+    failOver.run();
+    test.run("ALTER TABLE ashlar_outbox ALTER seq RESTART WITH 2");
+    test.send(outbox, "c new");
+    failedOver.complete(true);
+
+    assertThat(outbox.drain(Duration.ofMinutes(2))).isTrue();
+    assertThat(payloads()).containsExactly("a replicated", "b lost", "c new");
   }
 }

@@ -645,4 +645,15 @@ class TaskQueueTest {
 
     assertThatThrownBy(() -> queue.submit(new Cart(new Sale()))).hasMessageContaining("loses data");
   }
+
+  /** The handler would receive the number 123. */
+  @Test
+  void rejectsAStringOrBytesThatAQueueOfAWiderTypeWouldParse() {
+    TaskQueue<Object> queue =
+        test.own(TaskQueue.builder(redis, name, Object.class).buildWithoutWorkers());
+
+    assertThatThrownBy(() -> queue.submit("123")).hasMessageContaining("a different value");
+    assertThatThrownBy(() -> queue.submit(new byte[] {'1'}))
+        .hasMessageContaining("a different value");
+  }
 }
