@@ -17,6 +17,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.util.PGobject;
 
 /** The rule above all others: equal to one unsharded PostgreSQL, or rejected with the reason. */
 class EquivalenceTest {
@@ -300,6 +302,23 @@ class EquivalenceTest {
   void typesOfParametersDecideTheTypesOfTheResult() {
     for (Object factor : List.of(2, new BigDecimal("1.5"), 3L)) {
       assertEqual("select sum(user_id * ?) from t_order", factor);
+    }
+  }
+
+  /** The second sum used to be cast to the type of the first, and failed. */
+  @Test
+  void typeInsideAParameterDecidesTheTypeOfTheResult() throws SQLException {
+    for (Map.Entry<String, String> typed :
+        List.of(Map.entry("int4", "2"), Map.entry("numeric", "0.013"))) {
+      PGobject factor = new PGobject();
+      factor.setType(typed.getKey());
+      factor.setValue(typed.getValue());
+      assertEqual("select sum(? * user_id) from t_order", factor);
+      try (Connection connection = twins.whole.getConnection()) {
+        assertEqual(
+            "select max(?) from t_order",
+            connection.createArrayOf(typed.getKey(), new String[] {typed.getValue()}));
+      }
     }
   }
 

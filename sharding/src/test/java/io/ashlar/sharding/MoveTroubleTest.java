@@ -442,6 +442,25 @@ class MoveTroubleTest {
     assertBalances("101 100 101 100");
   }
 
+  /** The query used to lock nothing, and reported that the account did not exist. */
+  @Test
+  void lockingQueryFailsIfItsKeyMovesWhileItsThreadIsPaused() throws SQLException {
+    Outage pause = new Outage();
+    ShardedDataSource slow =
+        own(Databases.shards(List.of(pause.wrap(pools.get(0)), pools.get(1))).build());
+    String lock = "select exists (select 1 from account where id = 2 for update)";
+    pause.at(event -> {
+      if (event.equals("before " + lock)) {
+        assertThatCode(() -> move(rebalancer())).doesNotThrowAnyException();
+      }
+      return false;
+    });
+
+    assertThatThrownBy(() -> value(slow, lock)).isInstanceOf(SQLTransactionRollbackException.class);
+
+    assertThat(value(slow, lock)).isEqualTo("t");
+  }
+
   /** PostgreSQL rejected every update on the source for as long as the move lasted. */
   @Test
   void moveIsRejectedIfThePrimaryKeyIsDeferrable() throws SQLException {

@@ -263,4 +263,40 @@ class OperationsTest extends AccountsFixture {
     update(pools.get(1), "alter sequence ids restart");
     Databases.shards(pools).build().close();
   }
+
+  /** The failed build used to store its rule, which then stopped all other instances. */
+  @Test
+  void buildThatRejectsATableDoesNotStoreItsRule() throws SQLException {
+    assertRejected(builder(shards).table("plain", "id")::build, "from a sequence");
+
+    try (ShardedDataSource previousRelease = builder(shards).build()) {
+      assertThat(update(previousRelease, "insert into plain(note) values ('a')")).isOne();
+    }
+  }
+
+  /** The tenant used to change on only the home shard. */
+  @Test
+  void trustedFunctionThatChangesASettingIsRejected() throws SQLException {
+    update(
+        db,
+        """
+        create function enter(t text) returns text return set_config('app.tenant', t, true);
+        create function leave() returns void language plpgsql as $$ begin -- any tenant
+          set app.tenant = ''; end $$;
+        create function touch() returns int language sql as $$ update plain
+          set note = ''; select 1 $$
+        """);
+
+    try (ShardedDataSource trusting =
+        builder(shards)
+            .trustedFunction("enter")
+            .trustedFunction("leave")
+            .trustedFunction("touch")
+            .build()) {
+      assertRejected(() -> value(trusting, "select enter('a')"), "changes a setting");
+      assertRejected(() -> value(trusting, "select leave()"), "changes a setting");
+      assertThat(value(trusting, "select touch()")).isEqualTo("1");
+      assertThat(value(trusting.forKey("account", 1), "select enter('a')")).isEqualTo("a");
+    }
+  }
 }

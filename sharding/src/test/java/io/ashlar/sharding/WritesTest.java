@@ -199,6 +199,9 @@ class WritesTest extends AccountsFixture {
           create function total() returns int8 return (select count(*) from account); alter table plain add n int8 default total() | function total
           create function one() returns int return 1; create function two() returns int return one() + 1; alter table plain add check (id > two()) not valid | function two
           create view everyone as select id from account; create function f() returns trigger language plpgsql as 'begin perform from everyone; end'; create trigger t after insert on plain execute function f() | trigger
+          create table child(id int) inherits (account) | child table
+          select 1 from account, country where id = 1 for update | reference table
+          select 1 from account, country c where id = 1 for share of c | reference table
           select a.count from account a | notation
           select (cents * interval '1 h')::interval day from account order by id | notation
           select setseed(0) from account | differs between shards
@@ -348,5 +351,51 @@ class WritesTest extends AccountsFixture {
 
       assertThat(List.of(rows.next(), rows.next(), rows.next())).containsExactly(true, true, false);
     }
+  }
+
+  @Test
+  void lockThatCoversOnlyShardedRowsMayUseAReferenceTable() throws SQLException {
+    update(db, "insert into country values ('de')");
+
+    for (String sql :
+        List.of(
+            "select cents from account a, country where id = 1 for update of a",
+            "select cents from account where id = 1 and exists (select 1 from country) for update")) {
+      assertThat(value(db, sql)).isEqualTo("10");
+    }
+  }
+
+  /** The index could not be rolled back, and no bound connection opened until it was dropped. */
+  @Test
+  void concurrentUniqueIndexOnAPartitionIsRejected() throws SQLException {
+    update(
+        db,
+        "create table other(id int, n int) partition by list(n); create table rest partition of other default");
+
+    assertRejected(() -> update(db, "create unique index concurrently on rest(n)"), "partition");
+  }
+
+  /** The router's query for the new schema used to begin the transaction. */
+  @Test
+  void isolationLevelCanBeSetRightAfterASchemaChange() throws SQLException {
+    update(db, "create table other(id int)");
+
+    try (Connection connection = transaction()) {
+      Jdbc.update(connection, "set transaction isolation level serializable");
+
+      assertThat(Jdbc.string(connection, "show transaction_isolation")).isEqualTo("serializable");
+    }
+  }
+
+  /** Only the keys of the home shard used to be returned. */
+  @Test
+  void backfillThatRequestsGeneratedKeysIsRejected() throws SQLException {
+    try (Connection connection = db.forMigrations().getConnection();
+        Statement statement = connection.createStatement()) {
+      assertRejected(
+          () -> statement.execute("update account set cents = 0", Statement.RETURN_GENERATED_KEYS),
+          "generated keys");
+    }
+    assertThat(value(db, "select sum(cents) from account")).isEqualTo("40");
   }
 }

@@ -97,7 +97,7 @@ public final class Cluster {
     settings
         .pools()
         .forEach((shard, pool) -> shards.put(shard, new Shard(pool, ticker.getAsLong())));
-    ShardMap first = Installation.open(settings.pools(), settings.rules());
+    ShardMap first = Installation.open(settings);
     map = new AtomicReference<>(first);
     List<String> trusted = functions;
     planner =

@@ -45,7 +45,8 @@ public final class Installation {
   private Installation() {}
 
   /** Returns the newest map of the shards. Concurrent and interrupted calls are harmless. */
-  static ShardMap open(Map<String, DataSource> pools, Map<String, Rule> rules) throws SQLException {
+  static ShardMap open(ClusterSettings settings) throws SQLException {
+    Map<String, DataSource> pools = settings.pools();
     ShardMap map = ShardMap.initial(List.copyOf(pools.keySet()));
     Map<String, String> clusters = new HashMap<>();
     for (Map.Entry<String, DataSource> shard : pools.entrySet()) {
@@ -84,7 +85,7 @@ public final class Installation {
         Jdbc.transaction(pool, map::write);
       }
     }
-    return register(pools, map, rules);
+    return register(settings, map);
   }
 
   /** The fence exhausts these sequences, which would break an application that still uses them. */
@@ -155,17 +156,17 @@ public final class Installation {
    * Stores new rules, after checking that existing rows are where they would be put. They get a new
    * version of the map, which is returned.
    */
-  private static ShardMap register(
-      Map<String, DataSource> pools, ShardMap known, Map<String, Rule> rules) throws SQLException {
+  private static ShardMap register(ClusterSettings settings, ShardMap known) throws SQLException {
     ShardMap map = known;
     List<Connection> connections = new ArrayList<>();
     try {
       Map<String, Set<String>> checksums = new HashMap<>();
+      List<Catalog> catalogs = new ArrayList<>();
       for (String shard : map.shards()) {
-        Connection connection = requireNonNull(pools.get(shard)).getConnection();
+        Connection connection = requireNonNull(settings.pools().get(shard)).getConnection();
         connections.add(connection);
         connection.setAutoCommit(false);
-        List<String> added = store(connection, rules);
+        List<String> added = store(connection, settings.rules());
         if (added.isEmpty()) {
           continue;
         }
@@ -179,7 +180,7 @@ public final class Installation {
         }
         // The fence waits for open writers, whose rows the check below could not see.
         Jdbc.update(connection, Fence.INSTALL);
-        Catalog catalog = Catalog.load(connection, List.of());
+        Catalog catalog = Catalog.load(connection, settings.functions());
         for (String name : added) {
           Table table = catalog.tables().get(name);
           if (table != null && !isPlaced(connection, table, map.bucketsOf(shard), checksums)) {
@@ -188,10 +189,12 @@ public final class Installation {
                     .formatted(name, shard, table.rule()),
                 "F0000");
           }
-          if (table != null && table.isSharded() && table.keyType() == null) {
-            catalog.table(name); // Throws, so that a misspelled key is not stored.
-          }
         }
+        catalogs.add(catalog);
+      }
+      // A stored rule applies to every instance, so it must not outlive a build that fails.
+      for (Catalog catalog : catalogs) {
+        catalog.requireNoProblemsExcept(Map.of());
       }
       for (Connection connection : connections) {
         connection.commit();

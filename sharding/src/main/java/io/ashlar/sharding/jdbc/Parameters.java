@@ -85,16 +85,31 @@ public final class Parameters {
   }
 
   /** Returns a string that is equal for parameters of equal SQL types. */
-  public String types() {
+  public String types() throws SQLException {
     StringBuilder types = new StringBuilder();
     for (Parameter<?> parameter : byIndex.values()) {
       Object value = parameter.value();
       types
           .append(parameter.binder().getClass())
-          .append(value == null ? "" : value.getClass())
+          .append(value == null ? "" : typeOf(value))
           .append(parameter.sqlType());
     }
     return types.toString();
+  }
+
+  /** An SQL array and the driver's {@code PGobject} each stand for many types. */
+  private static String typeOf(Object value) throws SQLException {
+    if (value instanceof java.sql.Array array) {
+      return array.getBaseTypeName() + "[]";
+    }
+    String name = value.getClass().getName();
+    try {
+      return name.startsWith("java.") || value.getClass().isArray()
+          ? name
+          : name + value.getClass().getMethod("getType").invoke(value);
+    } catch (ReflectiveOperationException e) {
+      return name;
+    }
   }
 
   PreparedStatement bindAll(PreparedStatement statement) throws SQLException {

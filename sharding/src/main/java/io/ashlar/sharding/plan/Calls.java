@@ -90,6 +90,16 @@ final class Calls {
     }
   }
 
+  /** Rejects functions of the application that change a setting, such as the current tenant. */
+  void requireNoHiddenSetting() throws SQLException {
+    String setter = first((name, routine) -> catalog.callsSet().test(name + "("));
+    if (!setter.isEmpty()) {
+      throw Errors.rejected(
+          "The function " + setter + " changes a setting, which would not reach every shard",
+          Errors.BIND + ", or execute SET or set_config directly");
+    }
+  }
+
   /** Rejects what depends on the database in which it runs. */
   void requireSameOnEachShard() throws SQLException {
     String local =

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param opaque views, foreign tables and partitions, which may hide a sharded table
  * @param problems by table, why it would not behave as in one database
  * @param callsDdl tests whether a statement uses a function that changes the schema
+ * @param callsSet tests whether a statement uses a function that changes a setting
  */
 public record Catalog(
     String fingerprint,
@@ -36,7 +37,8 @@ public record Catalog(
     Set<String> opaque,
     Map<String, Routine> routines,
     Map<String, String> problems,
-    Predicate<String> callsDdl) {
+    Predicate<String> callsDdl,
+    Predicate<String> callsSet) {
 
   /** The properties of all functions with one name. */
   public record Routine(
@@ -52,6 +54,12 @@ public record Catalog(
           "(?i)\\b((create|alter|drop)\\s+((or|replace|unique|unlogged|materialized|foreign|constraint)\\s+)*"
               + "(table|index|view|sequence|function|procedure|trigger|type|domain|schema|policy|rule|extension)"
               + "|(grant|revoke)\\s[^;]*\\son\\s[^;]*\\s(to|from))\\s(?![^;]*pg_temp\\.)");
+
+  /** Finds a change of a setting in a function's source. An update's {@code SET} follows a name. */
+  private static final Pattern SET =
+      Pattern.compile(
+          "(?i)\\bset_config\"?\\s*\\(|\\bset\\s+(local|session)\\s+[\\w\"]"
+              + "|(^|[;']|\\b(begin|then|else|loop)\\s)(\\s|--.*+)*+(re)?set\\s");
 
   private static final String FINGERPRINT =
       """
@@ -122,7 +130,8 @@ public record Catalog(
             new HashSet<>(),
             new HashMap<>(),
             new TreeMap<>(),
-            StoredCode.usersOf(DDL, connection));
+            StoredCode.usersOf(DDL, connection),
+            StoredCode.usersOf(SET, connection));
     Jdbc.list(connection, RELATIONS, catalog::addRelation);
     Jdbc.list(connection, ROUTINES, catalog::addRoutine, functions);
     new SchemaCheck(catalog, functions).run(connection);

@@ -34,7 +34,7 @@ public final class Planner {
   private static final Set<String> BEFORE_TABLE =
       Set.of("from", "join", "into", "update", "table", "using", "only", "lock", ",", "(", ".");
   private static final Set<String> LOCKING = Set.of("listen", "unlisten", "notify", "explain");
-  private static final Set<String> LOCK_MODES = Set.of("update", "share", "no", "key");
+  static final Set<String> LOCK_MODES = Set.of("update", "share", "no", "key");
 
   private final Catalog catalog;
   private final Map<String, Plan> plans = new ConcurrentHashMap<>();
@@ -104,6 +104,7 @@ public final class Planner {
           "The statement uses a function that contains DDL, which would not reach every shard",
           "Execute the DDL itself");
     }
+    new Calls(catalog, sql).requireNoHiddenSetting();
     if (distributed) {
       return planDistributed(sql, flat);
     }
@@ -222,6 +223,11 @@ public final class Planner {
     }
     if (writesCopy) {
       return planReferenceWrite(sql, sharded);
+    }
+    if (analysis.locksReferenceRows()) {
+      throw Errors.rejected(
+          "The statement would lock the rows of a reference table on only one shard",
+          "Name only the sharded tables, as in FOR UPDATE OF orders");
     }
     if (target != null) {
       requireKeyUnchanged(sql, target);
@@ -359,6 +365,11 @@ public final class Planner {
       throw selectInto();
     }
     for (Token token : flat.tokens()) {
+      if (catalog.opaque().contains(token.name()) && sql.has("unique") && sql.has("concurrently")) {
+        throw Errors.rejected(
+            "A unique index on the partition " + token.name() + " cannot be checked in advance",
+            "Create it without CONCURRENTLY");
+      }
       Rule rule = token.isName() ? catalog.rules().get(token.name()) : null;
       if (rule == null) {
         continue;

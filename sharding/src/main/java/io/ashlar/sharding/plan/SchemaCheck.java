@@ -26,8 +26,11 @@ final class SchemaCheck {
           WHERE x.conindid = i.indexrelid AND u.attnum = k.attnum AND o.oid = u.operator AND o.oprname = '=')\
       """;
 
-  private static final String WITH_PARENT =
-      "SELECT relname FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid JOIN ashlar_sharding.rule ON name = relname";
+  private static final String INHERITANCE =
+      """
+      SELECT r.name FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid JOIN pg_class p ON p.oid = inhparent
+      JOIN ashlar_sharding.rule r ON r.name = c.relname OR r.name = p.relname AND NOT c.relispartition
+      """;
   private static final String DEFAULTS =
       """
       SELECT c.relname, a.attname, coalesce(pg_get_expr(d.adbin, d.adrelid), 'nextval()')
@@ -122,11 +125,11 @@ final class SchemaCheck {
                     + " without the shard key, so each shard would check only its own rows. Add the key to it"));
     Jdbc.list(
         connection,
-        WITH_PARENT,
+        INHERITANCE,
         row ->
             report(
                 row,
-                "has a parent table, through which statements would reach only one shard. Declare the parent of a partition instead, or remove the inheritance"));
+                "has a parent table or an inheriting child table, which would bypass the routing. Declare the parent of a partition instead, or remove the inheritance"));
     Jdbc.list(connection, DEFAULTS, this::checkDefault);
     Jdbc.list(connection, DEPENDENCIES, this::checkDependency);
     Jdbc.list(connection, FOREIGN_KEYS, this::checkForeignKey);

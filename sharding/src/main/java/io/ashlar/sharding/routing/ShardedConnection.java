@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class ShardedConnection extends LogicalConnection implements ShardSession {
   /** Each attempt uses a newer map, and a move publishes three. */
   static final int MAX_ATTEMPTS = 20;
+
+  private static final Pattern SETTING = Pattern.compile("(?i)\\s*set\\s.*", Pattern.DOTALL);
 
   private final Cluster cluster;
   private final boolean isForMigrations;
@@ -125,7 +128,8 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
 
   /** Returns the plan of a statement. A new one is checked against the schema if in doubt. */
   public Plan plan(String text) throws SQLException {
-    Planner planner = planner();
+    // A query for the schema would take the snapshot, after which SET TRANSACTION fails.
+    Planner planner = SETTING.matcher(text).matches() ? cluster.planner() : planner();
     Plan plan = planner.cached(text);
     if (plan != null && plan.kind() == Kind.HOME && isSchemaCheckDue()) {
       planner = cluster.refreshPlanner(anyConnection());
@@ -212,7 +216,7 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
   }
 
   /**
-   * Ends the transaction that a batch, a global write or a write of several keys begins in
+   * Ends the transaction that a batch, a lock, a global write or a write of several keys begins in
    * auto-commit mode.
    */
   private @Nullable Result autoCommitting(Attempt attempt, ShardMap map) throws SQLException {
@@ -381,6 +385,12 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
     Catalog before = planner().catalog();
     String target = targetOf(plan, command);
     Result result = transaction.run(execution, command, plan.kind(), target);
+    if (plan.kind() == Kind.SHARDED
+        && target.isEmpty()
+        && !GlobalTransaction.isOnlyACount(result)) {
+      throw Errors.rejected(
+          "A backfill would return the generated keys of only one shard", "Do not request them");
+    }
     if (plan.kind() == Kind.SCHEMA) {
       checkSchema(before, command);
     }
@@ -443,8 +453,11 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
       Execution execution, Command command, Plan plan, ShardMap map, Route route)
       throws SQLException {
     String shard = route.shards().get(0);
-    boolean searchesSeveralBuckets = !plan.pins().isEmpty() && route.buckets().cardinality() > 1;
-    if (searchesSeveralBuckets) {
+    // The fence sees only changed rows, so it covers neither a lock nor a key without such rows.
+    boolean mayBypassFence =
+        plan.access() == Access.LOCK
+            || (!plan.pins().isEmpty() && route.buckets().cardinality() > 1);
+    if (mayBypassFence) {
       beginImplicitly(execution);
     }
     if (!admits(map, shard, route.buckets())) {
@@ -452,7 +465,7 @@ public final class ShardedConnection extends LogicalConnection implements ShardS
     }
     try {
       Result result = execution.run(on(shard), command);
-      if (searchesSeveralBuckets && !result.isEmpty()) {
+      if (mayBypassFence && !result.isEmpty()) {
         requireUnmoved(map, shard, route.buckets());
       }
       // Changed rows have passed the fence. No rows can mean that they are on another shard now.
