@@ -3,10 +3,10 @@ package io.ashlar.raft.tool;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Tls;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that describe a group. */
@@ -28,11 +28,9 @@ final class ClusterOptions {
 
   @Option(
       names = "--tls",
-      split = ",",
       paramLabel = "CERTIFICATE,KEY,AUTHORITY",
-      hideParamSyntax = true,
       description = "PEM files for mutual TLS.")
-  List<Path> tls = new ArrayList<>();
+  @Nullable String tls;
 
   Cluster ofClient() {
     Cluster seeds = complete(Cluster.ofClient(members));
@@ -44,13 +42,17 @@ final class ClusterOptions {
   }
 
   private Cluster complete(Cluster cluster) {
-    if (tls.isEmpty()) {
+    if (tls == null) {
       return cluster.withName(name);
-    } else if (tls.size() != 3) {
+    }
+    List<String> files = List.of(tls.split(",", -1));
+    if (files.size() != 3 || files.contains("")) {
       throw new IllegalArgumentException("--tls=" + tls + ", must be CERTIFICATE,KEY,AUTHORITY");
     }
     return cluster
         .withName(name)
-        .withTls(Tls.ofIdentity(tls.get(0), tls.get(1)).withTrust(tls.get(2)));
+        .withTls(
+            Tls.ofIdentity(Path.of(files.get(0)), Path.of(files.get(1)))
+                .withTrust(Path.of(files.get(2))));
   }
 }

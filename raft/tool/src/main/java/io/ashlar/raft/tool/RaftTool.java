@@ -28,7 +28,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 
 /**
  * The command line. Exit codes: 0 for success, 1 for a failure or an absent key, 2 for wrong usage.
@@ -82,11 +84,30 @@ public final class RaftTool {
         .setPosixClusteredShortOptionsAllowed(false) // Otherwise the value -hello means -h.
         .setOut(out)
         .setErr(err)
+        .setExecutionStrategy(RaftTool::execute)
         .setExecutionExceptionHandler((failure, command, parsed) -> {
           err.println(failure.getMessage());
           return 1;
         })
         .execute(arguments);
+  }
+
+  /** Executes a command, which succeeds only if it has run and its output is complete. */
+  private static int execute(ParseResult parsed) {
+    List<CommandLine> commands = parsed.asCommandLineList();
+    CommandLine command = commands.get(commands.size() - 1);
+    if ((command.isUsageHelpRequested() || command.isVersionHelpRequested())
+        && parsed.originalArgs().size() > commands.size()) {
+      throw new ParameterException(
+          command,
+          "--help and --version allow no other arguments: put -- before a key or value that begins with a dash");
+    }
+    int code = new CommandLine.RunLast().execute(parsed);
+    if (command.getOut().checkError()) {
+      command.getErr().println("cannot write the output: the disk is full, or the pipe is closed");
+      return 1;
+    }
+    return code;
   }
 
   @Command(description = "Runs a member until it is stopped or fails.")
@@ -194,7 +215,7 @@ public final class RaftTool {
       Listing listing = map.list(prefix);
       listing.entries().forEach(entry -> print(new WatchEvent(entry, false)));
       Watch watch = map.watch(prefix, listing.revision());
-      for (long left = changes.orElse(Long.MAX_VALUE); left > 0; ) {
+      for (long left = changes.orElse(Long.MAX_VALUE); left > 0 && !out.checkError(); ) {
         List<WatchEvent> events = watch.next(Duration.ofMinutes(1));
         events.forEach(this::print);
         left -= events.size();

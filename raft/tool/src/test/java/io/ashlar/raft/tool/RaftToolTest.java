@@ -12,6 +12,7 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands, over mutual TLS. Servers are threads of this process. */
@@ -219,6 +221,45 @@ class RaftToolTest {
 
       assertThat(execute("get", "image", "--members", a)).isOne();
       assertThat(out.toString()).contains("the value of image is not UTF-8 text");
+    }
+  }
+
+  /** With three unset shell variables, a server started without TLS and admitted every client. */
+  @Test
+  @Timeout(60)
+  void emptyTlsPathsAreRejected() {
+    String own = "--directory=" + directory.resolve("a");
+
+    for (String tls : List.of("--tls=,,", "--tls=", "--tls=a.crt,a.key,")) {
+      assertThat(execute("server", "--self=a", "--bootstrap", "--members", a, own, tls)).isOne();
+      assertThat(out.toString()).contains(tls + ", must be CERTIFICATE,KEY,AUTHORITY");
+    }
+  }
+
+  /** The command succeeded without writing the value, and for -V it printed nothing. */
+  @Test
+  void valueThatEqualsAStandardOptionIsAUsageError() {
+    for (String value : List.of("-V", "--version", "-h", "--help")) {
+      assertThat(execute("put", "--members", a, "flag", value)).as(value).isEqualTo(2);
+    }
+    assertThat(out.toString()).contains("put -- before a key or value");
+  }
+
+  /** A get into a file on a full disk succeeded, and a watch outlived the reader of its pipe. */
+  @Test
+  @Timeout(120)
+  void commandFailsIfItsOutputCannotBeWritten() {
+    Cluster cluster = Cluster.of("a", a).withBootstrap().withDirectory(directory.resolve("a"));
+    PrintWriter broken = new PrintWriter(Writer.nullWriter());
+    broken.close();
+    PrintWriter err = new PrintWriter(out, true);
+    try (RaftNode node =
+        RaftNode.builder(cluster).stateMachine(new MapStateMachine()).serveClients().build()) {
+      ReplicatedMap.of(node.client()).put("color", new byte[] {'r'});
+
+      assertThat(RaftTool.run(broken, err, "get", "color", "--members", a)).isOne();
+      assertThat(RaftTool.run(broken, err, "watch", "col", "--members", a)).isOne();
+      assertThat(out.toString()).contains("cannot write the output");
     }
   }
 
