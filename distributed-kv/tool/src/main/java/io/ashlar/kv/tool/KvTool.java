@@ -21,7 +21,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 
 /** The command line. Exit codes: 0 success, 1 failure or nothing found, 2 wrong usage. */
 @Command(
@@ -73,11 +75,30 @@ public final class KvTool {
         new CommandLine(new KvTool(out)).setExpandAtFiles(false).setOut(out).setErr(err);
     // A value such as -hello would otherwise count as -h, and the command would exit with 0.
     line.setPosixClusteredShortOptionsAllowed(false);
+    line.setExecutionStrategy(KvTool::execute);
     line.setExecutionExceptionHandler((failure, command, parsed) -> {
       err.println(failure instanceof IOException ? failure : failure.getMessage());
       return failure instanceof IllegalArgumentException ? CommandLine.ExitCode.USAGE : 1;
     });
     return line.execute(arguments);
+  }
+
+  /** Executes a command, which succeeds only if it has run and its output is complete. */
+  private static int execute(ParseResult parsed) {
+    List<CommandLine> commands = parsed.asCommandLineList();
+    CommandLine command = commands.get(commands.size() - 1);
+    if ((command.isUsageHelpRequested() || command.isVersionHelpRequested())
+        && parsed.originalArgs().size() > commands.size()) {
+      throw new ParameterException(
+          command,
+          "--help and --version allow no other arguments: put -- before a key or value that begins with a hyphen");
+    }
+    int code = new CommandLine.RunLast().execute(parsed);
+    if (command.getOut().checkError()) {
+      command.getErr().println("cannot write the output: the disk is full, or the pipe is closed");
+      return 1;
+    }
+    return code;
   }
 
   @Command(description = "Runs a node until the process is stopped.")

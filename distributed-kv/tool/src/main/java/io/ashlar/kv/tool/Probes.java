@@ -11,26 +11,32 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** The HTTP endpoints of a server. */
 final class Probes implements AutoCloseable {
-  private static final int MAX_THREADS = 256;
+  private static final int MAX_EXCHANGES = 256;
 
   private final HttpServer server;
 
-  /** A client that does not complete its request occupies a thread, and must not block others. */
+  /** Has spare threads, because an aborted exchange does not release its thread immediately. */
   private final ExecutorService threads =
-      new ThreadPoolExecutor(0, MAX_THREADS, 1, TimeUnit.MINUTES, new SynchronousQueue<>());
+      new ThreadPoolExecutor(0, 2 * MAX_EXCHANGES, 1, TimeUnit.MINUTES, new SynchronousQueue<>());
+
+  /** The exchanges in progress, oldest first. Confined to the server's dispatcher thread. */
+  private final Queue<Future<?>> exchanges = new ArrayDeque<>();
 
   Probes(KvNode node, InetSocketAddress address) throws IOException {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     new KvMetrics(node).bindTo(registry);
     server = HttpServer.create(address, 0);
-    server.setExecutor(threads);
+    server.setExecutor(this::start);
     server.createContext(
         "/",
         exchange -> {
@@ -46,6 +52,18 @@ final class Probes implements AutoCloseable {
           }
         });
     server.start();
+  }
+
+  /**
+   * Starts an exchange, and aborts the oldest one if there are too many. A client that does not
+   * complete its request or read the response occupies a thread, and must not block the probes.
+   */
+  private void start(Runnable exchange) {
+    exchanges.removeIf(Future::isDone);
+    if (exchanges.size() == MAX_EXCHANGES) {
+      exchanges.remove().cancel(true); // The interrupt closes the connection.
+    }
+    exchanges.add(threads.submit(exchange));
   }
 
   private static void respond(HttpExchange exchange, int status, String text) throws IOException {

@@ -8,6 +8,7 @@ import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -184,7 +185,7 @@ class KvToolTest {
     assertThat(output).contains(message);
   }
 
-  /** Four incomplete requests once occupied all threads, so the liveness probe timed out. */
+  /** Incomplete requests once occupied all threads, so the liveness probe failed. */
   @Test
   @Tag("ci")
   void incompleteRequestsDoNotBlockTheProbes() throws Exception {
@@ -193,7 +194,7 @@ class KvToolTest {
     awaitReady(port);
     List<Socket> stalled = new ArrayList<>();
     try {
-      for (int i = 0; i < 16; i++) {
+      for (int i = 0; i < 300; i++) {
         Socket socket = new Socket("localhost", port);
         stalled.add(socket);
         socket.getOutputStream().write("GET /hea".getBytes(UTF_8));
@@ -228,6 +229,32 @@ class KvToolTest {
   @Test
   void valueThatBeginsLikeTheHelpOptionIsAUsageError() {
     assertThat(client("put", "k", "-hello")).isEqualTo(2);
+  }
+
+  /** The command once exited with 0 without storing the value, and for -V it printed nothing. */
+  @Test
+  void valueThatEqualsAStandardOptionIsAUsageError() {
+    for (String value : List.of("-V", "--version", "-h", "--help")) {
+      assertThat(client("put", "k", value)).as(value).isEqualTo(2);
+      assertThat(output).contains("put -- before a key or value");
+    }
+    assertThat(kv("put", "--help")).isZero();
+  }
+
+  /** A get into a file on a full disk once exited with 0. */
+  @Test
+  @Tag("ci")
+  void commandFailsIfItsOutputCannotBeWritten() throws IOException {
+    serve("self=a", "members=" + a, "directory=none", "partitions=4");
+    assertThat(client("put", "k", "v")).as(output).isZero();
+    PrintWriter broken = new PrintWriter(Writer.nullWriter());
+    broken.close();
+    StringWriter err = new StringWriter();
+
+    int code = KvTool.run(broken, new PrintWriter(err, true), "get", "--members", a, "k");
+
+    assertThat(code).isOne();
+    assertThat(err.toString()).contains("cannot write the output");
   }
 
   @Test
