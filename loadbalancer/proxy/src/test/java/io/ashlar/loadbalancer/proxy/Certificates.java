@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ import javax.net.ssl.TrustManager;
 final class Certificates {
   private final Path folder;
   private final X509Bundle authority;
+  private X509Bundle latest;
 
   Certificates(Path folder) throws Exception {
     this.folder = folder;
@@ -46,6 +48,7 @@ final class Certificates {
     builder.addExtensionOctetString(
         "2.5.29.17", false, ("0" + (char) names.length() + names).getBytes(ISO_8859_1));
     X509Bundle bundle = builder.buildIssuedBy(authority);
+    latest = bundle;
     return "{certificate: '%s', key: '%s'}"
         .formatted(
             Files.writeString(folder.resolve(name + ".crt"), bundle.getCertificatePathPEM()),
@@ -73,6 +76,17 @@ final class Certificates {
     socket.setSoTimeout(30_000);
     socket.startHandshake();
     return socket;
+  }
+
+  /** Adds TLS with the latest certificate. Closing the result leaves the TCP connection open. */
+  SSLSocket layerOver(Socket socket) throws Exception {
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(
+        latest.toKeyManagerFactory().getKeyManagers(),
+        new TrustManager[] {authority.toTrustManager()},
+        null);
+    return (SSLSocket)
+        context.getSocketFactory().createSocket(socket, "a.example", socket.getPort(), false);
   }
 
   String subject(InetSocketAddress address, String host) throws Exception {

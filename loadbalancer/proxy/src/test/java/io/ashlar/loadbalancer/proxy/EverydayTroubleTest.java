@@ -11,12 +11,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -336,6 +341,92 @@ class EverydayTroubleTest {
 
       assertThat(client.response()).doesNotContain("secret").contains("X-Sum: 9");
       assertThat(origin.lastRequest()).doesNotContain("secret").contains("guest", "X-Sum: 9");
+    }
+  }
+
+  /** The next user on the connection of a front proxy was served as the previous one. */
+  @Test
+  void authenticatedConnectionIsNotSharedByTheClientsOfATrustedProxy() throws IOException {
+    ThreadLocal<Boolean> authenticated = ThreadLocal.withInitial(() -> false);
+    try (Origin origin =
+            Origin.responding(request -> {
+              authenticated.set(authenticated.get() || request.contains("Authorization"));
+              return Origin.response(authenticated.get() ? 200 : 401, "");
+            });
+        ReverseProxy proxy = Proxies.start("trustedProxies: 127.0.0.1\n" + ONE, origin);
+        Client front = new Client(proxy.address())) {
+      front.request("GET /", "X-Forwarded-For: 192.0.2.1", "Authorization: NTLM a").response();
+
+      assertThat(front.request("GET /", "X-Forwarded-For: 192.0.2.1").response())
+          .startsWith("HTTP/1.1 200");
+      assertThat(front.request("GET /", "X-Forwarded-For: 192.0.2.2").response())
+          .startsWith("HTTP/1.1 401");
+    }
+  }
+
+  /** PHP turns dots into underscores, so a client could forge a field that the route removes. */
+  @Test
+  void namesWithOtherPunctuationAreRemovedToo() throws IOException {
+    try (Origin origin = Origin.named("a");
+        ReverseProxy proxy =
+            Proxies.start(
+                "clusters: {a: {endpoints: '%s'}}\nroutes: [{cluster: a, requestHeaders: {remove: X-User}}]",
+                origin)) {
+      Proxies.get(proxy, "/", "X.User: forged", "X.Real.IP: forged", "X.Used: kept");
+
+      assertThat(origin.lastRequest()).doesNotContain("forged").contains("X.Used: kept");
+    }
+  }
+
+  /** A request without a host name was served without TLS. */
+  @Test
+  void redirectToHttpsServesNoRequestItself() throws IOException {
+    try (ReverseProxy proxy =
+        Proxies.start(
+            "listen: {address: '127.0.0.1:0', redirectToHttps: 443}\nroutes: [{respond: 200}]")) {
+      assertThat(Proxies.get(proxy, "/", "Host: .")).startsWith("HTTP/1.1 400");
+      assertThat(Proxies.get(proxy, "/", "Host: a")).startsWith("HTTP/1.1 308");
+    }
+  }
+
+  /** Requests that never end held all probes, so the circuit of a healthy server stayed open. */
+  @ParameterizedTest
+  @CsvSource({"GET /tunnel, Upgrade: tcp", "GET /events, Accept: */*", "POST /, Content-Length: 9"})
+  @Tag("ci")
+  void longRequestsDoNotKeepACircuitOpen(String start, String field) throws IOException {
+    AtomicLong nanos = new AtomicLong();
+    UnaryOperator<String> server =
+        request ->
+            request.startsWith("GET /tunnel")
+                ? "HTTP/1.1 101 Go\r\nUpgrade: tcp\r\n\r\n"
+                : request.startsWith("GET /events")
+                    ? "HTTP/1.1 200 OK\r\n\r\n"
+                    : Origin.response(request.startsWith("GET /fail") ? 503 : 200, "");
+    String yaml =
+        """
+        timeout: none
+        tunnelTimeout: none
+        clusters: {a: {endpoints: '%s', ejection: false, responseTimeout: none, breaker: {openFor: 1ms}}}
+        routes: [{cluster: a}]
+        """;
+    try (Origin origin = Origin.responding(server);
+        ReverseProxy proxy = ReverseProxy.start(Proxies.yaml(yaml, origin), Map.of(), nanos::get)) {
+      for (int i = 0; i < 5; i++) {
+        Proxies.get(proxy, "/fail");
+      }
+      // The circuit has the real clock, and admits three probes after a millisecond.
+      await().until(() -> Proxies.get(proxy, "/").startsWith("HTTP/1.1 200"));
+      try (Client probe = new Client(proxy.address())) {
+        probe.request(start, "Connection: upgrade", field);
+        Proxies.awaitAdmin(proxy, "/status", "\"inFlight\":1");
+
+        await()
+            .untilAsserted(() -> {
+              nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+              assertThat(Proxies.admin(proxy, "/status")).contains("\"inFlight\":0");
+            });
+        assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 200");
+      }
     }
   }
 }

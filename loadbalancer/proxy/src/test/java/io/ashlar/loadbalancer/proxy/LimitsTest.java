@@ -14,7 +14,9 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
@@ -155,6 +157,33 @@ class LimitsTest {
       for (Socket socket : flood) {
         socket.close();
       }
+    }
+  }
+
+  /** Each carriage return of an empty line restarted the time limit for the head. */
+  @Test
+  void emptyLinesDoNotExtendTheHeadTimeout() throws IOException {
+    AtomicLong nanos = new AtomicLong();
+    try (ReverseProxy proxy =
+            ReverseProxy.start(
+                Proxies.yaml("idleTimeout: none\nroutes: [{respond: 204}]"), Map.of(), nanos::get);
+        Client client = new Client(proxy.address())) {
+      client.socket.setTcpNoDelay(true);
+
+      // The clock advances by a third of the timeout for each line.
+      Awaitility.await()
+          .pollInterval(Duration.ofMillis(20))
+          .until(() -> {
+            try {
+              nanos.addAndGet(TimeUnit.SECONDS.toNanos(20));
+              client.send("\r");
+              Proxies.get(proxy, "/"); // lets the proxy read the line in two parts
+              client.send("\n");
+              return client.socket.getInputStream().available() > 0;
+            } catch (IOException closed) {
+              return true;
+            }
+          });
     }
   }
 

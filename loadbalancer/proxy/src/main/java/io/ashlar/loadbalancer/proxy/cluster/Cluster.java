@@ -16,6 +16,8 @@ import io.ashlar.loadbalancer.proxy.config.ClusterConfig;
 import io.ashlar.loadbalancer.proxy.config.HealthConfig;
 import io.ashlar.loadbalancer.proxy.log.RequestStats;
 import io.ashlar.loadbalancer.proxy.message.RequestHead;
+import io.ashlar.resilience.breaker.CircuitState;
+import io.ashlar.resilience.breaker.CircuitTransition;
 import io.ashlar.resilience.retry.RetryBudget;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,6 +67,9 @@ public final class Cluster {
   /** The latest failure of each listed server, by its id. */
   private final Map<String, String> failures = new ConcurrentHashMap<>();
 
+  /** The ids of the servers whose circuits are open or half-open. */
+  private final Set<String> tripped = ConcurrentHashMap.newKeySet();
+
   /** Orders reloads and the updates of a source. */
   private final ReentrantLock updating = new ReentrantLock();
 
@@ -104,7 +110,7 @@ public final class Cluster {
             .panicThreshold(0)
             .build();
     this.discovery = new Discovery(scheduler, this::publish);
-    balancer.setBreaker(config.health().breaker());
+    setBreaker(config.health().breaker());
     balancer.setChecks(checks(config.health().check()));
   }
 
@@ -128,7 +134,7 @@ public final class Cluster {
         balancer.setOutliers(next.health().ejection());
       }
       if (!Objects.equals(before.health().breaker(), next.health().breaker())) {
-        balancer.setBreaker(next.health().breaker());
+        setBreaker(next.health().breaker());
       }
       if (!Objects.equals(before.health().check(), next.health().check())) {
         balancer.setChecks(checks(next.health().check()));
@@ -139,6 +145,24 @@ public final class Cluster {
       discovery.declare(source == null ? next.endpoints() : fromSource, next.resolveInterval());
     } finally {
       updating.unlock();
+    }
+  }
+
+  private void setBreaker(HealthConfig.@Nullable Breaker breaker) {
+    balancer.setBreaker(
+        breaker == null
+            ? null
+            : builder -> breaker.apply(builder).onTransition(this::onTransition));
+    tripped.clear();
+  }
+
+  /** The balancer names each breaker after the cluster and the server, with a slash in between. */
+  private void onTransition(CircuitTransition transition) {
+    String id = transition.name().substring(name.length() + 1);
+    if (transition.to() == CircuitState.CLOSED) {
+      tripped.remove(id);
+    } else {
+      tripped.add(id);
     }
   }
 
@@ -171,6 +195,7 @@ public final class Cluster {
         endpoints.stream().collect(Collectors.toUnmodifiableMap(Endpoint::id, Endpoint::address));
     hasBackups = endpoints.stream().anyMatch(Cluster::isBackup);
     failures.keySet().retainAll(listed.keySet());
+    tripped.retainAll(listed.keySet());
     comparison.retain(listed.keySet());
     feed.publish(endpoints);
     onServersChanged.run();
@@ -265,6 +290,11 @@ public final class Cluster {
 
   public String lastFailure(Endpoint endpoint) {
     return failures.getOrDefault(endpoint.id(), "");
+  }
+
+  /** Returns whether the circuit of a server is open or half-open. */
+  public boolean isTripped(Member member) {
+    return tripped.contains(member.endpoint().id());
   }
 
   public boolean hasHealthyServer() {

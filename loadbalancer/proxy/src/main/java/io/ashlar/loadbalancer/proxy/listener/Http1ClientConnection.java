@@ -22,7 +22,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.Arrays;
 import java.util.Objects;
@@ -54,6 +53,9 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
 
   private boolean isFirstRequest = true;
 
+  /** Whether the time limit for the next head is running. Empty lines must not restart it. */
+  private boolean isHeadBegun;
+
   /** Whether the client of a tunnel has closed its sending direction. */
   private boolean isInputEnded;
 
@@ -77,11 +79,12 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
       session.onDiscardedInput();
       return;
     }
-    boolean beginsHead = exchange == null && !input.isReadable();
+
     input =
         ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(context.alloc(), input, (ByteBuf) message);
     advance();
-    if (beginsHead && exchange == null && input.isReadable()) {
+    if (!isHeadBegun && exchange == null && input.isReadable()) {
+      isHeadBegun = true;
       deadline =
           loop.deadline(
               loop.timeouts().headNanos()); // for the whole head, however slowly it arrives
@@ -96,7 +99,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof ChannelInputShutdownEvent) {
+    if (MessageChannel.isEndOfInput(event)) {
       isInputEnded = true;
       advance();
     }
@@ -163,6 +166,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     exchange = next;
     requestBody = BodyDecoder.ofRequest(request.body());
     isFirstRequest = false;
+    isHeadBegun = false;
     return next;
   }
 
@@ -293,9 +297,9 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     if (closesAfterResponse) {
       session.linger();
     } else {
+      isHeadBegun = input.isReadable();
       deadline =
-          loop.deadline(
-              input.isReadable() ? loop.timeouts().headNanos() : loop.timeouts().idleNanos());
+          loop.deadline(isHeadBegun ? loop.timeouts().headNanos() : loop.timeouts().idleNanos());
       resumeRequest();
     }
   }
@@ -303,6 +307,11 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
   @Override
   public void flush() {
     channel.flush();
+  }
+
+  @Override
+  public void shutdownOutput() {
+    channel.shutdownOutput();
   }
 
   @Override

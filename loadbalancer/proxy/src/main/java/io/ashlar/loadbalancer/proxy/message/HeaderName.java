@@ -56,8 +56,8 @@ public enum HeaderName {
   CONTENT_TYPE("Content-Type", Rule.NOT_IN_TRAILERS),
 
   /**
-   * A name with underscores in place of hyphens. Servers that treat both alike would see a second
-   * header of the same name.
+   * A name with underscores, dots or other punctuation in place of hyphens. Servers that treat them
+   * alike would see a second header of the same name.
    */
   SIMILAR("", Rule.REWRITTEN),
 
@@ -111,13 +111,13 @@ public enum HeaderName {
     }
     for (HeaderName name : BY_LENGTH[length]) {
       int equal = 0;
-      int underscores = 0;
+      boolean isDisguised = false;
       while (equal < length && fold(bytes[from + equal]) == name.folded.charAt(equal)) {
-        underscores += bytes[from + equal] == '_' ? 1 : 0;
+        isDisguised |= name.folded.charAt(equal) == '-' && bytes[from + equal] != '-';
         equal++;
       }
       if (equal == length) {
-        return underscores == 0 ? name : name.rule == Rule.NOT_IN_TRAILERS ? OTHER : SIMILAR;
+        return !isDisguised ? name : name.rule == Rule.NOT_IN_TRAILERS ? OTHER : SIMILAR;
       }
     }
     return unlisted(bytes, from, length);
@@ -132,11 +132,20 @@ public enum HeaderName {
     return X_FORWARDED_OTHER;
   }
 
-  private static int fold(byte character) {
-    if (character == '_') {
-      return '-';
+  /** Returns whether two names differ only in case and in the kind of their punctuation. */
+  public static boolean areSimilar(String one, String other) {
+    boolean isSimilar = one.length() == other.length();
+    for (int at = 0; isSimilar && at < one.length(); at++) {
+      isSimilar = fold(one.charAt(at)) == fold(other.charAt(at));
     }
-    return character >= 'A' && character <= 'Z' ? character + ('a' - 'A') : character;
+    return isSimilar;
+  }
+
+  private static int fold(int character) {
+    if (character >= 'A' && character <= 'Z') {
+      return character + ('a' - 'A');
+    }
+    return Character.isLetterOrDigit(character) ? character : '-';
   }
 
   /** Returns whether a server gets the header as the client has sent it. */

@@ -14,6 +14,7 @@ import io.ashlar.resilience.Outcome;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * times, whatever the servers do.
  */
 final class Attempts {
+  private static final long MAX_PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final ProxyLoop loop;
   private final Cluster cluster;
   private final Requester requester;
@@ -151,6 +154,17 @@ final class Attempts {
   }
 
   /**
+   * Returns whether the current attempt is the probe of a half-open circuit, and should report its
+   * outcome before it ends. The breaker admits only a few probes, and counts those that take too
+   * long as failures. So tunnels and event streams would keep the circuit from closing.
+   */
+  boolean isOverdueProbe(long now) {
+    return lease != null
+        && now - startNanos >= MAX_PROBE_NANOS
+        && cluster.isTripped(lease.member());
+  }
+
+  /**
    * Ends an attempt that has failed, and makes the next one if that is allowed. Returns whether it
    * has.
    */
@@ -234,6 +248,9 @@ final class Attempts {
    * @param status differs from the HTTP status if a gRPC call has failed
    */
   void onResponse(int httpStatus, int status) {
+    if (lease == null) {
+      return; // An overdue probe has been reported already.
+    }
     HealthConfig health = cluster.config().health();
     // gRPC servers respond to malformed calls with INTERNAL, so anyone could open all circuits.
     boolean mayBeProvoked = status == 500 && httpStatus == 200 && health.breaker() != null;

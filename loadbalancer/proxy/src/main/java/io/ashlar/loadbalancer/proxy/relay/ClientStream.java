@@ -40,6 +40,9 @@ public interface ClientStream {
 
   void flush();
 
+  /** Ends the data that a tunnel carries to the client. Only HTTP/1.1 has tunnels. */
+  default void shutdownOutput() {}
+
   /** Aborts the response, so that the client cannot take it for complete. */
   void reset();
 }

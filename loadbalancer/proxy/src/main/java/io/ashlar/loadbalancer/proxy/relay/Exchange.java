@@ -60,7 +60,8 @@ public final class Exchange implements Requester, Runnable {
 
   private State state = State.NEW;
   private boolean isRequestSent;
-  private boolean isTunnelHalfClosed;
+  private boolean isTunnelInputEnded;
+  private boolean isTunnelOutputEnded;
   private long deadline;
 
   /** Null while the request belongs to no cluster. */
@@ -181,7 +182,9 @@ public final class Exchange implements Requester, Runnable {
 
   @Override
   public @Nullable PinnedConnection pinned() {
-    return client.isMultiplexed() ? null : client.session().pinned();
+    return client.isMultiplexed()
+        ? null
+        : client.session().pinned().claim(context.sender().client());
   }
 
   @Override
@@ -254,8 +257,8 @@ public final class Exchange implements Requester, Runnable {
 
   /** Passes on the end of the client's data in a tunnel. The server may continue to send. */
   public void onTunnelInputEnd() {
-    if (!isTunnelHalfClosed) {
-      isTunnelHalfClosed = true;
+    if (!isTunnelInputEnded) {
+      isTunnelInputEnded = true;
       touch();
       Objects.requireNonNull(server).shutdownOutput();
     }
@@ -320,6 +323,13 @@ public final class Exchange implements Requester, Runnable {
   }
 
   @Override
+  public void onTunnelOutputEnd() {
+    isTunnelOutputEnded = true;
+    touch();
+    client.shutdownOutput();
+  }
+
+  @Override
   public void flushResponse() {
     client.flush();
   }
@@ -351,11 +361,15 @@ public final class Exchange implements Requester, Runnable {
     }
   }
 
-  /** A half-closed tunnel gets the timeout of its route, because its client may be gone. */
+  /** A half-closed tunnel gets the shorter of both timeouts, because one side may be gone. */
   private long pauseNanos() {
-    return state == State.TUNNEL && !isTunnelHalfClosed
-        ? loop.timeouts().tunnelNanos()
-        : route().timeoutNanos();
+    if (state != State.TUNNEL) {
+      return route().timeoutNanos();
+    }
+    long tunnelNanos = loop.timeouts().tunnelNanos();
+    return isTunnelInputEnded || isTunnelOutputEnded
+        ? Math.min(tunnelNanos, route().timeoutNanos())
+        : tunnelNanos;
   }
 
   /** Extends the deadline, because the exchange makes progress. */
@@ -368,6 +382,13 @@ public final class Exchange implements Requester, Runnable {
    * time limits.
    */
   public void check(long now) {
+    if (attempts != null && attempts.isOverdueProbe(now)) {
+      if (status != 0) {
+        attempts.onResponse(status, effectiveStatus);
+      } else if (acceptsRequest()) {
+        attempts.close(); // A slow upload says nothing about the server.
+      }
+    }
     if (now - deadline < 0) {
       return;
     }

@@ -42,7 +42,10 @@ record LocalResponse(ResponseHead head, String body, Cause cause, String detail)
       return error(Cause.ADDRESS_DENIED, "");
     }
     int httpsPort = session.listener().httpsPort();
-    if (httpsPort != 0 && !sender.isSecure() && !request.host().isEmpty()) {
+    if (httpsPort != 0 && !sender.isSecure()) {
+      if (request.host().isEmpty()) {
+        return malformed(400, "the redirect to HTTPS needs a host");
+      }
       int port = httpsPort == ListenerConfig.TLS_LISTENER ? proxy.tlsPort() : httpsPort;
       String target = request.target().equals("*") ? "/" : request.target();
       return redirect(308, "https://" + request.host() + (port == 443 ? "" : ":" + port) + target);

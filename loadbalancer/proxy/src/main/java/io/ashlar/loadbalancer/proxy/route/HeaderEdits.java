@@ -1,6 +1,7 @@
 package io.ashlar.loadbalancer.proxy.route;
 
 import io.ashlar.loadbalancer.proxy.message.HeadBytes;
+import io.ashlar.loadbalancer.proxy.message.HeaderName;
 import io.ashlar.loadbalancer.proxy.message.Headers;
 import java.util.List;
 import java.util.Map;
@@ -19,14 +20,17 @@ public record HeaderEdits(Map<String, Template> set, List<String> dropped) {
     return !dropped.isEmpty() && drops(headers.name(index));
   }
 
-  /** Returns whether a name is removed or replaced. Many servers treat underscores as hyphens. */
+  /**
+   * Returns whether a name is removed or replaced. Many servers treat underscores and dots as
+   * hyphens.
+   */
   public boolean drops(String name) {
     if (dropped.isEmpty()) {
       return false;
     }
-    String plain = name.replace('_', '-');
+
     for (String other : dropped) {
-      if (other.length() == plain.length() && other.replace('_', '-').equalsIgnoreCase(plain)) {
+      if (HeaderName.areSimilar(name, other)) {
         return true;
       }
     }

@@ -6,9 +6,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.Objects;
@@ -152,6 +155,20 @@ public final class MessageChannel {
             tls.closeOutbound().addListener(notified -> action.run());
           }
         });
+  }
+
+  /**
+   * Returns whether an event marks the end of the peer's data. A TLS peer may send its closing
+   * message and keep the TCP connection open.
+   */
+  public static boolean isEndOfInput(Object event) {
+    return event instanceof ChannelInputShutdownEvent
+        || (event instanceof SslCloseCompletionEvent closing && closing.isSuccess());
+  }
+
+  /** Keeps the channel open after the end of its input. */
+  public void allowHalfClosure() {
+    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
   }
 
   /** Returns whether the other side accepts more, or writing should pause. */

@@ -16,6 +16,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.IOException;
 import java.util.Objects;
@@ -48,6 +49,11 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
 
   /** The error of the connection, or null. */
   private @Nullable Throwable error;
+
+  /** Whether the server has ended its data without an error. */
+  private boolean isInputEnded;
+
+  private boolean isOutputEnded;
 
   /** Set by the pool. */
   long idleSince;
@@ -187,6 +193,9 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
         && (current.request().upgrade() == null || head.headers().count(HeaderName.UPGRADE) == 0)) {
       throw new MalformedMessageException(502, "unexpected change of the protocol");
     }
+    if (isTunnel) {
+      channel.allowHalfClosure();
+    }
     BodyLength declared = isTunnel ? BodyLength.UNTIL_CLOSE : head.body(current.request().method());
     response = head;
     body = BodyDecoder.ofResponse(declared);
@@ -243,6 +252,27 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
     }
   }
 
+  /**
+   * The end of the server's data closes the connection, unless a tunnel still carries data to it.
+   */
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ChannelOutputShutdownEvent) {
+      isOutputEnded = true;
+      if (isInputEnded) {
+        channel.close();
+      }
+    } else if (MessageChannel.isEndOfInput(event) && !isInputEnded) {
+      isInputEnded = error == null;
+      boolean isTunnel = response != null && response.status() == 101;
+      if (requester != null && isTunnel && isInputEnded && !isOutputEnded) {
+        requester.onTunnelOutputEnd();
+      } else {
+        channel.close();
+      }
+    }
+  }
+
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     if (requester != null && channel.isWritable()) {
@@ -275,6 +305,7 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
       // A server that rejects a body without reading it resets the connection after its response.
       boolean isExpected =
           error == null
+              || isInputEnded
               || (response != null
                   && response.status() >= 400
                   && !current.request().body().isEmpty());

@@ -10,6 +10,19 @@ public final class PinnedConnection {
   private @Nullable ServerStream connection;
   private @Nullable String serverId;
   private boolean isClosed;
+  private String owner = "";
+
+  /**
+   * Prepares for a request of a client, and closes a connection that belongs to another one. A
+   * proxy in front may send the requests of many clients on one connection.
+   */
+  public PinnedConnection claim(String client) {
+    if (!owner.equals(client)) {
+      abort();
+      owner = client;
+    }
+    return this;
+  }
 
   /** Returns the id of the connection's server, or null if there is no connection. */
   public @Nullable String serverId() {

@@ -53,6 +53,9 @@ public interface Requester {
 
   void onEnd(Headers trailers);
 
+  /** Called when the server of a tunnel has ended its data. It may still receive more. */
+  default void onTunnelOutputEnd() {}
+
   /** Called when no more of the response is available for now. */
   void flushResponse();
 

@@ -20,6 +20,8 @@ class HeaderNameTest {
     "Content_Length, SIMILAR",
     "x-forwarded_for, SIMILAR",
     "Keep_Alive, SIMILAR",
+    "X.Real.IP, SIMILAR",
+    "X~Forwarded~User, X_FORWARDED_OTHER",
     "Content_Type, OTHER",
     "Content-Lengths, OTHER",
     "Hosts, OTHER",
