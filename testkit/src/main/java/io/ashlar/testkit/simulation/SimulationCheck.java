@@ -5,7 +5,6 @@ import io.ashlar.testkit.history.NotLinearizableError;
 import io.ashlar.testkit.random.DeltaDebugging;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -297,13 +296,13 @@ public final class SimulationCheck {
             .traceUntil(traceUntil);
     options.accept(builder);
     Simulation simulation = builder.build();
-    Set<Boolean> responses = new HashSet<>();
+    Set<Boolean> responses = new LinkedHashSet<>();
     RunClock.begin(simulation.ticker(), responses::add);
     try {
       scenario.run(simulation);
       requireAllPlannedFaults(simulation);
       requireRun(simulation);
-      if (responses.equals(Set.of(false))) {
+      if (responses.contains(false) && !responses.contains(true)) {
         simulation.reached(Sweep.NO_RESPONSE);
       }
       return new Attempt(simulation, null);
