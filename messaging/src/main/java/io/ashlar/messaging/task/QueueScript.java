@@ -10,6 +10,7 @@ import io.ashlar.messaging.engine.Resources;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.resilience.concurrent.Waits;
+import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisNoScriptException;
 import io.lettuce.core.ScriptOutputType;
@@ -24,13 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the operations of {@code queue.lua} on the keys of one queue. Replaces a connection that
- * leads to a demoted primary, or that Lettuce has not restored. Thread-safe.
+ * Calls the operations of {@code queue.lua} on the keys of one queue. Replaces the connection
+ * whenever a request ends without a reply, or the server has become a replica. Thread-safe.
  */
 final class QueueScript {
   /** The name in spans. */
@@ -38,10 +38,6 @@ final class QueueScript {
 
   private static final String TEXT = Resources.read(QueueScript.class, "queue.lua");
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
-
-  /** Lettuce has no exception types for these failures in all supported versions. */
-  private static final Pattern NEEDS_NEW_CONNECTION =
-      Pattern.compile("READONLY You|Currently not connected");
 
   private final Supplier<Connection> connector;
   private final String hash;
@@ -128,13 +124,20 @@ final class QueueScript {
         reply.cancel(false); // Otherwise Lettuce would send it when it has reconnected.
       }
     } catch (MessagingException | RedisException | CancellationException e) {
-      if (NEEDS_NEW_CONNECTION.matcher(e.toString()).find()) {
+      // An attempt to connect has the timeouts of the client, which allow for a handshake.
+      if (connection.isDone() && needsNewConnection(e)) {
         discard(connection);
       }
       throw e instanceof MessagingException known
           ? known
           : new MessagingException("cannot " + action + ": " + e, e);
     }
+  }
+
+  /** Other error replies concern one request, and must not abort the remaining ones. */
+  private static boolean needsNewConnection(RuntimeException failure) {
+    return !(failure.getCause() instanceof RedisCommandExecutionException)
+        || failure.toString().contains("READONLY You");
   }
 
   /** Connects in another thread, because Lettuce would block beyond the caller's deadline. */

@@ -99,7 +99,8 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
   }
 
   /**
-   * Returns a builder for a queue on a Redis cluster. One node holds the whole queue.
+   * Returns a builder for a queue on a Redis cluster. One node holds the whole queue. If it does
+   * not respond, the queue refreshes the client's view of the topology, and so follows a failover.
    *
    * @param <T> the type of the payloads
    * @param redis the queue opens its own connection, and does not shut the client down
@@ -110,10 +111,14 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
   public static <T> TaskQueueBuilder<T> builder(
       RedisClusterClient redis, String name, Class<T> type) {
     requireNonNull(redis, "redis");
+    AtomicBoolean hasConnected = new AtomicBoolean();
     return new TaskQueueBuilder<>(
         name,
         type,
         () -> {
+          if (hasConnected.getAndSet(true)) {
+            redis.refreshPartitions();
+          }
           var connection = redis.connect(ByteArrayCodec.INSTANCE);
           return new QueueScript.Connection(connection, connection.async());
         });

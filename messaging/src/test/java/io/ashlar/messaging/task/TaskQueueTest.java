@@ -2,6 +2,7 @@ package io.ashlar.messaging.task;
 
 import static io.ashlar.messaging.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,6 +22,8 @@ import io.lettuce.core.KillArgs;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.sync.RedisCommands;
+import io.lettuce.core.cluster.ClusterClientOptions;
+import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -609,6 +612,56 @@ class TaskQueueTest {
     assertThatThrownBy(() -> queue.submit("rejected")).hasMessageContaining("READONLY");
     String id = queue.submit("accepted").id();
     assertThat(test.own(builder().buildWithoutWorkers()).state(id)).isEqualTo(TaskState.READY);
+  }
+
+  /** The old primary's machine has vanished without closing its connections. */
+  @Test
+  @Tag("ci")
+  void queueReplacesAConnectionThatDoesNotRespond() {
+    RedisServer vanished = test.own(RedisServer.start());
+    RedisURI address = RedisURI.create(vanished.uri());
+    RedisClient client = test.own(RedisClient.create(address));
+    TaskQueue<String> queue =
+        test.own(TaskQueue.builder(client, name, String.class).buildWithoutWorkers());
+
+    vanished.suspend();
+    address.setPort(server.port());
+
+    assertThatThrownBy(() -> queue.submit("unanswered")).isInstanceOf(MessagingException.class);
+    assertThat(queue.state(queue.submit("accepted").id())).isEqualTo(TaskState.READY);
+  }
+
+  /** A dead primary sends no redirect, and by default Lettuce 6 never refreshes the topology. */
+  @Test
+  @Tag("ci")
+  void queueFollowsAFailoverInARedisCluster() {
+    String[] settings = {"--cluster-enabled", "yes", "--cluster-announce-ip", "127.0.0.1"};
+    RedisServer primary = test.own(RedisServer.start(settings));
+    RedisServer replica = test.own(RedisServer.start(settings));
+    var first = test.own(RedisClient.create(primary.uri())).connect().sync();
+    var second = test.own(RedisClient.create(replica.uri())).connect().sync();
+    first.clusterAddSlots(IntStream.range(0, 16_384).toArray());
+    second.clusterMeet("127.0.0.1", primary.port());
+    eventually(() ->
+        assertThatCode(() -> second.clusterReplicate(first.clusterMyId()))
+            .doesNotThrowAnyException());
+    eventually(() -> assertThat(first.clusterNodes()).contains("slave"));
+    eventually(() -> assertThat(first.clusterInfo()).contains("cluster_state:ok"));
+    eventually(() -> assertThat(second.clusterInfo()).contains("cluster_state:ok"));
+    RedisClusterClient client = test.own(RedisClusterClient.create(primary.uri()));
+    client.setOptions(
+        ClusterClientOptions.builder()
+            .topologyRefreshOptions(
+                ClusterTopologyRefreshOptions.builder().disableAllAdaptiveRefreshTriggers().build())
+            .build());
+    TaskQueue<String> queue =
+        test.own(TaskQueue.builder(client, name, String.class).buildWithoutWorkers());
+    queue.submit("before");
+
+    primary.kill();
+    second.clusterFailover(false, true);
+
+    eventually(() -> assertThatCode(() -> queue.submit("after")).doesNotThrowAnyException());
   }
 
   /** The application has disabled Lettuce's reconnects, because they can repeat commands. */
