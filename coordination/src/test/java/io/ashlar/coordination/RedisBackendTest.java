@@ -11,6 +11,7 @@ import io.lettuce.core.RedisException;
 import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.ClusterClientOptions;
+import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Duration;
 import java.time.Instant;
@@ -154,7 +155,7 @@ class RedisBackendTest extends DistributedLockContract {
     awaitAnyLock(locks);
   }
 
-  /** A dead primary sends no redirect, and without reconnects Lettuce has no reason to refresh. */
+  /** A dead primary sends no redirect, and by default Lettuce 6 never refreshes the topology. */
   @Test
   void locksFollowAFailoverInARedisCluster() {
     String[] settings = {"--cluster-enabled", "yes", "--cluster-announce-ip", "127.0.0.1"};
@@ -176,7 +177,11 @@ class RedisBackendTest extends DistributedLockContract {
                 && second.clusterInfo().contains("cluster_state:ok"));
     operator.close();
     RedisClusterClient client = clients.closing(RedisClusterClient.create(primary.uri()));
-    client.setOptions(ClusterClientOptions.builder().autoReconnect(false).build());
+    client.setOptions(
+        ClusterClientOptions.builder()
+            .topologyRefreshOptions(
+                ClusterTopologyRefreshOptions.builder().disableAllAdaptiveRefreshTriggers().build())
+            .build());
     LockProvider locks =
         clients.closing(
             RedisLocks.of(client, clients.options.withTimeToLive(Duration.ofSeconds(4))));
