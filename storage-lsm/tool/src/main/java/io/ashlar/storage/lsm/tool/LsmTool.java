@@ -1,5 +1,7 @@
 package io.ashlar.storage.lsm.tool;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.LogRecovery;
 import io.ashlar.storage.log.RecordConsumer;
@@ -103,7 +105,8 @@ public final class LsmTool implements Runnable {
     // The store logs through SLF4J. Its warning that no logger is bound would only distract users
     // of the tool.
     System.setProperty("slf4j.internal.verbosity", "ERROR");
-    System.exit(commandLine().execute(arguments));
+    // Picocli's own writer would hide the errors of System.out.
+    System.exit(commandLine().setOut(new PrintWriter(System.out, true, UTF_8)).execute(arguments));
   }
 
   /** Returns the version of this library, which the build writes into the manifest of the jar. */
@@ -117,6 +120,7 @@ public final class LsmTool implements Runnable {
 
   static CommandLine commandLine() {
     return new CommandLine(new LsmTool())
+        .setExecutionStrategy(LsmTool::execute)
         .setExecutionExceptionHandler((failure, command, parsed) -> {
           if (failure instanceof StorageException || failure instanceof IOException) {
             command.getErr().println(describe(failure));
@@ -124,6 +128,17 @@ public final class LsmTool implements Runnable {
           }
           throw failure;
         });
+  }
+
+  /** Executes a command, which succeeds only if its output is complete. */
+  private static int execute(CommandLine.ParseResult parsed) {
+    int code = new CommandLine.RunLast().execute(parsed);
+    CommandLine command = parsed.commandSpec().commandLine();
+    if (command.getOut().checkError()) {
+      command.getErr().println("cannot write the output: the disk is full, or the pipe is closed");
+      return 1;
+    }
+    return code;
   }
 
   /** Describes what failed, with the reason, which only the underlying I/O error contains. */

@@ -63,6 +63,18 @@ class LsmToolTest {
         .contains("5 put \"swift\" = \"here\" until 1970-01-01T00:01:00Z");
   }
 
+  /** A dump into a file on a full disk once exited with 0. */
+  @Test
+  void failsIfItsOutputCannotBeWritten() {
+    PrintWriter broken = new PrintWriter(new StringWriter());
+    broken.close();
+    StringWriter errors = new StringWriter();
+    CommandLine command = LsmTool.commandLine().setOut(broken).setErr(new PrintWriter(errors));
+
+    assertThat(command.execute("dump-wal", directory.toString())).isOne();
+    assertThat(errors.toString()).contains("cannot write the output");
+  }
+
   @Test
   void showsATable() throws IOException {
     assertThat(run(0, "dump-sst", table().toString()))
