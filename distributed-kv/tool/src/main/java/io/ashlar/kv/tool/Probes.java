@@ -25,7 +25,7 @@ final class Probes implements AutoCloseable {
 
   private final HttpServer server;
 
-  /** Has spare threads, because an aborted exchange does not release its thread immediately. */
+  /** The pool needs spare threads, because an aborted exchange keeps its thread for a moment. */
   private final ExecutorService threads =
       new ThreadPoolExecutor(0, 2 * MAX_EXCHANGES, 1, TimeUnit.MINUTES, new SynchronousQueue<>());
 
