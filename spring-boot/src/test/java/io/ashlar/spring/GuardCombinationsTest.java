@@ -321,25 +321,10 @@ class GuardCombinationsTest {
         });
   }
 
-  @Test
-  void commitOfAnAsyncMethodIsNotRepeated() {
-    retrying(Facade.class, Receipts.class, CountingManager.class)
-        .run(context -> {
-          Callable<?> storeAndFail =
-              () -> {
-                throw new IOException(context.getBean(Receipts.class).store().join());
-              };
-
-          assertThatThrownBy(() -> context.getBean(Facade.class).call(storeAndFail))
-              .hasMessage("stored");
-
-          assertThat(context.getBean(CountingManager.class).commits).isOne();
-        });
-  }
-
-  @Test
-  void commitOfAnAsyncMethodIsNotRepeatedWithSpringBootsManager() {
-    retrying(Facade.class, Receipts.class, BootsManager.class)
+  @ParameterizedTest
+  @ValueSource(classes = {CountingManager.class, BootsManager.class})
+  void commitOfAnAsyncMethodIsNotRepeated(Class<?> manager) {
+    retrying(Facade.class, Receipts.class, manager)
         .run(context -> {
           Callable<?> storeAndFail =
               () -> {

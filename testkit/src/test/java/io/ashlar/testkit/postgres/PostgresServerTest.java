@@ -71,6 +71,18 @@ class PostgresServerTest {
     }
   }
 
+  /** The server used to prepare its data in a folder of this name, which it deleted first. */
+  @Test
+  void startKeepsAFolderNamedDraft(@TempDir Path home) throws IOException {
+    Path directory = home.resolve("server");
+    Path letter = Files.createDirectories(directory.resolve("draft")).resolve("letter.txt");
+    Files.writeString(letter, "kept");
+
+    PostgresServer.startIn(directory).close();
+
+    assertThat(letter).hasContent("kept");
+  }
+
   @Test
   void settingsOverrideTheDefaults() throws SQLException {
     try (PostgresServer server = PostgresServer.start("max_connections=17")) {
