@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * One data source over many PostgreSQL databases. Thread-safe; its connections are not.
  *
  * <p>Run transactions on a connection that is {@linkplain #forKey(Object) bound to a shard key}. It
- * is one real connection, so all of PostgreSQL works on it, but <b>its results are promised only
- * for the rows of that key</b>.
+ * is one real connection, so nearly all of PostgreSQL works on it, but <b>its results are promised
+ * only for the rows of that key</b>.
  *
  * <p>A connection without a key offers reads across shards, and statements that provably stay on
  * one shard. A statement has the result that one unsharded database would give, or it is rejected

@@ -134,6 +134,63 @@ class BoundConnectionTest extends AccountsFixture {
     }
   }
 
+  /** The sequence of shard 1 used to be revived, and then repeated the home shard's numbers. */
+  @Test
+  void setvalIsRejectedAtAnyDepth() throws SQLException {
+    update(
+        db,
+        """
+        create sequence invoices;
+        create function rewind() returns bigint return setval('invoices', 1);
+        create view rewound as select setval('invoices', 1)
+        """);
+
+    for (String sql :
+        List.of(
+            "select setval('invoices', 1)",
+            "select pg_catalog.\"setval\" /* again */ ('invoices', 1, false)",
+            "do $$ begin perform SETVAL('invoices', 1); end $$",
+            "select rewind()",
+            "table rewound")) {
+      assertRejected(() -> update(account(1), sql), "without a shard key");
+    }
+
+    assertThatThrownBy(() -> value(account(1), "select nextval('invoices')"))
+        .hasMessageContaining("maximum value");
+    assertThat(value(db, "select setval('invoices', 7)")).isEqualTo("7");
+  }
+
+  /** Transactions on two shards used to hold the lock on the same row at the same time. */
+  @Test
+  void lockOnAReferenceRowIsRejectedAtAnyDepth() throws SQLException {
+    update(
+        db,
+        """
+        create table lookup(id int) partition by list(id);
+        create table lookup_rest partition of lookup default;
+        create view lookups as select id from lookup;
+        create view sorted_lookups as select id from lookups order by id;
+        create view locked_lookups as select id from lookup for update;
+        create function lock_countries() returns void language plpgsql as $$
+          begin perform from country for update; end $$
+        """);
+
+    for (String sql :
+        List.of(
+            "select from country for update",
+            "select from lookup_rest for share",
+            "select from sorted_lookups for update",
+            "table locked_lookups",
+            "select lock_countries()")) {
+      assertRejected(() -> update(account(1), sql), "FOR UPDATE OF");
+    }
+
+    String lockAccount =
+        "select cents from account a left join country on code = country where id = 1 for update of a";
+    assertThat(value(account(1), lockAccount)).isEqualTo("10");
+    assertThat(value(account(1), "select count(*) from sorted_lookups")).isEqualTo("0");
+  }
+
   @Test
   void partitionsHaveTheFenceOfTheirTable() throws SQLException {
     for (String table : List.of("other", "journal")) {

@@ -63,7 +63,6 @@ final class Analysis {
   private final Catalog catalog;
   private final Set<String> commonTables = new HashSet<>();
   private final List<Use> uses = new ArrayList<>();
-  private boolean locksReferenceRows;
 
   Analysis(Catalog catalog) {
     this.catalog = catalog;
@@ -72,11 +71,6 @@ final class Analysis {
   /** Returns all uses, those of the first block first. */
   List<Use> uses() {
     return uses;
-  }
-
-  /** Returns whether a clause such as {@code FOR UPDATE} covers a reference table. */
-  boolean locksReferenceRows() {
-    return locksReferenceRows;
   }
 
   /** Returns a table that is only on the home shard, or an empty string. */
@@ -113,8 +107,6 @@ final class Analysis {
     Map<Token, Scope> scopes = new HashMap<>();
     for (Block block : blocks) {
       addBlock(block, outer, scopes);
-      locksReferenceRows |=
-          block.sources().stream().anyMatch(source -> isLocked(source, sql) && isReference(source));
     }
     // Equal subqueries in two clauses look alike, so neither may use the scope of the other.
     List<Token> subqueries = sql.subqueries();
@@ -123,23 +115,6 @@ final class Analysis {
       add(new Sql(subquery.inner()), unique ? scopes.get(subquery) : null);
     }
     return blocks;
-  }
-
-  /** A locking clause covers all sources of its level, unless it lists some after {@code OF}. */
-  private static boolean isLocked(Block.Source source, Sql sql) {
-    return sql.split("for").stream()
-        .skip(1)
-        .filter(clause -> clause.at(0).isAny(Planner.LOCK_MODES))
-        .anyMatch(clause ->
-            !clause.has("of")
-                || clause.tokens().stream().anyMatch(token -> token.names(source.alias())));
-  }
-
-  /** Returns whether a source is a reference table, or a subquery that names one. */
-  private boolean isReference(Block.Source source) {
-    return source.text().flat().tokens().stream()
-        .map(token -> catalog.tables().get(token.name()))
-        .anyMatch(table -> table != null && table.isReference());
   }
 
   private void noteCommonTables(Sql sql) throws SQLException {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.sql.RowLocks;
 import io.ashlar.sharding.sql.Sql;
 import io.ashlar.sharding.sql.StoredCode;
 import io.ashlar.sharding.sql.Token;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param problems by table, why it would not behave as in one database
  * @param callsDdl tests whether a statement uses a function that changes the schema
  * @param callsSet tests whether a statement uses a function that changes a setting
+ * @param setsSequence tests whether a statement or a function that it uses calls {@code setval}
+ * @param locksCopy tests whether a statement or a function that it uses locks reference rows
  */
 public record Catalog(
     String fingerprint,
@@ -38,7 +41,9 @@ public record Catalog(
     Map<String, Routine> routines,
     Map<String, String> problems,
     Predicate<String> callsDdl,
-    Predicate<String> callsSet) {
+    Predicate<String> callsSet,
+    Predicate<String> setsSequence,
+    Predicate<String> locksCopy) {
 
   /** The properties of all functions with one name. */
   public record Routine(
@@ -60,6 +65,22 @@ public record Catalog(
       Pattern.compile(
           "(?i)\\bset_config\"?\\s*\\(|\\bset\\s+(local|session)\\s+[\\w\"]"
               + "|(^|[;']|\\b(begin|then|else|loop)\\s)(\\s|--.*+)*+(re)?set\\s");
+
+  private static final Predicate<String> SETVAL =
+      Pattern.compile("(?i)\\bsetval\"?\\s*(\\(|--|/\\*)").asPredicate();
+
+  /** Lists the reference tables, their partitions, and the views that read them. */
+  private static final String COPIES =
+      """
+      WITH RECURSIVE copy(oid) AS (
+        SELECT oid FROM ashlar_sharding.relation JOIN ashlar_sharding.rule ON name = relname
+        WHERE strategy = 'REFERENCE' AND relkind IN ('r', 'p')
+        UNION
+        SELECT ev_class FROM copy
+        JOIN pg_depend ON refclassid = 'pg_class'::regclass AND refobjid = copy.oid
+        JOIN pg_rewrite r ON r.tableoid = classid AND r.oid = objid AND ev_type = '1')
+      SELECT relname FROM copy JOIN pg_class USING (oid)\
+      """;
 
   private static final String FINGERPRINT =
       """
@@ -122,16 +143,20 @@ public record Catalog(
 
   /** Reads the schema of a shard. The functions are those that the user vouches for. */
   public static Catalog load(Connection connection, List<String> functions) throws SQLException {
+    String fingerprint = fingerprint(connection);
+    Predicate<String> locksCopy = new RowLocks(Jdbc.strings(connection, COPIES))::occurIn;
     Catalog catalog =
         new Catalog(
-            fingerprint(connection),
+            fingerprint,
             rules(connection),
             new TreeMap<>(),
             new HashSet<>(),
             new HashMap<>(),
             new TreeMap<>(),
-            StoredCode.usersOf(DDL, connection),
-            StoredCode.usersOf(SET, connection));
+            StoredCode.usersOf(DDL.asPredicate(), connection),
+            StoredCode.usersOf(SET.asPredicate(), connection),
+            SETVAL.or(StoredCode.usersOf(SETVAL, connection)),
+            locksCopy.or(StoredCode.usersOf(locksCopy, connection)));
     Jdbc.list(connection, RELATIONS, catalog::addRelation);
     Jdbc.list(connection, ROUTINES, catalog::addRoutine, functions);
     new SchemaCheck(catalog, functions).run(connection);
@@ -218,6 +243,15 @@ public record Catalog(
           "22023");
     }
     return bucket;
+  }
+
+  /** Rejects a row lock on one copy of a reference table, which the other shards would ignore. */
+  public void requireNoLockOnACopy(String sql) throws SQLException {
+    if (locksCopy.test(sql)) {
+      throw Errors.rejected(
+          "The statement would lock the rows of a reference table on only one shard",
+          "Name only the sharded tables, as in FOR UPDATE OF orders");
+    }
   }
 
   /** Rejects the result of DDL if it has a new problem, or would look for rows in other buckets. */

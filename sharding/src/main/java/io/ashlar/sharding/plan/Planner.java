@@ -4,6 +4,7 @@ import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.plan.Plan.Access;
 import io.ashlar.sharding.plan.Plan.Kind;
 import io.ashlar.sharding.sql.Block;
+import io.ashlar.sharding.sql.RowLocks;
 import io.ashlar.sharding.sql.Sql;
 import io.ashlar.sharding.sql.Token;
 import java.sql.SQLException;
@@ -34,7 +35,6 @@ public final class Planner {
   private static final Set<String> BEFORE_TABLE =
       Set.of("from", "join", "into", "update", "table", "using", "only", "lock", ",", "(", ".");
   private static final Set<String> LOCKING = Set.of("listen", "unlisten", "notify", "explain");
-  static final Set<String> LOCK_MODES = Set.of("update", "share", "no", "key");
 
   private final Catalog catalog;
   private final Map<String, Plan> plans = new ConcurrentHashMap<>();
@@ -165,7 +165,7 @@ public final class Planner {
     boolean locks = flat.at(0).isAny(LOCKING) || new Calls(catalog, flat).hasSideEffects();
     Access access = locks ? Access.LOCK : Access.READ;
     for (int i = 0; i < flat.size(); i++) {
-      if (flat.at(i).is("for") && flat.at(i + 1).isAny(LOCK_MODES)) {
+      if (RowLocks.beginsAt(flat, i)) {
         access = Access.LOCK;
       } else if (isWriteAt(flat, i)) {
         return Access.WRITE;
@@ -224,11 +224,7 @@ public final class Planner {
     if (writesCopy) {
       return planReferenceWrite(sql, sharded);
     }
-    if (analysis.locksReferenceRows()) {
-      throw Errors.rejected(
-          "The statement would lock the rows of a reference table on only one shard",
-          "Name only the sharded tables, as in FOR UPDATE OF orders");
-    }
+    catalog.requireNoLockOnACopy(sql.toString());
     if (target != null) {
       requireKeyUnchanged(sql, target);
     }

@@ -179,7 +179,7 @@ final class Topology {
   private void findLockingFunctions(Connection connection) throws SQLException {
     String fingerprint = StoredCode.fingerprint(connection);
     if (!fingerprint.equals(codeFingerprint)) {
-      locksIndirectly = StoredCode.usersOf(ADVISORY_LOCK, connection);
+      locksIndirectly = StoredCode.usersOf(ADVISORY_LOCK.asPredicate(), connection);
       codeFingerprint = fingerprint;
     }
   }

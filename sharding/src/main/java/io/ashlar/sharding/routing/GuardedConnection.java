@@ -6,6 +6,7 @@ import io.ashlar.sharding.jdbc.Facade;
 import io.ashlar.sharding.jdbc.ForwardingConnection;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.jdbc.StatementFactory;
+import io.ashlar.sharding.plan.Catalog;
 import io.ashlar.sharding.sql.Lexer;
 import io.ashlar.sharding.sql.Sql;
 import io.ashlar.sharding.sql.Token;
@@ -90,12 +91,25 @@ public abstract class GuardedConnection extends ForwardingConnection {
     }
   }
 
-  /** Checks each statement of a string, and returns their verbs. */
-  private Set<Verb> checkAll(String sql) throws SQLException {
-    if (protectedCluster != null && protectedCluster.planner().catalog().callsDdl().test(sql)) {
+  /** Rejects what the fence cannot see, because PostgreSQL runs no trigger for it. */
+  private static void rejectEffectsOnOneShard(String sql, Catalog catalog) throws SQLException {
+    if (catalog.callsDdl().test(sql)) {
       throw Errors.rejected(
           "The statement uses a function that contains DDL, which would reach only one shard",
           "Run the DDL itself through dataSource.forMigrations(), or qualify a temporary table with pg_temp");
+    }
+    if (catalog.setsSequence().test(sql)) {
+      throw Errors.rejected(
+          "The statement uses setval, which could make this shard repeat the home shard's numbers",
+          "Call setval on a connection without a shard key");
+    }
+    catalog.requireNoLockOnACopy(sql);
+  }
+
+  /** Checks each statement of a string, and returns their verbs. */
+  private Set<Verb> checkAll(String sql) throws SQLException {
+    if (protectedCluster != null) {
+      rejectEffectsOnOneShard(sql, protectedCluster.planner().catalog());
     }
     if (sql.indexOf(';') < 0 && PLAIN.matcher(sql).lookingAt()) {
       return Set.of(Verb.OTHER);

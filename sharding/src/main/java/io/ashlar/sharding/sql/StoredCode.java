@@ -28,8 +28,9 @@ public final class StoredCode {
       SELECT v.relname, 'ACCESS', concat_ws(' ',
         (SELECT string_agg(id[1]::oid::regproc || '()', ' ')
          FROM regexp_matches(tree, ':funcid ([0-9]+)', 'g') id),
-        (SELECT string_agg(refobjid::regclass::text, ' ') FROM pg_depend
-         WHERE classid = r.class AND objid = r.id AND refclassid = v.tableoid))
+        (SELECT 'FROM ' || string_agg(refobjid::regclass::text, ', ') FROM pg_depend
+         WHERE classid = r.class AND objid = r.id AND refclassid = v.tableoid),
+        CASE WHEN tree LIKE '%:hasForUpdate true%' THEN 'FOR UPDATE' END)
       FROM (
         SELECT tableoid, oid, ev_class, ev_action::text FROM pg_rewrite WHERE oid >= 16384
         UNION ALL
@@ -74,7 +75,7 @@ public final class StoredCode {
   }
 
   /** Returns a test for SQL that reaches an operation through any depth of stored code. */
-  public static Predicate<String> usersOf(Pattern operation, Connection connection)
+  public static Predicate<String> usersOf(Predicate<String> operation, Connection connection)
       throws SQLException {
     List<Definition> definitions =
         Jdbc.list(
@@ -86,7 +87,7 @@ public final class StoredCode {
     Set<String> usages = new HashSet<>();
     Predicate<String> usesOperation = sql -> false;
     while (true) {
-      Predicate<String> isAffected = usesOperation.or(operation.asPredicate());
+      Predicate<String> isAffected = usesOperation.or(operation);
       List<String> found =
           definitions.stream()
               .filter(definition -> isAffected.test(definition.source()))
