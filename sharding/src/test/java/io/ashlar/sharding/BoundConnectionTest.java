@@ -151,8 +151,12 @@ class BoundConnectionTest extends AccountsFixture {
             "select pg_catalog.\"setval\" /* again */ ('invoices', 1, false)",
             "do $$ begin perform SETVAL('invoices', 1); end $$",
             "select rewind()",
+            "{call rewind}",
             "table rewound")) {
       assertRejected(() -> update(account(1), sql), "without a shard key");
+    }
+    try (ShardedDataSource trusting = builder(shards).trustedFunction("rewind").build()) {
+      assertRejected(() -> update(trusting, "select rewind() from account where id = 1"), "setval");
     }
 
     assertThatThrownBy(() -> value(account(1), "select nextval('invoices')"))
@@ -189,6 +193,41 @@ class BoundConnectionTest extends AccountsFixture {
         "select cents from account a left join country on code = country where id = 1 for update of a";
     assertThat(value(account(1), lockAccount)).isEqualTo("10");
     assertThat(value(account(1), "select count(*) from sorted_lookups")).isEqualTo("0");
+  }
+
+  @Test
+  void lockOnAReferenceRowIsFoundBehindACascadeAPartitionAViewOrADefault() throws SQLException {
+    try (ShardedDataSource trusting =
+        builder(shards).trustedFunction("on_change").trustedFunction("pick").build()) {
+      update(
+          trusting,
+          """
+          create function pick() returns text language sql as 'select code from country for update';
+          create function on_change() returns trigger language plpgsql as $$
+            begin perform pick(); return null; end $$;
+          create table parent(id int primary key);
+          create table child(id int references parent on delete cascade) partition by list(id);
+          create table child_rest partition of child default;
+          create trigger on_change after insert or delete on child_rest
+            for each row execute function on_change();
+          create view children as select id from child;
+          create table visit(code text default pick())
+          """);
+
+      try {
+        for (String sql :
+            List.of(
+                "delete from parent",
+                "insert into child values (null)",
+                "insert into children values (null)",
+                "insert into visit default values")) {
+          assertRejected(() -> update(trusting.forKey("account", 0), sql), "FOR UPDATE OF");
+        }
+      } finally {
+        // The other tests share these shards, and do not trust the functions.
+        update(trusting, "drop table parent, child, visit cascade");
+      }
+    }
   }
 
   @Test

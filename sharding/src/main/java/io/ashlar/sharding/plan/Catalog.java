@@ -245,6 +245,15 @@ public record Catalog(
     return bucket;
   }
 
+  /** Rejects {@code setval}, which would revive a sequence that the fence has exhausted. */
+  public void requireNoSetval(String sql) throws SQLException {
+    if (setsSequence.test(sql)) {
+      throw Errors.rejected(
+          "The statement uses setval, which could make a shard repeat the home shard's numbers",
+          "Call it without a shard key, in a statement without sharded tables");
+    }
+  }
+
   /** Rejects a row lock on one copy of a reference table, which the other shards would ignore. */
   public void requireNoLockOnACopy(String sql) throws SQLException {
     if (locksCopy.test(sql)) {

@@ -212,6 +212,7 @@ public final class Planner {
       return Plan.of(Kind.HOME, access);
     }
     new Calls(catalog, sql).requireSameOnEachShard();
+    catalog.requireNoSetval(sql.toString());
     String unsharded = analysis.firstUnsharded();
     if (!unsharded.isEmpty()
         || (access == Access.WRITE && (target == null || target.rule() == null))) {

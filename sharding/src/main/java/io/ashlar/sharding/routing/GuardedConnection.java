@@ -98,11 +98,7 @@ public abstract class GuardedConnection extends ForwardingConnection {
           "The statement uses a function that contains DDL, which would reach only one shard",
           "Run the DDL itself through dataSource.forMigrations(), or qualify a temporary table with pg_temp");
     }
-    if (catalog.setsSequence().test(sql)) {
-      throw Errors.rejected(
-          "The statement uses setval, which could make this shard repeat the home shard's numbers",
-          "Call setval on a connection without a shard key");
-    }
+    catalog.requireNoSetval(sql);
     catalog.requireNoLockOnACopy(sql);
   }
 

@@ -3,10 +3,11 @@ package io.ashlar.sharding.sql;
 import io.ashlar.sharding.sql.Token.Kind;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Finds locking clauses, such as {@code FOR UPDATE}, that cover certain relations. It works on
@@ -14,15 +15,15 @@ import java.util.stream.Stream;
  * Immutable.
  */
 public final class RowLocks {
-  private static final Set<String> MODES = Set.of("update", "share", "no", "key");
+  private static final Set<String> MODES = Set.of("update", "share");
   private static final Set<String> QUERY_STARTS = Set.of("select", "perform", "table");
-  private static final Set<String> BEFORE_NAME = Set.of("only", "lateral");
+  private static final Set<String> BEFORE_NAME = Set.of("only", "lateral", "{", "oj");
   private static final List<String> AFTER_FROM =
-      List.of("where", "window", "order", "limit", "offset", "fetch", "for");
+      List.of("where", "window", "order", "limit", "offset", "fetch");
 
-  /** Spares most statements the lexer. A comment can stand between the two words. */
+  /** Spares most statements the lexer. A comment can stand between the words. */
   private static final Pattern POSSIBLE_CLAUSE =
-      Pattern.compile("(?i)\\bfor\\s*(" + String.join("|", MODES) + "|--|/\\*)");
+      Pattern.compile("(?i)\\bfor\\s*(update|share|no|key|--|/\\*)");
 
   private final Set<String> relations;
 
@@ -33,7 +34,12 @@ public final class RowLocks {
 
   /** Returns whether a locking clause begins at an index. */
   public static boolean beginsAt(Sql sql, int index) {
-    return sql.at(index).is("for") && sql.at(index + 1).isAny(MODES);
+    return sql.at(index).is("for") && sql.at(lastWordOfMode(sql, index)).isAny(MODES);
+  }
+
+  /** The modes are UPDATE, NO KEY UPDATE, SHARE and KEY SHARE. */
+  private static int lastWordOfMode(Sql sql, int clause) {
+    return clause + (sql.at(clause + 1).is("no") ? 3 : sql.at(clause + 1).is("key") ? 2 : 1);
   }
 
   /** Returns whether a script or the source of a function locks rows of one of the relations. */
@@ -46,15 +52,16 @@ public final class RowLocks {
       return false;
     }
     try {
-      return occurIn(Lexer.lex(text));
+      return occurIn(nest(Lexer.lex(text)), false);
     } catch (SQLException unreadable) {
       return true; // It has a locking clause and names a relation, and we cannot tell more.
     }
   }
 
-  private boolean occurIn(Sql sql) {
+  private boolean occurIn(Sql sql, boolean isInsideExecute) {
     int query = 0;
-    boolean stringsAreCode = false;
+    boolean stringsAreCode = isInsideExecute;
+    Set<String> aliases = Set.of();
     for (int i = 0; i < sql.size(); i++) {
       Token token = sql.at(i);
       if (token.is(";")) {
@@ -64,13 +71,47 @@ public final class RowLocks {
         stringsAreCode = true;
       } else if (token.isAny(QUERY_STARTS)) {
         query = i;
-      } else if ((token.kind() == Kind.SUBQUERY && occurIn(new Sql(token.inner())))
-          || (token.kind() == Kind.STRING && stringsAreCode && occurIn(contentOf(token)))
-          || (beginsAt(sql, i) && covers(sql.from(i + 1), sql.slice(query, i)))) {
+      } else if (beginsAt(sql, i)) {
+        // A query can have several clauses, and its sources end at the first one.
+        aliases =
+            query < i && beginsAt(sql, query) ? aliases : aliasesOfRelations(sql.slice(query, i));
+        query = i;
+        if (covers(sql.from(lastWordOfMode(sql, i) + 1), aliases)) {
+          return true;
+        }
+      } else if ((token.kind() == Kind.SUBQUERY && occurIn(new Sql(token.inner()), stringsAreCode))
+          || (token.kind() == Kind.STRING && stringsAreCode && occurIn(contentOf(token)))) {
         return true;
       }
     }
     return false;
+  }
+
+  /**
+   * Turns everything in parentheses into one token, as the lexer does for subqueries, and quotes
+   * the words that only look like the start of a clause.
+   */
+  private static Sql nest(Sql sql) {
+    List<Token> tokens = new ArrayList<>();
+    int next = 0;
+    while (next < sql.size()) {
+      Token before = sql.at(next - 1);
+      Token token = sql.at(next);
+      int end = token.is("(") ? sql.skip(next) : next + 1;
+      if (token.is("(") || token.kind() == Kind.SUBQUERY) {
+        Sql inner = token.is("(") ? sql.slice(next + 1, end - 1) : new Sql(token.inner());
+        tokens.add(new Token(Kind.SUBQUERY, "", "", 0, nest(inner).tokens()));
+      } else if (token.kind() == Kind.WORD
+          && (before.is(".")
+              || (before.is("as") && !token.isAny(QUERY_STARTS))
+              || (before.is("distinct") && token.is("from")))) {
+        tokens.add(Token.of(Kind.QUOTED, token.name()));
+      } else {
+        tokens.add(token);
+      }
+      next = end;
+    }
+    return new Sql(tokens);
   }
 
   private static String contentOf(Token string) {
@@ -83,54 +124,50 @@ public final class RowLocks {
   }
 
   /** A clause covers all sources of its query, unless it lists some after {@code OF}. */
-  private boolean covers(Sql rest, Sql query) {
-    Sql clause = rest.slice(0, Math.min(rest.find("for"), rest.find(";")));
-    Sql listed = clause.from(clause.find("of") + 1);
-    return sourcesOf(query).stream()
-        .filter(this::isRelation)
-        .anyMatch(source ->
-            listed.isEmpty()
-                || source.tokens().stream()
-                    .filter(Token::isName)
-                    .anyMatch(name ->
-                        listed.tokens().stream().anyMatch(token -> token.names(name.name()))));
-  }
-
-  /** A lock on a subquery extends to the subquery's sources. */
-  private boolean isRelation(Sql source) {
-    int name = source.at(0).isAny(BEFORE_NAME) ? 1 : 0;
-    while (source.at(name).is("(") || source.at(name + 1).is(".")) {
-      name += source.at(name).is("(") ? 1 : 2;
+  private static boolean covers(Sql afterMode, Set<String> aliases) {
+    if (!afterMode.at(0).is("of")) {
+      return !aliases.isEmpty();
     }
-    Token token = source.at(name);
-    return token.kind() == Kind.SUBQUERY
-        ? sourcesOf(new Sql(token.inner())).stream().anyMatch(this::isRelation)
-        : token.isName() && relations.contains(token.name());
-  }
-
-  /** Returns the items of a query's {@code FROM}, each with its alias. */
-  private static List<Sql> sourcesOf(Sql query) {
-    Sql head = query.slice(0, AFTER_FROM.stream().mapToInt(query::find).min().orElseThrow());
-    boolean isInParentheses = head.at(0).kind() == Kind.SUBQUERY || head.at(0).is("(");
-    return itemsOf(
-        isInParentheses ? head : head.from(Math.min(head.find("from"), head.find("table")) + 1));
-  }
-
-  private static List<Sql> itemsOf(Sql from) {
-    // The first FROM can belong to IS DISTINCT FROM in the select list, so it separates items too.
-    Stream<Sql> parts = Stream.of(from);
-    for (String separator : List.of(",", "join", "from", "table")) {
-      parts = parts.flatMap(part -> part.split(separator).stream());
+    List<String> listed = new ArrayList<>();
+    for (int i = 0; i == 0 || afterMode.at(i).is(","); i += 2) {
+      listed.add(afterMode.at(i + 1).name());
     }
-    List<Sql> items = new ArrayList<>();
-    for (Sql part : parts.toList()) {
-      Sql item = part.slice(0, Math.min(part.find("on"), part.find("using")));
-      if (item.at(0).is("(")) { // a join in parentheses
-        items.addAll(itemsOf(item.slice(1, item.skip(0) - 1)));
-      } else {
-        items.add(item);
+    return !Collections.disjoint(aliases, listed);
+  }
+
+  /** Returns the names by which a query reads the relations, also through a subquery or a join. */
+  private Set<String> aliasesOfRelations(Sql query) {
+    Set<String> aliases = new HashSet<>();
+    for (Sql joins : sourcesOf(query).split(",")) {
+      for (Sql join : joins.split("join")) {
+        Sql source = join.slice(0, Math.min(join.find("on"), join.find("using")));
+        Token first = withoutPrefixes(source).at(0);
+        Set<String> inner =
+            first.kind() == Kind.SUBQUERY ? aliasesOfRelations(new Sql(first.inner())) : Set.of();
+        if (!inner.isEmpty() || (first.isName() && relations.contains(first.name()))) {
+          aliases.addAll(inner);
+          source.tokens().forEach(token -> aliases.add(token.name()));
+        }
       }
     }
-    return items;
+    return aliases;
+  }
+
+  private static Sql withoutPrefixes(Sql source) {
+    Sql rest = source;
+    while (rest.at(0).isAny(BEFORE_NAME) || rest.at(1).is(".")) {
+      rest = rest.from(rest.at(1).is(".") ? 2 : 1);
+    }
+    return rest;
+  }
+
+  /** Returns what follows {@code FROM}, or else a join or a query that stands in parentheses. */
+  private static Sql sourcesOf(Sql query) {
+    Sql head = query.slice(0, AFTER_FROM.stream().mapToInt(query::find).min().orElseThrow());
+    int from = Math.min(head.find("from"), head.find("table"));
+    if (from < head.size() || head.at(0).isAny(QUERY_STARTS)) {
+      return head.from(from + 1);
+    }
+    return head.has("join") || head.isEmpty() ? head : head.from(head.size() - 1);
   }
 }

@@ -24,6 +24,24 @@ public final class StoredCode {
       SELECT relname, 'WRITE', tgfoid::regproc || '()'
       FROM pg_trigger JOIN pg_class t ON t.oid = tgrelid WHERE NOT tgisinternal
       UNION ALL
+      -- A write reaches further tables through cascades, partitions and views.
+      SELECT relname, 'WRITE', 'INTO ' || target::regclass
+      FROM (
+        SELECT confrelid, conrelid FROM pg_constraint
+        WHERE contype = 'f' AND (confdeltype NOT IN ('a', 'r') OR confupdtype NOT IN ('a', 'r'))
+        UNION SELECT inhparent, inhrelid FROM pg_inherits
+        UNION SELECT ev_class, refobjid FROM pg_rewrite r JOIN pg_depend
+          ON classid = r.tableoid AND objid = r.oid AND refclassid = 'pg_class'::regclass
+        WHERE r.oid >= 16384
+      ) edge(origin, target) JOIN pg_class ON oid = origin
+      UNION ALL
+      SELECT relname, 'WRITE', refobjid::regproc || '()'
+      FROM (
+        SELECT tableoid, oid, conrelid FROM pg_constraint
+        UNION ALL SELECT tableoid, oid, adrelid FROM pg_attrdef
+      ) e(class, id, relation) JOIN pg_class t ON t.oid = relation
+      JOIN pg_depend ON classid = class AND objid = id AND refclassid = 'pg_proc'::regclass
+      UNION ALL
       -- Unlike pg_get_viewdef and pg_get_expr, this does not wait for the locks of a migration.
       SELECT v.relname, 'ACCESS', concat_ws(' ',
         (SELECT string_agg(id[1]::oid::regproc || '()', ' ')
@@ -57,7 +75,8 @@ public final class StoredCode {
     String usageRegex() {
       String quoted = Pattern.quote(name);
       return switch (usage) {
-        case CALL -> quoted + "\"?\\s*\\(";
+        // JDBC's escape {call name} needs no parentheses, and a comment can precede them.
+        case CALL -> quoted + "\"?\\s*([(}]|--|/\\*)";
         case WRITE ->
             "(into|update|delete\\s+from|copy|truncate)\\s+((table|only)\\s+)*(\\S+\\.)?\"?"
                 + quoted

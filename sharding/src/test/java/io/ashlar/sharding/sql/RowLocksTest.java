@@ -32,6 +32,15 @@ class RowLocksTest {
         "do $do$ begin perform from country for update; end $do$",
         "do 'begin perform from country where code = ''de'' for update; end'",
         "begin execute 'select from country for update'; end",
+        "begin execute format('select from country where code = %L for update', c); end",
+        "select quota as limit from country for update",
+        "select from country c where c.perform for update",
+        "select from country where code in (values ('de') union select 'fr') for update",
+        "insert into codes (select code from country) for update",
+        "with x as (select 1) (select from country) for update",
+        "begin for r in (select from country) for update loop null; end loop; end",
+        "select from ((select from country)) s for update of s",
+        "select from {oj country c left outer join account on true} for update of c",
         "select U&'unreadable' from country for update"
       })
   void findsALockThatCoversARelation(String sql) {
@@ -52,6 +61,10 @@ class RowLocksTest {
         "select from (select country from account) a for update",
         "with c as (select from country) select from account, c for update",
         "select from country; select from account for update",
+        "for r in select from account a, country for update of a loop update account set country = 1",
+        "for r in select from country loop for key in select 1 loop null; end loop; end loop",
+        "select from account a join account b on a.country is distinct from b.country for update",
+        "select cents is distinct from 1, a.country from account a for update",
         "select from country -- not for update",
         "insert into note values ('select from country for update') on conflict do nothing"
       })
