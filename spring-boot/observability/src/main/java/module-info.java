@@ -11,4 +11,7 @@ module io.ashlar.observability {
   requires static org.jspecify;
 
   exports io.ashlar.observability;
+
+  // Logback finds json-file.xml and json-console.xml only in a package that is open to all.
+  opens io.ashlar.observability;
 }

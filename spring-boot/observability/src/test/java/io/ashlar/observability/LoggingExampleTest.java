@@ -51,9 +51,7 @@ class LoggingExampleTest {
     Logger log = context.getLogger("shop.Orders");
     context.getMDCAdapter().put("traceId", "4bf92f3577b34da6a3ce929d0e0e4736");
 
-    // snippet: line
     log.atInfo().addKeyValue("cents", 1_900).addKeyValue("cardToken", "tok_1").log("Order placed");
-    // end
     context.stop();
 
     assertThat(Files.readString(folder.resolve("orders.json")))
