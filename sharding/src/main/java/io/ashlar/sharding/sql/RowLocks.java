@@ -21,9 +21,9 @@ public final class RowLocks {
   private static final List<String> AFTER_FROM =
       List.of("where", "window", "order", "limit", "offset", "fetch");
 
-  /** Spares most statements the lexer. A comment can stand between the words. */
+  /** Spares most statements the lexer. A comment or an escape can stand between the words. */
   private static final Pattern POSSIBLE_CLAUSE =
-      Pattern.compile("(?i)\\bfor\\s*(update|share|no|key|--|/\\*)");
+      Pattern.compile("(?i)for\\s*(update|share|no|key|--|/\\*|\\\\)");
 
   private final Set<String> relations;
 
@@ -58,16 +58,16 @@ public final class RowLocks {
     }
   }
 
-  private boolean occurIn(Sql sql, boolean isInsideExecute) {
+  private boolean occurIn(Sql sql, boolean isInsideCode) {
     int query = 0;
-    boolean stringsAreCode = isInsideExecute;
+    // A string can reach EXECUTE through a variable, and a block or function has one as its body.
+    boolean stringsAreCode = isInsideCode || sql.has("execute");
     Set<String> aliases = Set.of();
     for (int i = 0; i < sql.size(); i++) {
       Token token = sql.at(i);
       if (token.is(";")) {
         query = i + 1;
-        stringsAreCode = false;
-      } else if (token.is("execute") || (token.is("do") && i == query)) {
+      } else if (i == query && (token.is("do") || token.is("create"))) {
         stringsAreCode = true;
       } else if (token.isAny(QUERY_STARTS)) {
         query = i;
@@ -120,7 +120,8 @@ public final class RowLocks {
       int quote = text.indexOf('$', 1) + 1;
       return text.substring(quote, text.length() - quote);
     }
-    return text.substring(text.indexOf('\'') + 1, text.length() - 1).replace("''", "'");
+    String content = text.substring(text.indexOf('\'') + 1, text.length() - 1).replace("''", "'");
+    return text.startsWith("'") ? content : content.replaceAll("\\\\[nrt]", " ");
   }
 
   /** A clause covers all sources of its query, unless it lists some after {@code OF}. */

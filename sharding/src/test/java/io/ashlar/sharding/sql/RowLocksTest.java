@@ -41,6 +41,9 @@ class RowLocksTest {
         "begin for r in (select from country) for update loop null; end loop; end",
         "select from ((select from country)) s for update of s",
         "select from {oj country c left outer join account on true} for update of c",
+        "do E'begin perform from country\\nfor\\tupdate; end'",
+        "declare q text := 'select from country for update'; begin execute q; end",
+        "create function pg_temp.f() returns void language sql as 'select from country for update'",
         "select U&'unreadable' from country for update"
       })
   void findsALockThatCoversARelation(String sql) {
