@@ -188,6 +188,9 @@ class BoundConnectionTest extends AccountsFixture {
             "select lock_countries()")) {
       assertRejected(() -> update(account(1), sql), "FOR UPDATE OF");
     }
+    assertRejected(
+        () -> update(account(1), "create temp view hidden as select id from lookup"),
+        "temporary view");
 
     String lockAccount =
         "select cents from account a left join country on code = country where id = 1 for update of a";

@@ -76,11 +76,11 @@ public abstract class GuardedConnection extends ForwardingConnection {
           "SQL must not begin or end this connection's transaction: " + statement, "2D000");
     }
     if (protectedCluster != null) {
-      rejectDdl(statement);
+      rejectDdl(statement, protectedCluster.planner().catalog());
     }
   }
 
-  private static void rejectDdl(Sql statement) throws SQLException {
+  private static void rejectDdl(Sql statement, Catalog catalog) throws SQLException {
     boolean isTemporary =
         statement.at(1).is("temp") || statement.at(1).is("temporary") || statement.has("pg_temp");
     if ((statement.at(0).isAny(DDL) && !isTemporary)
@@ -88,6 +88,13 @@ public abstract class GuardedConnection extends ForwardingConnection {
       throw Errors.rejected(
           "DDL on a bound connection would reach only one shard",
           "Use dataSource.forMigrations(), or qualify a temporary table with pg_temp");
+    }
+    if (statement.at(0).is("create")
+        && statement.has("view")
+        && catalog.locksCopy().test(statement + " FOR UPDATE")) {
+      throw Errors.rejected(
+          "A temporary view of a reference table could hide a row lock that covers only one shard",
+          "Use WITH, or create a permanent view through dataSource.forMigrations()");
     }
   }
 
