@@ -244,8 +244,11 @@ class StreamTest {
       throw new AssertionError("in subscribe");
     });
     sources.add(subscriber -> subscriber.onNext(null));
-    sources.add(subscriber ->
-        Stream.generate(() -> new byte[1_000]).limit(5_000).forEach(subscriber::onNext));
+    CompletableFuture<Void> flood = new CompletableFuture<>();
+    sources.add(subscriber -> {
+      Stream.generate(() -> new byte[1_000]).limit(5_000).forEach(subscriber::onNext);
+      flood.complete(null);
+    });
     Feed feed =
         resources
             .closing(serve(RpcServer.builder().service(FlowFeed.class, sources::poll)).build())
@@ -256,7 +259,8 @@ class StreamTest {
       assertThat(failureOf(feed.open()).code()).isEqualTo(StatusCode.UNKNOWN);
       assertThat(failureOf(feed.open()).code()).isEqualTo(StatusCode.UNKNOWN);
       CloseableIterator<byte[]> flooded = feed.open();
-      await().until(sources::isEmpty);
+      // A reader that keeps up would hide the flood, because only unsent bytes are limited.
+      await().until(flood::isDone);
       assertThat(failureOf(feed.open()).code()).as("null").isEqualTo(StatusCode.UNKNOWN);
       assertThat(failureOf(flooded).code()).isEqualTo(StatusCode.UNKNOWN);
       assertThat(log.text()).contains("in subscribe", "is null");
