@@ -27,7 +27,7 @@ public final class RowLocks {
 
   private final Set<String> relations;
 
-  /** Looks for locks on the tables and views with these names, which have no schema. */
+  /** Creates a check for these tables and views, whose names must be unqualified. */
   public RowLocks(List<String> relations) {
     this.relations = Set.copyOf(relations);
   }
