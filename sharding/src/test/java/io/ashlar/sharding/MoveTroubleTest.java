@@ -9,6 +9,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.schema.Schema;
@@ -45,6 +49,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /**
  * Account 2 moves from s0 to s1 while something else happens. The shards are separate servers, and
@@ -122,12 +127,13 @@ class MoveTroubleTest {
   }
 
   private HikariDataSource pool(PostgresServer server) {
+    return pool(server, "app");
+  }
+
+  private HikariDataSource pool(PostgresServer server, String user) {
     return databases.pool(
-        "jdbc:postgresql://127.0.0.1:"
-            + server.port()
-            + "/"
-            + database
-            + "?user=app&password=secret");
+        "jdbc:postgresql://127.0.0.1:%d/%s?user=%s&password=secret"
+            .formatted(server.port(), database, user));
   }
 
   private void connect() throws SQLException {
@@ -185,6 +191,57 @@ class MoveTroubleTest {
     assertThat(outcomes.get(0)).hasMessageContaining("while buckets move");
     assertThat(db.shardOf("account", 2)).isEqualTo("s0");
     assertBalances("100 100 100 100");
+  }
+
+  /** The later groups used to switch without the rows of a table that was created in between. */
+  @Test
+  void ddlIsRejectedBetweenTwoGroupsOfAMove() throws SQLException {
+    List<Throwable> outcomes = new CopyOnWriteArrayList<>();
+    // The log line after each group is the only point at which a caller's code runs in between.
+    AppenderBase<ILoggingEvent> afterEachGroup =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            outcomes.add(catchThrowable(() -> update(db, "create table late(id int)")));
+          }
+        };
+    afterEachGroup.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(Rebalancer.class);
+    logger.setLevel(Level.INFO);
+    logger.addAppender(afterEachGroup);
+    try {
+      rebalancer().bucketsPerGroup(1).build().move(Set.of(0, 2), "s1");
+    } finally {
+      logger.detachAppender(afterEachGroup);
+      logger.setLevel(null);
+    }
+
+    assertThat(outcomes)
+        .hasSize(2)
+        .allSatisfy(outcome -> assertThat(outcome).hasMessageContaining("while buckets move"));
+    assertBalances("100 100 100 100");
+  }
+
+  /** The fence used to lock the map with the rights of the user who writes. */
+  @Test
+  void userWhoOwnsNothingStillWritesAtRepeatableReadAfterTheFirstMove() throws SQLException {
+    List<HikariDataSource> clerkPools = new ArrayList<>();
+    for (PostgresServer server : SERVERS) {
+      administer(server, "create role clerk login password 'secret'");
+      clerkPools.add(pool(server, "clerk"));
+    }
+    update(db, "grant select, update on account to clerk");
+
+    move(rebalancer());
+
+    ShardedDataSource asClerk =
+        own(Databases.shards(clerkPools).tableByModulo("account", "id", 4).build());
+    try (Connection connection = asClerk.getConnection()) {
+      connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+      add(connection, 0, 1);
+      add(connection, 2, 2);
+    }
+    assertBalances("101 100 102 100");
   }
 
   @Test

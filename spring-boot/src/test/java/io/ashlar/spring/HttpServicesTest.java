@@ -58,7 +58,9 @@ class HttpServicesTest {
               "ashlar.guards.hasty.time-limit=300ms",
               "ashlar.http.services.a.guard=patient",
               "ashlar.http.services.a.addresses=" + address,
-              "ashlar.http.services.b.addresses=" + address)
+              "ashlar.http.services.b.addresses=" + address,
+              "ashlar.http.services.c.guard=hasty",
+              "ashlar.http.services.c.addresses=" + address)
           .run(context -> {
             ClientHttpRequestFactory factory =
                 context.getBean(HttpServices.class).around(new JdkClientHttpRequestFactory());
@@ -80,6 +82,12 @@ class HttpServicesTest {
                                 .get("hasty")
                                 .call(() ->
                                     client.get().uri("lb://b/").retrieve().body(String.class)))))
+                .isEqualTo(Outcome.TIMEOUT);
+            assertThat(
+                    Outcome.of(
+                        catchThrowable(
+                            () -> client.get().uri("lb://c/").retrieve().body(String.class))))
+                .as("the limit of the service's own guard")
                 .isEqualTo(Outcome.TIMEOUT);
             assertThat(factory.createRequest(URI.create("http://" + address), HttpMethod.PUT))
                 .as("other uploads are still streamed")

@@ -393,7 +393,8 @@ public final class EntryStore<K, V> {
 
   /**
    * Returns the entries in eviction order, followed by those that are never evicted. Called without
-   * the lock, which is held for O(n), but not while the entries are sorted.
+   * the lock. It is held for one slice at a time in a large cache with the default policy, and
+   * otherwise for O(n), but never while the entries are sorted.
    */
   public List<Entry<K, V>> coldestFirst() {
     if (order instanceof ClockOrder<K, V> clock && isLarge()) {

@@ -542,10 +542,12 @@ class TaskQueueTest {
   void workersDrainAFullRedis() {
     CompletableFuture<Void> release = new CompletableFuture<>();
     TaskQueue<String> queue =
-        test.own(builder().lease(Duration.ofSeconds(3)).build(task -> release.join()));
+        test.own(
+            builder().concurrency(1).lease(Duration.ofSeconds(3)).build(task -> release.join()));
     test.own(() -> release.complete(null));
     String id = queue.submit("long").id();
     eventually(() -> assertThat(queue.state(id)).isEqualTo(TaskState.RUNNING));
+    String waiting = queue.submit("waiting").id();
     RedisCommands<String, String> commands = commands();
     test.own(() -> commands.configSet("maxmemory", "0"));
 
@@ -554,8 +556,10 @@ class TaskQueueTest {
     double leasedUntil = commands.zscore(key("running"), id);
     assertThatThrownBy(() -> queue.submit("too much")).hasMessageContaining("OOM");
     eventually(() -> assertThat(commands.zscore(key("running"), id)).isGreaterThan(leasedUntil));
+    assertThat(queue.state(waiting)).isEqualTo(TaskState.READY);
     release.complete(null);
     eventually(() -> assertThat(queue.state(id)).isEqualTo(TaskState.DONE));
+    eventually(() -> assertThat(queue.state(waiting)).isEqualTo(TaskState.DONE));
   }
 
   @Test

@@ -236,6 +236,13 @@ class MigrationTest {
     assertThat(store.stats().commits()).isEqualTo(commits);
   }
 
+  @Test
+  void definitionThatOmitsAUniqueConstraintDoesNotOpenTheTable() {
+    Tables.schema(3, migration -> migration.alter(CUSTOMERS, UNIQUE, row -> row)).migrate(store);
+
+    assertThatThrownBy(() -> CUSTOMERS.open(store)).hasMessageContaining("unique /email!");
+  }
+
   /** Rows once showed a default from their constructor, while queries saw the stored null. */
   @Test
   void recordThatChangesStoredValuesIsRejectedUntilTheyAreMigrated() {
