@@ -459,6 +459,30 @@ class EverydayTroubleTest {
     }
   }
 
+  /** Windows cannot truncate a mapped file, so a log that had mapped one could not be reopened. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void logMapsItsSegmentsExceptOnWindows(boolean isWindows) throws IOException {
+    CrashFileSystem volume = CrashFileSystem.builder().mapping().build();
+    Path real = Files.createDirectory(volume.getPath("/log"));
+    Path home = isWindows ? WindowsDirectory.of(real) : real;
+    try (WriteAheadLog log =
+        WriteAheadLog.open(home, LogOptions.buffered(), (bytes, offset, length) -> {})) {
+      log.append(new byte[10]);
+      List<OperationKind> operations = new ArrayList<>();
+      volume.onOperation(operation -> operations.add(operation.kind()));
+
+      log.append(new byte[20]);
+
+      // A write to mapped memory is not a file operation.
+      assertThat(operations.contains(OperationKind.WRITE)).isEqualTo(isWindows);
+    }
+    List<Integer> lengths = new ArrayList<>();
+    WriteAheadLog.open(home, LogOptions.buffered(), (bytes, offset, length) -> lengths.add(length))
+        .close();
+    assertThat(lengths).containsExactly(10, 20);
+  }
+
   @Test
   void replayReadsAClosedLogWithoutWriting() {
     CrashFileSystem volume = CrashFileSystem.create();
