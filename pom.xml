@@ -23,32 +23,32 @@
   <!-- The release adds the project's URL, its repository and its developer here; see RELEASING.md. -->
 
   <modules>
-    <module>bom</module>
-    <module>testkit/conventions</module>
-    <module>testkit</module>
+    <module>support/bom</module>
+    <module>support/testkit/conventions</module>
+    <module>support/testkit</module>
     <module>cache</module>
     <module>cache/jcache</module>
     <module>resilience</module>
     <module>loadbalancer</module>
     <module>loadbalancer/proxy</module>
-    <module>storage-log</module>
+    <module>support/storage-log</module>
     <module>storage-btree</module>
     <module>storage-lsm</module>
     <module>storage-lsm/tool</module>
-    <module>network/codec</module>
-    <module>network</module>
-    <module>messaging</module>
-    <module>sharding</module>
+    <module>support/network/codec</module>
+    <module>support/network</module>
+    <module>extensions/messaging</module>
+    <module>extensions/sharding</module>
     <module>rpc</module>
     <module>rpc/grpc</module>
     <module>raft</module>
     <module>raft/tool</module>
     <module>distributed-kv</module>
     <module>distributed-kv/tool</module>
-    <module>coordination</module>
+    <module>extensions/coordination</module>
     <module>capacity</module>
-    <module>spring-boot/observability</module>
-    <module>spring-boot</module>
+    <module>extensions/logging</module>
+    <module>extensions/spring-boot</module>
     <module>benchmarks/jmh</module>
     <module>benchmarks</module>
     <module>examples/shop</module>
@@ -63,7 +63,7 @@
     <module>examples/tuning</module>
     <module>examples/simulators</module>
     <module>examples/microblog</module>
-    <module>testkit/summary</module>
+    <module>support/testkit/summary</module>
   </modules>
 
   <properties>

@@ -67,5 +67,5 @@ jobs:
           cache: maven
       - name: Test the modules that the BOM lists
         run: |
-          libraries=$(sed -n 's|^        <artifactId>\(.*\)</artifactId>|:\1|p' bom/pom.xml | paste -sd, -)
+          libraries=$(sed -n 's|^        <artifactId>\(.*\)</artifactId>|:\1|p' support/bom/pom.xml | paste -sd, -)
           CI=false ./mvnw -B --fail-at-end verify -pl "$libraries" -am

@@ -324,12 +324,12 @@
   <Match>
     <!-- Logback sets the options, including the file name, from its configuration before the appender starts. -->
     <Bug pattern="AT_NONATOMIC_64BIT_PRIMITIVE,PATH_TRAVERSAL_IN"/>
-    <Class name="~io\.ashlar\.observability\.(NonBlockingAppender|Destination)\b.*"/>
+    <Class name="~io\.ashlar\.logging\.(NonBlockingAppender|Destination)\b.*"/>
   </Match>
   <Match>
     <!-- The lambda runs under the monitor. -->
     <Bug pattern="IS2_INCONSISTENT_SYNC"/>
-    <Class name="~io\.ashlar\.observability\.LineQueue\b.*"/>
+    <Class name="~io\.ashlar\.logging\.LineQueue\b.*"/>
   </Match>
 
   <!-- Examples and benchmarks -->

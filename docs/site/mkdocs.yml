@@ -53,13 +53,14 @@ nav:
       - Raft: raft/
       - Replicated store: distributed-kv/
       - Capacity planning: capacity/
-      - Write-ahead log: storage-log/
-      - Network: network/
-      - Coordination: coordination/
-      - Messaging: messaging/
-      - Sharding: sharding/
-      - Spring Boot: spring-boot/
-      - Test kit: testkit/
+      - Write-ahead log: support/storage-log/
+      - Network: support/network/
+      - Coordination: extensions/coordination/
+      - Messaging: extensions/messaging/
+      - Sharding: extensions/sharding/
+      - Spring Boot: extensions/spring-boot/
+      - Logging: extensions/logging/
+      - Test kit: support/testkit/
   - Course:
       - docs/course/
       - docs/background.md

@@ -77,7 +77,7 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-observability</artifactId>
+      <artifactId>ashlar-logging</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -79,7 +79,7 @@
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-observability</artifactId>
+      <artifactId>ashlar-logging</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

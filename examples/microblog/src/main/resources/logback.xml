@@ -2,7 +2,7 @@
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <property name="SERVICE" value="${EXAMPLE_NODE}"/>
-  <include resource="io/ashlar/observability/json-console.xml"/>
+  <include resource="io/ashlar/logging/json-console.xml"/>
   <!-- The outboxes, the inboxes and the breakers report the same outages in fewer lines. -->
   <logger name="org.apache.kafka" level="ERROR"/>
   <logger name="com.zaxxer.hikari" level="ERROR"/>

@@ -3,7 +3,7 @@ package io.ashlar.examples.microblog.platform;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.metrics.MessagingTracing;
-import io.ashlar.observability.LoggingMetrics;
+import io.ashlar.logging.LoggingMetrics;
 import io.ashlar.rpc.RpcTracing;
 import io.javalin.http.Context;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -2,7 +2,7 @@ package io.ashlar.examples.shop.telemetry;
 
 import static java.util.Objects.requireNonNull;
 
-import io.ashlar.observability.LoggingMetrics;
+import io.ashlar.logging.LoggingMetrics;
 import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.observation.MeterObservationHandler;
 import io.micrometer.observation.Observation;

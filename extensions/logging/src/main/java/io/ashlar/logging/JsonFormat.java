@@ -1,0 +1,56 @@
+package io.ashlar.logging;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the results of {@link ValueSanitizer} as JSON. */
+final class JsonFormat {
+  private JsonFormat() {}
+
+  static void append(StringBuilder line, @Nullable Object value) {
+    String separator = "";
+    if (value instanceof String text) {
+      quote(line, text);
+    } else if (value instanceof Map<?, ?> fields) {
+      line.append('{');
+      for (Map.Entry<?, ?> field : fields.entrySet()) {
+        quote(line.append(separator), String.valueOf(field.getKey()));
+        append(line.append(':'), field.getValue());
+        separator = ",";
+      }
+      line.append('}');
+    } else if (value instanceof List<?> elements) {
+      line.append('[');
+      for (Object element : elements) {
+        append(line.append(separator), element);
+        separator = ",";
+      }
+      line.append(']');
+    } else {
+      line.append(value);
+    }
+  }
+
+  /** Escapes all line separators, so that no message can forge a line. */
+  private static void quote(StringBuilder line, String text) {
+    line.append('"');
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      switch (c) {
+        case '"', '\\' -> line.append('\\').append(c);
+        case '\n' -> line.append("\\n");
+        case '\t' -> line.append("\\t");
+        default -> {
+          if (Character.isISOControl(c) || c == 0x2028 || c == 0x2029) {
+            line.append("\\u").append(HexFormat.of().toHexDigits(c));
+          } else {
+            line.append(c);
+          }
+        }
+      }
+    }
+    line.append('"');
+  }
+}

@@ -1,0 +1,17 @@
+/**
+ * JSON logs for Logback in the Elastic Common Schema.
+ *
+ * <p>All libraries but SLF4J are optional. Each class names those that it needs.
+ */
+module io.ashlar.logging {
+  requires org.slf4j;
+  requires static ch.qos.logback.classic;
+  requires static ch.qos.logback.core;
+  requires static micrometer.core;
+  requires static org.jspecify;
+
+  exports io.ashlar.logging;
+
+  // Logback finds json-file.xml and json-console.xml only in a package that is open to all.
+  opens io.ashlar.logging;
+}
