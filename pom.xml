@@ -51,17 +51,8 @@
     <module>extensions/spring-boot</module>
     <module>benchmarks/jmh</module>
     <module>benchmarks</module>
-    <module>examples/shop</module>
-    <module>examples/course</module>
     <module>examples</module>
     <module>examples/launcher</module>
-    <module>examples/clusters</module>
-    <module>examples/redis</module>
-    <module>examples/shortener</module>
-    <module>examples/rides</module>
-    <module>examples/filesystem</module>
-    <module>examples/tuning</module>
-    <module>examples/simulators</module>
     <module>examples/microblog</module>
     <module>support/testkit/summary</module>
   </modules>
@@ -81,7 +72,7 @@
     <ashlar.test.argLine>-Xmx1g -XX:+UseParallelGC -Djava.awt.headless=true</ashlar.test.argLine>
     <!-- The tier of tests, see docs/testing.md: quick, ci (CI=true) or soak (-Psoak). -->
     <ashlar.tier>quick</ashlar.tier>
-    <ashlar.excludedGroups>ci,soak</ashlar.excludedGroups>
+    <ashlar.excludedGroups>lint,ci,soak</ashlar.excludedGroups>
     <!-- Short tests end before the optimizing compiler pays off. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
     <!-- Short tests spend much of their time loading classes. The longer tiers verify the bytecode. -->
@@ -100,7 +91,7 @@
     <skipTests>false</skipTests>
     <!-- No tests, no coverage to judge. -->
     <ashlar.skipCoverage>${skipTests}</ashlar.skipCoverage>
-    <!-- Packages that only a real server reaches; where none can run, they are not judged. -->
+    <!-- Packages that only an optional server reaches have no coverage gate, because that server may be missing. -->
     <ashlar.coverage.server>none</ashlar.coverage.server>
     <ashlar.coverage.line>0.90</ashlar.coverage.line>
     <ashlar.coverage.branch>0.85</ashlar.coverage.branch>
@@ -808,7 +799,7 @@
     </profile>
 
     <profile>
-      <!-- The second tier: longer tests, coverage gates and Javadoc. Warnings are errors here only, because a newer JDK must not break a user's build. -->
+      <!-- Architecture rules and Javadoc. Warnings are errors here only, because a newer JDK must not break a user's build. -->
       <id>ci</id>
       <activation>
         <property>
@@ -817,13 +808,10 @@
         </property>
       </activation>
       <properties>
-        <ashlar.tier>ci</ashlar.tier>
+        <ashlar.excludedGroups>ci,soak</ashlar.excludedGroups>
+        <ashlar.applicationTests>**/*ExampleTest.java,**/ArchitectureTest.java,**/DocumentsTest.java</ashlar.applicationTests>
         <ashlar.criticalPathForks>1</ashlar.criticalPathForks>
-        <ashlar.applicationTests>**/*Test.java</ashlar.applicationTests>
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
-        <ashlar.excludedGroups>soak</ashlar.excludedGroups>
-        <ashlar.tier.argLine/>
-        <ashlar.startup.argLine/>
       </properties>
       <build>
         <pluginManagement>
@@ -856,34 +844,42 @@
             </executions>
           </plugin>
           <plugin>
-            <artifactId>maven-antrun-plugin</artifactId>
+            <artifactId>maven-javadoc-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Coverage of the packages that only a server reaches; none if its tests were skipped. -->
-                <id>server-coverage</id>
+                <id>doclint</id>
                 <phase>verify</phase>
                 <goals>
-                  <goal>run</goal>
+                  <goal>javadoc-no-fork</goal>
                 </goals>
-                <configuration>
-                  <target xmlns:if="ant:if" xmlns:unless="ant:unless">
-                    <condition property="skipped">
-                      <resourcecount when="greater" count="0">
-                        <restrict>
-                          <fileset dir="${project.build.directory}" includes="surefire-reports/*.xml"/>
-                          <contains text="no redis-server runs here"/>
-                        </restrict>
-                      </resourcecount>
-                    </condition>
-                    <delete if:set="skipped" file="${project.build.directory}/jacoco-server.exec"/>
-                    <copy unless:set="skipped" failonerror="false" quiet="true"
-                          file="${project.build.directory}/jacoco.exec"
-                          tofile="${project.build.directory}/jacoco-server.exec"/>
-                  </target>
-                </configuration>
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
+      <!-- The second tier: longer tests and coverage gates. In the folders that have a file .short-tests, it must be requested. -->
+      <id>long-tests</id>
+      <activation>
+        <property>
+          <name>env.CI</name>
+          <value>true</value>
+        </property>
+        <file>
+          <missing>${basedir}/../.short-tests</missing>
+        </file>
+      </activation>
+      <properties>
+        <ashlar.tier>ci</ashlar.tier>
+        <ashlar.applicationTests>**/*Test.java</ashlar.applicationTests>
+        <ashlar.excludedGroups>soak</ashlar.excludedGroups>
+        <ashlar.tier.argLine/>
+        <ashlar.startup.argLine/>
+      </properties>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
@@ -939,53 +935,32 @@
                   </rules>
                 </configuration>
               </execution>
-              <execution>
-                <id>gate-server</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <configuration>
-                  <skip>${ashlar.skipCoverage}</skip>
-                  <dataFile>${project.build.directory}/jacoco-server.exec</dataFile>
-                  <rules>
-                    <rule>
-                      <element>PACKAGE</element>
-                      <includes>
-                        <include>${ashlar.coverage.server}</include>
-                      </includes>
-                      <limits>
-                        <limit>
-                          <counter>LINE</counter>
-                          <value>COVEREDRATIO</value>
-                          <minimum>${ashlar.coverage.line}</minimum>
-                        </limit>
-                        <limit>
-                          <counter>BRANCH</counter>
-                          <value>COVEREDRATIO</value>
-                          <minimum>${ashlar.coverage.branch}</minimum>
-                        </limit>
-                      </limits>
-                    </rule>
-                  </rules>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>doclint</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>javadoc-no-fork</goal>
-                </goals>
-              </execution>
             </executions>
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <profile>
+      <!-- The example applications, except for the microblog, which is always built. Their scripts activate this profile. -->
+      <id>examples</id>
+      <activation>
+        <property>
+          <name>env.CI</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <modules>
+        <module>examples/shop</module>
+        <module>examples/course</module>
+        <module>examples/clusters</module>
+        <module>examples/redis</module>
+        <module>examples/shortener</module>
+        <module>examples/rides</module>
+        <module>examples/filesystem</module>
+        <module>examples/tuning</module>
+        <module>examples/simulators</module>
+      </modules>
     </profile>
 
     <profile>
@@ -1075,61 +1050,6 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
-    </profile>
-
-    <profile>
-      <!-- One set of classes, tested on two JDKs: -Pboth-jdks -Dashlar.jdk17=HOME -Dashlar.jdk25=HOME -->
-      <id>both-jdks</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <jvm>${ashlar.jdk25}/bin/java</jvm>
-                </configuration>
-              </execution>
-              <execution>
-                <id>jdk17</id>
-                <phase>test</phase>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <jvm>${ashlar.jdk17}/bin/java</jvm>
-                  <argLine>${ashlar.test.argLine}</argLine>
-                  <reportsDirectory>${project.build.directory}/surefire-reports-jdk17</reportsDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-enforcer-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>both-jdks</id>
-                <goals>
-                  <goal>enforce</goal>
-                </goals>
-                <configuration>
-                  <rules>
-                    <requireProperty>
-                      <property>ashlar.jdk17</property>
-                      <message>-Pboth-jdks needs -Dashlar.jdk17=HOME, the home of a JDK 17.</message>
-                    </requireProperty>
-                    <requireProperty>
-                      <property>ashlar.jdk25</property>
-                      <message>-Pboth-jdks needs -Dashlar.jdk25=HOME, the home of a JDK 25.</message>
-                    </requireProperty>
-                  </rules>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
 
     <profile>

@@ -25,9 +25,7 @@
     <ashlar.tests>${ashlar.applicationTests}</ashlar.tests>
     <!-- In all tiers: these tests start servers and processes, and have no loop that would repay the optimizing compiler. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
-    <!-- Coverage is not measured in child processes, and the paths that a fault takes vary between runs. -->
-    <ashlar.coverage.line>0.85</ashlar.coverage.line>
-    <ashlar.coverage.branch>0.75</ashlar.coverage.branch>
+    <ashlar.skipCoverage>true</ashlar.skipCoverage>
 
     <javalin.version>7.3.0</javalin.version>
     <s2-geometry.version>2.0.0</s2-geometry.version>

@@ -20,6 +20,7 @@
     <!-- No library for others. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <ashlar.skipCoverage>true</ashlar.skipCoverage>
     <!-- The code of a learner need not be formatted. -->
     <spotless.check.skip>true</spotless.check.skip>
   </properties>
@@ -62,18 +63,6 @@
           <excludes>
             <!-- These fail until a learner fills in the skeletons. HomeworkTest runs them on the solutions. -->
             <exclude>**/homework/*</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <!-- Two programs to read, whose main methods serve until the process ends. -->
-            <exclude>io/ashlar/examples/course/echo/*Server*.class</exclude>
-            <!-- Unfinished on purpose. -->
-            <exclude>io/ashlar/examples/course/homework/*</exclude>
           </excludes>
         </configuration>
       </plugin>

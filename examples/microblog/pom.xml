@@ -15,6 +15,11 @@
   <description>One system on all modules, with a page that breaks it.</description>
 
   <properties>
+    <!-- The only example with a coverage gate, because the course asks for 80 %. Child processes are not measured. -->
+    <ashlar.skipCoverage>${skipTests}</ashlar.skipCoverage>
+    <ashlar.coverage.line>0.85</ashlar.coverage.line>
+    <ashlar.coverage.branch>0.75</ashlar.coverage.branch>
+
     <bcrypt.version>0.10.2</bcrypt.version>
     <jmustache.version>1.16</jmustache.version>
     <micrometer-tracing.version>1.7.3</micrometer-tracing.version>

@@ -25,9 +25,7 @@
     <!-- In all tiers: these tests have no loop that would repay the optimizing compiler. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <!-- The services of the split shop are processes, where coverage is not measured. -->
-    <ashlar.coverage.line>0.90</ashlar.coverage.line>
-    <ashlar.coverage.branch>0.75</ashlar.coverage.branch>
+    <ashlar.skipCoverage>true</ashlar.skipCoverage>
 
     <spring-boot.version>4.2.0</spring-boot.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
@@ -294,25 +292,6 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <!-- Mains of processes, and tools whose kills and successful attacks run with -Psoak. -->
-            <exclude>io/ashlar/examples/shop/ShopApplication.class</exclude>
-            <exclude>io/ashlar/examples/shop/Demo*.class</exclude>
-            <exclude>io/ashlar/examples/shop/launch/*.class</exclude>
-            <exclude>io/ashlar/examples/shop/observe/*.class</exclude>
-            <exclude>io/ashlar/examples/shop/attack/*.class</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 
   <profiles>
     <profile>

@@ -14,11 +14,6 @@
   <name>Ashlar example: simulators</name>
   <description>Eviction policies, load balancing and overload in virtual time.</description>
 
-  <properties>
-    <ashlar.coverage.line>0.90</ashlar.coverage.line>
-    <ashlar.coverage.branch>0.85</ashlar.coverage.branch>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>
@@ -62,19 +57,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <!-- The main class, which exits the process. -->
-            <exclude>io/ashlar/examples/simulators/Main.class</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -40,20 +40,4 @@
       <scope>runtime</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <!-- The main of the process, and a class that needs an optional program. -->
-            <exclude>io/ashlar/examples/tuning/Main.class</exclude>
-            <exclude>io/ashlar/examples/tuning/Wrk.class</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

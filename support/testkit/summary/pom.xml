@@ -59,54 +59,6 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-examples-shop</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-examples-course</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-examples-clusters</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-examples-redis</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-examples-shortener</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-examples-rides</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-examples-filesystem</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-examples-tuning</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-examples-microblog</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
@@ -114,12 +66,6 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-benchmarks-jmh</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-examples-simulators</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
     </dependency>
@@ -156,4 +102,72 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>examples</id>
+      <activation>
+        <property>
+          <name>env.CI</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.ashlar</groupId>
+          <artifactId>ashlar-examples-shop</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+        </dependency>
+        <dependency>
+          <groupId>io.ashlar</groupId>
+          <artifactId>ashlar-examples-course</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+        </dependency>
+        <dependency>
+          <groupId>io.ashlar</groupId>
+          <artifactId>ashlar-examples-clusters</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+        </dependency>
+        <dependency>
+          <groupId>io.ashlar</groupId>
+          <artifactId>ashlar-examples-redis</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+        </dependency>
+        <dependency>
+          <groupId>io.ashlar</groupId>
+          <artifactId>ashlar-examples-shortener</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+        </dependency>
+        <dependency>
+          <groupId>io.ashlar</groupId>
+          <artifactId>ashlar-examples-rides</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+        </dependency>
+        <dependency>
+          <groupId>io.ashlar</groupId>
+          <artifactId>ashlar-examples-filesystem</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+        </dependency>
+        <dependency>
+          <groupId>io.ashlar</groupId>
+          <artifactId>ashlar-examples-tuning</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+        </dependency>
+        <dependency>
+          <groupId>io.ashlar</groupId>
+          <artifactId>ashlar-examples-simulators</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -41,7 +41,7 @@ import org.junit.platform.commons.annotation.Testable;
  * others. The root package counts as a package of its own, so a cycle between it and another
  * package is found, too.
  */
-@Tag("ci") // Like a linter: importing the classes takes seconds in each module.
+@Tag("lint") // Runs with the linters, because importing the classes takes seconds in each module.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS) // All rules share the imported classes.
 public abstract class ModuleArchitecture {
   private static final Pattern TEST_CLASS = Pattern.compile(".*/\\w*Test(\\$[^/]*)?\\.class");
