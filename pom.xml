@@ -49,7 +49,6 @@
     <module>capacity</module>
     <module>extensions/logging</module>
     <module>extensions/spring-boot</module>
-    <module>benchmarks/jmh</module>
     <module>benchmarks</module>
     <module>examples</module>
     <module>examples/launcher</module>
@@ -138,7 +137,6 @@
     <jol.version>0.17</jol.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <jmh.version>1.37</jmh.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <rocksdb.version>11.1.1</rocksdb.version>
     <concurrency-limits.version>0.5.4</concurrency-limits.version>

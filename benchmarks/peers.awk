@@ -34,13 +34,14 @@ FILENAME ~ /pom\.xml$/ {
 }
 
 /^[a-z]/ {
-  folder = $1
-  sub(/\*$/, "", folder)
+  split($0, column, / *\| */)
+  folder = column[1]
   if (!index(" " peers " ", " " folder " ")) next
   name = folder
   sub("/", "-", name)
   dependencies = ""
-  for (i = 2; i <= NF; i++) dependencies = dependencies dependency($i)
+  count = split(column[3], libraries, " ")
+  for (i = 1; i <= count; i++) dependencies = dependencies dependency(libraries[i])
   target = "${maven.multiModuleProjectDirectory}/benchmarks/target/lib/" folder
   copy = element("phase", "package") element("goals", element("goal", "copy-dependencies")) \
     element("configuration", element("includeScope", "runtime") element("outputDirectory", target))

@@ -12,38 +12,30 @@
 
   <artifactId>ashlar-benchmarks</artifactId>
   <name>Ashlar benchmarks</name>
-  <description>Every module compared with its best peer, in one run, with intervals.</description>
+  <description>JMH benchmarks that compare each library with its peers.</description>
 
   <properties>
-    <!-- RPC arguments are matched by their parameter names. -->
-    <maven.compiler.parameters>true</maven.compiler.parameters>
-    <!-- An application, not an API: nothing is exported, so nothing needs a published Javadoc. -->
+    <!-- An application: it exports no API and is not published. -->
     <ashlar.skipJavadoc>true</ashlar.skipJavadoc>
-    <!-- No library for others. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <jacoco.skip>true</jacoco.skip>
     <ashlar.tests>${ashlar.applicationTests}</ashlar.tests>
+    <!-- RPC arguments are matched by their parameter names. -->
+    <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- LMDB for Java writes the addresses of its pages into buffers of the JDK. -->
-    <ashlar.test.argLine>-Xmx1g -XX:+UseParallelGC -Djava.awt.headless=true --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED</ashlar.test.argLine>
+    <ashlar.test.argLine>-Xmx1g -XX:+UseParallelGC --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED</ashlar.test.argLine>
     <!-- In all tiers: these tests start servers and processes, and have no loop that would repay the optimizing compiler. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
 
-    <!-- Libraries that only this module uses. peers.txt refers to these versions, too. -->
+    <!-- peers.txt refers to these versions, too. Peers that a library's own tests use have theirs in the parent. -->
+    <jmh.version>1.37</jmh.version>
     <cache2k.version>2.6.1.Final</cache2k.version>
-    <artemis.version>2.40.0</artemis.version>
-    <h2.version>2.3.232</h2.version>
-    <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
-    <spring-jdbc.version>7.0.0</spring-jdbc.version>
-    <db-scheduler.version>16.6.0</db-scheduler.version>
-    <shardingsphere.version>5.5.2</shardingsphere.version>
-    <failsafe.version>3.3.2</failsafe.version>
-    <spring-cloud-loadbalancer.version>5.0.2</spring-cloud-loadbalancer.version>
-    <spring-boot.version>3.5.16</spring-boot.version>
+
+    <!-- Peers of resilience, loadbalancer and storage -->
     <finagle.version>24.2.0</finagle.version>
-    <aeron.version>1.49.3</aeron.version>
-    <jetcd.version>0.8.5</jetcd.version>
-    <jraft.version>1.4.1</jraft.version>
+
+    <!-- Peers of rpc, raft and distributed-kv -->
     <hazelcast.version>5.7.0</hazelcast.version>
   </properties>
 
@@ -57,47 +49,6 @@
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-capacity</artifactId>
       <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-coordination</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-distributed-kv</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-loadbalancer</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-loadbalancer-proxy</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-messaging</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-sharding</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-network</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-raft</artifactId>
-      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
@@ -106,7 +57,7 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-rpc</artifactId>
+      <artifactId>ashlar-loadbalancer</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -119,8 +70,21 @@
       <artifactId>ashlar-storage-lsm</artifactId>
       <version>${project.version}</version>
     </dependency>
-
-    <!-- The harness -->
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-rpc</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-raft</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-distributed-kv</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
@@ -131,239 +95,56 @@
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>
     </dependency>
+    <!-- Log lines of the libraries would bury the results. -->
     <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jol</groupId>
-      <artifactId>jol-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>${slf4j.version}</version>
       <scope>runtime</scope>
     </dependency>
 
-    <!-- Peers: here to compile the adapters, never shaded; each fork gets its own copy, see peers.txt -->
+    <!-- Peers of the cache -->
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.cache2k</groupId>
       <artifactId>cache2k-core</artifactId>
       <version>${cache2k.version}</version>
-      <scope>provided</scope>
     </dependency>
-    <dependency>
-      <groupId>com.google.guava</groupId>
-      <artifactId>guava</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.github.resilience4j</groupId>
-      <artifactId>resilience4j-all</artifactId>
-      <version>${resilience4j.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.github.resilience4j</groupId>
-      <artifactId>resilience4j-annotations</artifactId>
-      <version>${resilience4j.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-spring-boot-starter</artifactId>
-      <version>${project.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <!-- Spring Cloud chooses the version of Boot on this class path. -->
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.failsafe</groupId>
-      <artifactId>failsafe</artifactId>
-      <version>${failsafe.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.bucket4j</groupId>
-      <artifactId>bucket4j_jdk17-core</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.bucket4j</groupId>
-      <artifactId>bucket4j_jdk17-lettuce</artifactId>
-      <version>${bucket4j.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
-      <version>${spring-cloud-loadbalancer.version}</version>
-      <scope>provided</scope>
-    </dependency>
+
+    <!-- Peers of resilience, loadbalancer and storage -->
     <dependency>
       <groupId>com.twitter</groupId>
       <artifactId>finagle-core_2.13</artifactId>
       <version>${finagle.version}</version>
-      <scope>provided</scope>
     </dependency>
-    <dependency>
-      <groupId>com.netflix.concurrency-limits</groupId>
-      <artifactId>concurrency-limits-core</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
-      <version>${grpc.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-      <version>${grpc.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-protobuf</artifactId>
-      <version>${grpc.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-clients</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.zaxxer</groupId>
-      <artifactId>HikariCP</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.kafka</groupId>
-      <artifactId>spring-kafka</artifactId>
-      <version>${spring-kafka.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-jdbc</artifactId>
-      <version>${spring-jdbc.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.github.kagkarlsson</groupId>
-      <artifactId>db-scheduler</artifactId>
-      <version>${db-scheduler.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.aeron</groupId>
-      <artifactId>aeron-all</artifactId>
-      <version>${aeron.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <!-- The adapter compiles without them; its fork resolves them on its own. -->
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
-      <version>${jetcd.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <!-- The adapter compiles without them; its fork resolves them on its own. -->
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>jraft-core</artifactId>
-      <version>${jraft.version}</version>
-      <scope>provided</scope>
-    </dependency>
+
+    <!-- Peers of rpc, raft and distributed-kv -->
     <dependency>
       <groupId>com.hazelcast</groupId>
       <artifactId>hazelcast</artifactId>
       <version>${hazelcast.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.activemq</groupId>
-      <artifactId>artemis-journal</artifactId>
-      <version>${artemis.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.rocksdb</groupId>
-      <artifactId>rocksdbjni</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.lmdbjava</groupId>
-      <artifactId>lmdbjava</artifactId>
-      <version>${lmdbjava.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.xerial</groupId>
-      <artifactId>sqlite-jdbc</artifactId>
-      <version>${sqlite-jdbc.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-      <version>${h2.version}</version>
-      <scope>test</scope>
     </dependency>
 
+    <!-- This module sees all libraries, so it also has the tests of their common conventions. -->
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-coordination</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-messaging</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-sharding</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -372,32 +153,20 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <!-- As in the forks: how JOL finds a field of a record or a lambda. -->
-            <jol.magicFieldOffset>true</jol.magicFieldOffset>
-            <!-- Tests do not judge speed: fewer calls and keys are enough. -->
-            <ashlar.keyed.keys>25000</ashlar.keyed.keys>
-            <ashlar.limiter.times>1000</ashlar.limiter.times>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Peers of different projects meet only on this compile class path, never in a fork. -->
-            <id>convergence</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
@@ -411,42 +180,35 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
+        <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <excludes>
-            <!-- What JMH generates, and the bodies that only JMH runs. -->
-            <exclude>**/jmh_generated/**</exclude>
-            <exclude>**/*Benchmark.class</exclude>
-            <exclude>**/*Benchmark$*.class</exclude>
-            <!-- The main: puts the parts together, exits. -->
-            <exclude>io/ashlar/benchmarks/Bench.class</exclude>
-            <!-- The main of a process that tests start and kill. -->
-            <exclude>io/ashlar/benchmarks/suites/kv/NodeMain.class</exclude>
-            <!-- Peers that run in forks only, where each has a class path of its own. -->
-            <exclude>io/ashlar/benchmarks/suites/log/ArtemisLog*.class</exclude>
-            <exclude>io/ashlar/benchmarks/suites/spring/SpringSubject*.class</exclude>
-            <exclude>io/ashlar/benchmarks/suites/spring/SpringConformance.class</exclude>
-            <exclude>io/ashlar/benchmarks/suites/raft/AeronCluster*.class</exclude>
-            <exclude>io/ashlar/benchmarks/suites/raft/EtcdCluster*.class</exclude>
-            <exclude>io/ashlar/benchmarks/suites/raft/JraftCluster*.class</exclude>
-            <exclude>io/ashlar/benchmarks/suites/raft/ServingMember*.class</exclude>
-            <!-- Runs only on the servers that ./bench starts; each workload checks its own work. -->
-            <exclude>io/ashlar/benchmarks/suites/coordination/*.class</exclude>
-            <exclude>io/ashlar/benchmarks/suites/messaging/*.class</exclude>
-            <exclude>io/ashlar/benchmarks/harness/servers/*.class</exclude>
-            <exclude>io/ashlar/benchmarks/suites/sharding/*.class</exclude>
-            <!-- Needs nginx, wrk and h2load. -->
-            <exclude>io/ashlar/benchmarks/suites/proxy/*.class</exclude>
-          </excludes>
+          <classpathDependencyExcludes>
+            <classpathDependencyExclude>org.slf4j:slf4j-nop</classpathDependencyExclude>
+          </classpathDependencyExcludes>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The peers disagree about versions. ./bench gives each the versions that it has chosen. -->
+            <id>convergence</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <id>bench</id>
+      <!-- Packing the peers' native libraries is slow, so a build that runs the tests leaves the jar out. -->
+      <id>jar</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
       <build>
         <plugins>
           <plugin>
@@ -455,127 +217,30 @@
               <execution>
                 <id>app</id>
                 <configuration combine.self="override">
-                  <outputFile>${project.build.directory}/harness.jar</outputFile>
+                  <outputFile>${project.build.directory}/benchmarks.jar</outputFile>
                   <createDependencyReducedPom>false</createDependencyReducedPom>
-                  <artifactSet>
-                    <!-- Netty's BOM gives this dependency of a peer the scope runtime. -->
-                    <excludes>
-                      <exclude>io.netty:netty-codec-*-quic</exclude>
-                    </excludes>
-                  </artifactSet>
                   <transformers>
                     <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                     <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                      <mainClass>io.ashlar.benchmarks.Bench</mainClass>
+                      <mainClass>org.openjdk.jmh.Main</mainClass>
                       <manifestEntries>
                         <Multi-Release>true</Multi-Release>
-                        <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                       </manifestEntries>
                     </transformer>
                   </transformers>
                   <filters>
                     <filter>
-                      <!-- It ships copies of JMH's own files. -->
-                      <artifact>com.github.jsqlparser:jsqlparser</artifact>
-                      <excludes>
-                        <exclude>jmh*</exclude>
-                        <exclude>*.xml</exclude>
-                      </excludes>
-                    </filter>
-                    <filter>
                       <artifact>*:*</artifact>
                       <excludes>
-                        <exclude>module-info.class</exclude>
-                        <exclude>META-INF/versions/*/module-info.class</exclude>
+                        <exclude>**/module-info.class</exclude>
                         <exclude>META-INF/*.SF</exclude>
                         <exclude>META-INF/*.DSA</exclude>
                         <exclude>META-INF/*.RSA</exclude>
                         <exclude>META-INF/MANIFEST.MF</exclude>
-                        <exclude>LICENSE</exclude>
-                        <exclude>THIRD-PARTY</exclude>
-                        <exclude>META-INF/LICENSE*</exclude>
-                        <exclude>META-INF/NOTICE*</exclude>
-                        <exclude>META-INF/license/**</exclude>
-                        <exclude>META-INF/DEPENDENCIES</exclude>
                         <exclude>META-INF/maven/**</exclude>
-                        <exclude>META-INF/io.netty.versions.properties</exclude>
                       </excludes>
                     </filter>
                   </filters>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- What every fork needs whatever it measures: JMH, the histogram, the key generators. -->
-                <id>fork-libraries</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>copy-dependencies</goal>
-                </goals>
-                <configuration>
-                  <includeArtifactIds>jmh-core,jopt-simple,commons-math3,HdrHistogram,ashlar-testkit</includeArtifactIds>
-                  <outputDirectory>${project.build.directory}/lib/fork</outputDirectory>
-                </configuration>
-              </execution>
-              <execution>
-                <!-- What a child needs that weighs objects. -->
-                <id>footprint-libraries</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>copy-dependencies</goal>
-                </goals>
-                <configuration>
-                  <includeGroupIds>org.openjdk.jol</includeGroupIds>
-                  <outputDirectory>${project.build.directory}/lib/footprint</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- Puts the JMH jar where JMH users expect it. -->
-      <id>jmh-jar</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>io.ashlar</groupId>
-          <artifactId>ashlar-benchmarks-jmh</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-resources-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>jmh-jar</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>copy-resources</goal>
-                </goals>
-                <configuration>
-                  <outputDirectory>${project.build.directory}</outputDirectory>
-                  <resources>
-                    <resource>
-                      <directory>jmh/target</directory>
-                      <includes>
-                        <include>benchmarks.jar</include>
-                      </includes>
-                    </resource>
-                  </resources>
                 </configuration>
               </execution>
             </executions>

@@ -65,13 +65,19 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-benchmarks-jmh</artifactId>
+      <artifactId>ashlar-rpc-grpc</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-rpc-grpc</artifactId>
+      <artifactId>ashlar-raft-tool</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-distributed-kv-tool</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
     </dependency>

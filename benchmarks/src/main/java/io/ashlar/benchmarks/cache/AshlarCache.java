@@ -1,0 +1,26 @@
+package io.ashlar.benchmarks.cache;
+
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.CacheBuilder;
+import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.policy.PolicyFactory;
+import java.util.function.UnaryOperator;
+
+/** Ashlar's cache, with its default eviction policy, LRU or LFU. It always keeps statistics. */
+final class AshlarCache implements MeasuredCache {
+  private final LocalCache<Long, Long> cache;
+
+  AshlarCache(String library, int capacity, UnaryOperator<Long> loader) {
+    CacheBuilder<Object, Object> builder =
+        Cache.builder().maximumSize(capacity).expireAfterWrite(TIME_TO_LIVE);
+    if (!library.equals("ashlar")) {
+      builder.policy(library.equals("lru") ? PolicyFactory.LRU : PolicyFactory.LFU);
+    }
+    cache = builder.build(loader::apply);
+  }
+
+  @Override
+  public Long get(Long key) {
+    return cache.get(key);
+  }
+}

@@ -1,0 +1,27 @@
+package io.ashlar.benchmarks.cache;
+
+import java.util.function.UnaryOperator;
+import org.cache2k.Cache;
+import org.cache2k.Cache2kBuilder;
+
+/**
+ * cache2k with its defaults. A timer expires its entries, so a hit does not read the clock, and may
+ * return a value for about a second after it has expired.
+ */
+final class Cache2kCache implements MeasuredCache {
+  private final Cache<Long, Long> cache;
+
+  Cache2kCache(int capacity, UnaryOperator<Long> loader) {
+    cache =
+        Cache2kBuilder.of(Long.class, Long.class)
+            .entryCapacity(capacity)
+            .expireAfterWrite(TIME_TO_LIVE)
+            .loader(loader::apply)
+            .build();
+  }
+
+  @Override
+  public Long get(Long key) {
+    return cache.get(key);
+  }
+}

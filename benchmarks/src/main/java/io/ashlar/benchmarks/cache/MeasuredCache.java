@@ -1,0 +1,25 @@
+package io.ashlar.benchmarks.cache;
+
+import java.time.Duration;
+import java.util.function.UnaryOperator;
+
+/**
+ * A cache as applications configure it: with a bound, a loader, statistics and an expiration time.
+ * Each library has a class of its own, so that a fork loads no other library.
+ */
+interface MeasuredCache {
+  /** Long enough that no entry expires in a run. Each request must still check the time. */
+  Duration TIME_TO_LIVE = Duration.ofMinutes(10);
+
+  static MeasuredCache of(String library, int capacity, UnaryOperator<Long> loader) {
+    return switch (library) {
+      case "ashlar", "lru", "lfu" -> new AshlarCache(library, capacity, loader);
+      case "caffeine" -> new CaffeineCache(capacity, loader);
+      case "cache2k" -> new Cache2kCache(capacity, loader);
+      default -> throw new IllegalArgumentException("unknown library: " + library);
+    };
+  }
+
+  /** Returns the value of the key, and loads it after a miss. */
+  Long get(Long key);
+}

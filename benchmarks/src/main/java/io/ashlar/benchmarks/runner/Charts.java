@@ -1,0 +1,136 @@
+package io.ashlar.benchmarks.runner;
+
+import static io.ashlar.benchmarks.runner.ResultTable.format;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+
+/** Draws results as SVG images that suit light and dark pages. */
+final class Charts {
+  private static final int WIDTH = 900;
+  private static final int ROW_HEIGHT = 24;
+
+  /** The horizontal position of the ratio 1, and the distance of the ratio 2 from it. */
+  private static final int TIE_X = 640;
+
+  private static final int PIXELS_PER_DOUBLING = 54;
+
+  private static final int PANEL_WIDTH = 300;
+  private static final int PANEL_HEIGHT = 190;
+
+  private static final String STYLE =
+      """
+      <style>
+      svg { font: 13px system-ui, sans-serif }
+      rect.page { fill: #fff } text { fill: #1f2328 } line { stroke: #d1d9e0 }
+      .win { fill: #1a7f37 } .loss { fill: #cf222e } .tie { fill: #818b98 }
+      line.range { stroke: #1f2328 } line.curve { stroke: #1a7f37; stroke-width: 2 }
+      @media (prefers-color-scheme: dark) {
+        rect.page { fill: #0d1117 } text { fill: #e6edf3 } line { stroke: #3d444d }
+        line.range { stroke: #e6edf3 }
+      }
+      </style>
+      <rect class="page" width="100%" height="100%"/>
+      """;
+
+  private final StringBuilder body = new StringBuilder();
+
+  private Charts() {}
+
+  /** Draws one bar for each ratio, on a logarithmic axis, with the range of its single rounds. */
+  static String ratios(List<Comparison> results) {
+    List<Comparison> rows = results.stream().filter(Comparison::hasPeer).toList();
+    Charts chart = new Charts();
+    int bottom = 50 + rows.size() * ROW_HEIGHT;
+    chart.text(TIE_X - 8, 16, "end", "← peer is faster");
+    chart.text(TIE_X + 8, 16, "start", "Ashlar is faster →");
+    for (double tick = 0.5; tick <= 16; tick *= 2) {
+      chart.line("grid", ratioX(tick), 44, ratioX(tick), bottom);
+      chart.text(ratioX(tick), 38, "middle", format(tick) + "×");
+    }
+    int y = 50;
+    for (Comparison row : rows) {
+      int end = ratioX(row.ratio());
+      String kind = row.isTie() ? "tie" : row.ratio() > 1 ? "win" : "loss";
+      chart.text(8, y + 15, "start", row.fullLabel() + " vs. " + row.peer());
+      chart.body.append(
+          "<rect class=\"%s\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"14\"/>\n"
+              .formatted(kind, Math.min(end, TIE_X), y + 4, Math.max(2, Math.abs(end - TIE_X))));
+      chart.line("range", ratioX(row.lowestRatio()), y + 11, ratioX(row.highestRatio()), y + 11);
+      int right = Math.max(TIE_X, Math.max(end, ratioX(row.highestRatio())));
+      chart.text(right + 6, y + 15, "start", row.isTie() ? "tie" : format(row.ratio()) + "×");
+      y += ROW_HEIGHT;
+    }
+    return chart.toSvg(bottom + 8);
+  }
+
+  /** Ratios beyond the ends of the axis are drawn at those ends. */
+  private static int ratioX(double ratio) {
+    double doublings = Math.log(Math.max(0.25, Math.min(16, ratio))) / Math.log(2);
+    return TIE_X + (int) Math.round(doublings * PIXELS_PER_DOUBLING);
+  }
+
+  /** Draws Ashlar's result against the size, for each case that varies one numeric parameter. */
+  static String curves(List<Comparison> results) {
+    Collection<List<Comparison>> cases =
+        results.stream()
+            .filter(row -> row.variant().matches("\\w+=\\d+"))
+            .collect(groupingBy(Comparison::name, LinkedHashMap::new, toList()))
+            .values();
+    Charts chart = new Charts();
+    int panel = 0;
+    for (List<Comparison> rows : cases) {
+      String peer = rows.get(0).peer();
+      List<Comparison> points = rows.stream().filter(row -> row.peer().equals(peer)).toList();
+      chart.curve(points, panel % 3 * PANEL_WIDTH, panel / 3 * PANEL_HEIGHT);
+      panel++;
+    }
+    return chart.toSvg((panel + 2) / 3 * PANEL_HEIGHT);
+  }
+
+  private void curve(List<Comparison> points, int left, int top) {
+    Comparison first = points.get(0);
+    double max = points.stream().mapToDouble(Comparison::ours).max().orElseThrow();
+    int baseline = top + PANEL_HEIGHT - 45;
+    text(left + 10, top + 18, "start", first.label() + ", " + first.unit());
+    line("axis", left + 10, baseline, left + PANEL_WIDTH - 20, baseline);
+    text(left + 145, baseline + 34, "middle", first.variant().replaceFirst("=.*", ""));
+    int previousX = 0;
+    int previousY = 0;
+    for (int i = 0; i < points.size(); i++) {
+      Comparison point = points.get(i);
+      int x = left + 45 + i * (PANEL_WIDTH - 100) / (points.size() - 1);
+      int y = baseline - (int) (point.ours() / max * (PANEL_HEIGHT - 95));
+      if (i > 0) {
+        line("curve", previousX, previousY, x, y);
+      }
+      text(x, y - 8, "middle", format(point.ours()));
+      text(x, baseline + 16, "middle", point.variant().replaceFirst(".*=", ""));
+      previousX = x;
+      previousY = y;
+    }
+  }
+
+  private void text(int x, int y, String anchor, String text) {
+    String escaped = text.replace("&", "&amp;").replace("<", "&lt;");
+    body.append(
+        "<text x=\"%s\" y=\"%s\" text-anchor=\"%s\">%s</text>\n".formatted(x, y, anchor, escaped));
+  }
+
+  private void line(String kind, int x1, int y1, int x2, int y2) {
+    body.append(
+        "<line class=\"%s\" x1=\"%s\" y1=\"%s\" x2=\"%s\" y2=\"%s\"/>\n"
+            .formatted(kind, x1, y1, x2, y2));
+  }
+
+  private String toSvg(int height) {
+    return "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %s %s\" width=\"%1$s\">\n"
+            .formatted(WIDTH, height)
+        + STYLE
+        + body
+        + "</svg>\n";
+  }
+}

@@ -1,0 +1,96 @@
+package io.ashlar.benchmarks.runner;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * One row of the results: Ashlar and one peer in one case. A ratio above 1 is in Ashlar's favor.
+ *
+ * @param peer the peer's title, or an empty string if the case has none
+ * @param ours Ashlar's median, rounded to the digits that are printed
+ * @param theirs the peer's median, rounded in the same way
+ * @param lowestRatio the lowest ratio of a single round
+ * @param highestRatio the highest ratio of a single round
+ * @param noise by how much the medians of Ashlar's two runs differ, such as 0.05 for 5 %
+ * @param origin the number of rounds, the JDK and the commit
+ */
+record Comparison(
+    String name,
+    String label,
+    String variant,
+    String peer,
+    String unit,
+    double ours,
+    double theirs,
+    double lowestRatio,
+    double highestRatio,
+    double noise,
+    String origin) {
+  static final double MAX_NOISE = 0.15;
+
+  /** Compares scores of one variant. Each list has one score for each round. */
+  static Comparison of(
+      BenchmarkCase measured,
+      List<Score> ours,
+      List<Score> oursAgain,
+      String peer,
+      List<Score> theirs,
+      String origin) {
+    String unit = ours.get(0).unit();
+    DoubleSummaryStatistics ratios =
+        IntStream.range(0, ours.size())
+            .mapToDouble(round -> ratio(unit, ours.get(round).value(), theirs.get(round).value()))
+            .summaryStatistics();
+    double repeated = median(ours) / median(oursAgain);
+    return new Comparison(
+        measured.name(),
+        measured.label(),
+        ours.get(0).variant(),
+        peer,
+        unit,
+        round(median(ours)),
+        round(median(theirs)),
+        round(ratios.getMin()),
+        round(ratios.getMax()),
+        round(Math.max(repeated, 1 / repeated) - 1),
+        origin);
+  }
+
+  /** Returns the ratio of the rounded medians, so that it agrees with the printed numbers. */
+  double ratio() {
+    return ratio(unit, ours, theirs);
+  }
+
+  private static double ratio(String unit, double ours, double theirs) {
+    return unit.endsWith("/s") ? ours / theirs : theirs / ours;
+  }
+
+  boolean hasPeer() {
+    return !peer.isEmpty();
+  }
+
+  boolean isTie() {
+    return lowestRatio <= 1 && highestRatio >= 1;
+  }
+
+  boolean isNoisy() {
+    return noise > MAX_NOISE;
+  }
+
+  String fullLabel() {
+    return variant.isEmpty() ? label : label + ", " + variant;
+  }
+
+  private static double median(List<Score> scores) {
+    double[] sorted = scores.stream().mapToDouble(Score::value).sorted().toArray();
+    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+  }
+
+  /** Rounds to three significant digits. */
+  static double round(double value) {
+    return BigDecimal.valueOf(value).round(new MathContext(3)).doubleValue();
+  }
+}

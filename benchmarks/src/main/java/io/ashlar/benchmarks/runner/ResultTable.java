@@ -1,0 +1,69 @@
+package io.ashlar.benchmarks.runner;
+
+import static java.util.stream.Collectors.joining;
+
+import java.text.DecimalFormat;
+import java.text.DecimalFormatSymbols;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+
+/** Formats results as a Markdown table whose columns are aligned, so that it suits a terminal. */
+final class ResultTable {
+  private static final List<String> HEADER =
+      List.of("case", "Ashlar", "compared with", "its result", "ratio", "single rounds", "noise");
+
+  private ResultTable() {}
+
+  static String of(List<Comparison> results) {
+    List<String> origins = results.stream().map(Comparison::origin).distinct().toList();
+    List<List<String>> rows = new ArrayList<>(List.of(HEADER));
+    for (Comparison result : results) {
+      String note = origins.size() > 1 ? " [" + (origins.indexOf(result.origin()) + 1) + "]" : "";
+      rows.add(cells(result, note));
+    }
+    int[] widths =
+        IntStream.range(0, HEADER.size())
+            .map(column -> rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0))
+            .toArray();
+    rows.add(1, IntStream.of(widths).mapToObj("-"::repeat).toList());
+
+    StringBuilder table = new StringBuilder();
+    for (List<String> row : rows) {
+      table.append(
+          IntStream.range(0, widths.length)
+              .mapToObj(i -> row.get(i) + " ".repeat(widths[i] - row.get(i).length()))
+              .collect(joining(" | ", "| ", " |\n")));
+    }
+    return table
+        + "\nA ratio above 1 means that Ashlar is better. Measured with "
+        + IntStream.range(0, origins.size())
+            .mapToObj(i -> (origins.size() > 1 ? "[" + (i + 1) + "] " : "") + origins.get(i))
+            .collect(joining("; "))
+        + ".\n";
+  }
+
+  private static List<String> cells(Comparison result, String note) {
+    String label = result.fullLabel() + note;
+    String ours = format(result.ours()) + " " + result.unit();
+    String noise = Math.round(100 * result.noise()) + " %" + (result.isNoisy() ? ", noisy" : "");
+    if (!result.hasPeer()) {
+      return List.of(label, ours, "", "", "", "", noise);
+    }
+    return List.of(
+        label,
+        ours,
+        result.peer(),
+        format(result.theirs()) + " " + result.unit(),
+        format(result.ratio()) + (result.isTie() ? ", a tie" : ""),
+        format(result.lowestRatio()) + " to " + format(result.highestRatio()),
+        noise);
+  }
+
+  /** Formats a number with at most three significant digits. */
+  static String format(double value) {
+    return new DecimalFormat("#,##0.######", DecimalFormatSymbols.getInstance(Locale.US))
+        .format(Comparison.round(value));
+  }
+}
