@@ -36,6 +36,7 @@ public class EvictionPolicyBenchmark {
 
   private final ZipfRequests keys = new ZipfRequests(KEYS, 0);
   private MeasuredCache cache;
+  private long loads;
 
   /** JMH resets these counters before each iteration, and prints their sums. */
   @State(Scope.Thread)
@@ -46,20 +47,23 @@ public class EvictionPolicyBenchmark {
   }
 
   @Setup
-  public void createCache(Counters counters) {
+  public void createCache() {
     cache =
         MeasuredCache.of(
             library,
             KEYS / 10,
             key -> {
-              counters.misses++;
+              loads++;
               return key;
             });
   }
 
   @Benchmark
   public Long request(Counters counters) {
+    long loadsBefore = loads;
+    Long value = cache.get(keys.next());
     counters.requests++;
-    return cache.get(keys.next());
+    counters.misses += loads - loadsBefore;
+    return value;
   }
 }
