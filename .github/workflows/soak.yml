@@ -9,6 +9,24 @@ permissions:
   contents: read
 
 jobs:
+  all-checks:
+    name: The long tests of every module, and other library versions
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: |
+            17
+            25
+          cache: maven
+      - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus
+      - name: Free the ports that the examples use
+        run: sudo systemctl stop redis-server nginx prometheus
+      - run: .ci/run --all
+
   modules:
     runs-on: ubuntu-24.04
     outputs:

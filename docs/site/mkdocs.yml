@@ -44,6 +44,7 @@ nav:
   - Home: README.md
   - Libraries:
       - docs/README.md
+      - docs/example-tests.md
       - Cache: cache/
       - Resilience: resilience/
       - Load balancing: loadbalancer/
@@ -73,7 +74,7 @@ nav:
       - docs/failures.md
       - docs/security.md
       - docs/compatibility.md
-      - docs/reviews.md
+      - docs/stability.md
   - Benchmarks:
       - benchmarks/
       - Results: docs/benchmarks/

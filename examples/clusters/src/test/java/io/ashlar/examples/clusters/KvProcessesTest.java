@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers in processes of their own. */
-@Tag("ci")
 class KvProcessesTest {
   private static final int ROUNDS = Integer.getInteger("ashlar.kv.rounds", 30);
 

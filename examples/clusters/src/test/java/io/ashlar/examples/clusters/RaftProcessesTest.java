@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three real processes under load. */
-@Tag("ci")
 class RaftProcessesTest {
   private static final int CYCLES = Integer.getInteger("ashlar.raft.kills", Tier.select(2, 2, 30));
 
   @Test
+  @Tag("ci")
   void killsWithEmptiedDirectoriesAndRollingChangesLoseNothing() throws IOException {
     List<String> names = List.of("a", "b", "c");
     try (RaftGroup group = new RaftGroup()) {

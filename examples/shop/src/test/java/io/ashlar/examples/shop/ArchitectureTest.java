@@ -24,7 +24,7 @@ class ArchitectureTest {
       List.of("accounts", "catalog", "notifications", "orders", "payments");
 
   @Test
-  @Tag("ci")
+  @Tag("lint")
   void partsKnowEachOtherOnlyThroughTheContract() {
     JavaClasses classes = new ClassFileImporter().importPath("target/classes");
 

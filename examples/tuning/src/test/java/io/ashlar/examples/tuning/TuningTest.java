@@ -68,7 +68,6 @@ class TuningTest {
   }
 
   @Test
-  @Tag("ci")
   void noStepChangesThePageOrLosesAVisit() throws IOException, SQLException {
     Set<String> pages = new HashSet<>();
     try (Database database = database()) {
