@@ -348,7 +348,6 @@
     <!-- One key, seed or port is drawn at the start. -->
     <Bug pattern="DMI_RANDOM_USED_ONLY_ONCE"/>
     <Or>
-      <Class name="~io\.ashlar\.benchmarks\.suites\.coordination\.Servers\b.*"/>
       <Class name="~io\.ashlar\.examples\.(microblog\.lab\.Lab|redis\.Dict|shop\.standin\.StandIns|shortener\.Instance)\b.*"/>
     </Or>
   </Match>
@@ -422,11 +421,6 @@
     <Class name="~io\.ashlar\.examples\.simulators\.overload\.VirtualScheduler\b.*"/>
   </Match>
   <Match>
-    <!-- The product only keeps the compiler from removing the read. -->
-    <Bug pattern="ICAST_INTEGER_MULTIPLY_CAST_TO_LONG"/>
-    <Class name="~io\.ashlar\.benchmarks\.suites\.log\.LogBenchmark\b.*"/>
-  </Match>
-  <Match>
     <!-- The number of remaining arguments is never negative. -->
     <Bug pattern="IM_BAD_CHECK_FOR_ODD"/>
     <Class name="~io\.ashlar\.examples\.redis\.SortedSetCommands\b.*"/>
@@ -435,11 +429,6 @@
     <!-- Javalin closes the stream after sending it. -->
     <Bug pattern="OBL_UNSATISFIED_OBLIGATION"/>
     <Class name="~io\.ashlar\.examples\.(rides\.MapPage|shortener\.Api)\b.*"/>
-  </Match>
-  <Match>
-    <!-- A line is only a signal; its text does not matter. -->
-    <Bug pattern="RV_DONT_JUST_NULL_CHECK_READLINE"/>
-    <Class name="~io\.ashlar\.benchmarks\.suites\.raft\.ServingMember\b.*"/>
   </Match>
   <Match>
     <!-- The lesson needs wasteful code to profile. -->
