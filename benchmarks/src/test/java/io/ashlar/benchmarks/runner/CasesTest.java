@@ -18,6 +18,9 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** The list of cases, the class paths, the benchmarks and the published pages must agree. */
 class CasesTest {
+  /** Only ./bench can run these libraries, so they must not be default values of a parameter. */
+  private static final List<String> NOT_IN_THE_JAR = List.of("jraft");
+
   static List<BenchmarkCase> cases() throws IOException {
     return BenchmarkCase.readAll(Path.of("cases.txt"));
   }
@@ -35,6 +38,8 @@ class CasesTest {
   @MethodSource("cases")
   void everyCaseNamesOneBenchmarkThatHasItsLibraries(BenchmarkCase measured) throws Exception {
     List<String> program = measured.program();
+    List<String> inTheJar =
+        measured.libraries().stream().filter(name -> !NOT_IN_THE_JAR.contains(name)).toList();
     assertThat(Class.forName(program.get(0))).hasPublicMethods("main");
     for (String pattern : program.subList(1, program.size())) {
       var silent = OutputFormatFactory.createFormatInstance(System.out, VerboseMode.SILENT);
@@ -42,7 +47,7 @@ class CasesTest {
           .singleElement()
           .extracting(BenchmarkListEntry::getParams)
           .satisfies(
-              all -> assertThat(all.get().get("library")).containsAll(measured.libraries()));
+              all -> assertThat(all.get().get("library")).containsAll(inTheJar).doesNotContainAnyElementsOf(NOT_IN_THE_JAR));
     }
   }
 

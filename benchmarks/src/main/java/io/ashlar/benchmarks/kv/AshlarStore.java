@@ -1,0 +1,75 @@
+package io.ashlar.benchmarks.kv;
+
+import io.ashlar.benchmarks.remote.Polling;
+import io.ashlar.kv.Bucket;
+import io.ashlar.kv.KvClient;
+import io.ashlar.kv.KvNode;
+import io.ashlar.kv.NotEnoughReplicasException;
+import io.ashlar.network.Cluster;
+import java.io.Closeable;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Ashlar with its defaults: reads and writes are linearizable, and wait for two replicas. */
+final class AshlarStore implements ReplicatedStore {
+  /** Many JVMs start slowly when they share a few cores. */
+  private static final Duration STARTUP_WAIT = Duration.ofMinutes(2);
+
+  @Override
+  public Closeable serve(int index, List<Integer> ports) {
+    Cluster cluster = Cluster.of("node" + index, members(ports));
+    KvNode node = KvNode.builder(cluster).startupWait(STARTUP_WAIT).serveClients().build();
+    return node::close;
+  }
+
+  @Override
+  public Client connect(List<Integer> ports) {
+    KvClient client =
+        KvClient.builder(Cluster.ofClient(members(ports))).startupWait(STARTUP_WAIT).build();
+    Bucket<Long, byte[]> bucket = client.bucket("entries", Long.class, byte[].class);
+    Polling.await("all nodes", () -> isHealthy(client));
+    return new Client() {
+      @Override
+      public byte @Nullable [] get(long key) {
+        return bucket.get(key);
+      }
+
+      @Override
+      public void put(long key, byte[] value) {
+        bucket.put(key, value);
+      }
+
+      @Override
+      public CompletionStage<byte @Nullable []> getAsync(long key) {
+        return bucket.getAsync(key);
+      }
+
+      @Override
+      public CompletionStage<?> putAsync(long key, byte[] value) {
+        return bucket.putAsync(key, value);
+      }
+
+      @Override
+      public void close() {
+        client.close();
+      }
+    };
+  }
+
+  private static boolean isHealthy(KvClient client) {
+    try {
+      return client.status().isHealthy();
+    } catch (NotEnoughReplicasException stillStarting) {
+      return false;
+    }
+  }
+
+  private static String[] members(List<Integer> ports) {
+    return IntStream.range(0, ports.size())
+        .mapToObj(index -> "node" + index + "=127.0.0.1:" + ports.get(index))
+        .toArray(String[]::new);
+  }
+}

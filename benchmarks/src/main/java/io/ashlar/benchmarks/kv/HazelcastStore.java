@@ -1,0 +1,98 @@
+package io.ashlar.benchmarks.kv;
+
+import com.hazelcast.client.HazelcastClient;
+import com.hazelcast.client.config.ClientConfig;
+import com.hazelcast.config.Config;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.config.NetworkConfig;
+import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.util.ConcurrencyUtil;
+import com.hazelcast.map.IMap;
+import io.ashlar.benchmarks.remote.Polling;
+import java.io.Closeable;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hazelcast with two synchronous backups. It does not promise the same as Ashlar: a write waits for
+ * all three replicas, and a read asks only the primary one.
+ */
+final class HazelcastStore implements ReplicatedStore {
+  private static final String HOST = "127.0.0.1";
+  private static final String MAP = "entries";
+
+  HazelcastStore() {
+    // On a machine with two cores, Hazelcast would start a new thread for every callback.
+    ConcurrencyUtil.setDefaultAsyncExecutor(ForkJoinPool.commonPool());
+  }
+
+  @Override
+  public Closeable serve(int index, List<Integer> ports) {
+    Config config =
+        new Config()
+            .setClusterName(clusterName(ports))
+            .setProperty("hazelcast.logging.type", "none")
+            .setProperty("hazelcast.phone.home.enabled", "false")
+            .setProperty("hazelcast.socket.bind.any", "false")
+            .setProperty("hazelcast.wait.seconds.before.join", "0")
+            .addMapConfig(new MapConfig(MAP).setBackupCount(2).setStatisticsEnabled(false));
+    NetworkConfig network = config.getNetworkConfig();
+    network.setPort(ports.get(index)).setPortAutoIncrement(false);
+    network.getInterfaces().setEnabled(true).addInterface(HOST);
+    JoinConfig join = network.getJoin();
+    join.getAutoDetectionConfig().setEnabled(false);
+    join.getMulticastConfig().setEnabled(false);
+    join.getTcpIpConfig().setEnabled(true);
+    ports.forEach(port -> join.getTcpIpConfig().addMember(HOST + ":" + port));
+    HazelcastInstance member = Hazelcast.newHazelcastInstance(config);
+    return member.getLifecycleService()::terminate;
+  }
+
+  /** Returns the default client, which sends each key to the member that owns it. */
+  @Override
+  public Client connect(List<Integer> ports) {
+    ClientConfig config =
+        new ClientConfig()
+            .setClusterName(clusterName(ports))
+            .setProperty("hazelcast.logging.type", "none");
+    config.getNetworkConfig().getAutoDetectionConfig().setEnabled(false);
+    ports.forEach(port -> config.getNetworkConfig().addAddress(HOST + ":" + port));
+    HazelcastInstance client = HazelcastClient.newHazelcastClient(config);
+    Polling.await("all members", () -> client.getCluster().getMembers().size() == ports.size());
+    IMap<Long, byte[]> map = client.getMap(MAP);
+    return new Client() {
+      @Override
+      public byte @Nullable [] get(long key) {
+        return map.get(key);
+      }
+
+      @Override
+      public void put(long key, byte[] value) {
+        map.set(key, value);
+      }
+
+      @Override
+      public CompletionStage<byte @Nullable []> getAsync(long key) {
+        return map.getAsync(key);
+      }
+
+      @Override
+      public CompletionStage<?> putAsync(long key, byte[] value) {
+        return map.setAsync(key, value);
+      }
+
+      @Override
+      public void close() {
+        client.shutdown();
+      }
+    };
+  }
+
+  private static String clusterName(List<Integer> ports) {
+    return "benchmark-" + ports.get(0);
+  }
+}

@@ -1,0 +1,34 @@
+package io.ashlar.benchmarks.kv;
+
+import java.io.Closeable;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** A store that keeps three replicas of each entry in memory. */
+interface ReplicatedStore {
+  static ReplicatedStore of(String library) {
+    return switch (library) {
+      case "ashlar" -> new AshlarStore();
+      case "hazelcast" -> new HazelcastStore();
+      default -> throw new IllegalArgumentException("unknown library: " + library);
+    };
+  }
+
+  /** Starts one node. There is one loopback port for each node. */
+  Closeable serve(int index, List<Integer> ports);
+
+  /** Returns a client that holds no data, once all nodes have joined the cluster. */
+  Client connect(List<Integer> ports);
+
+  /** Writes do not return the previous value. */
+  interface Client extends Closeable {
+    byte @Nullable [] get(long key);
+
+    void put(long key, byte[] value);
+
+    CompletionStage<byte @Nullable []> getAsync(long key);
+
+    CompletionStage<?> putAsync(long key, byte[] value);
+  }
+}

@@ -1,0 +1,33 @@
+package io.ashlar.benchmarks.rpc;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+
+/** A service that returns the bytes it receives, and its client, on one loopback connection. */
+interface EchoProtocol {
+  String HOST = "127.0.0.1";
+
+  static EchoProtocol of(String library) {
+    return switch (library) {
+      case "ashlar" -> new AshlarEcho();
+      case "grpc" -> new GrpcEcho();
+      case "http" -> new HttpEcho();
+      case "tcp" -> new TcpEcho();
+      default -> throw new IllegalArgumentException("unknown library: " + library);
+    };
+  }
+
+  Closeable serve(int port) throws IOException;
+
+  /** Returns a client that sends the same payload in every call. */
+  Client connect(int port, byte[] payload) throws IOException;
+
+  /** Responses are buffers, so that no library has to copy its own representation of bytes. */
+  interface Client extends Closeable {
+    ByteBuffer call();
+
+    CompletableFuture<ByteBuffer> callAsync();
+  }
+}

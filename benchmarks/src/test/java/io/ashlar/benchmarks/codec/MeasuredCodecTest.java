@@ -1,0 +1,25 @@
+package io.ashlar.benchmarks.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MeasuredCodecTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"ashlar", "protobuf", "json"})
+  void everyLibraryRestoresTheWholeSample(String library) throws IOException {
+    MeasuredCodec<?> codec = MeasuredCodec.of(library);
+
+    Object decoded = codec.roundTrip();
+
+    assertThat(decoded).isEqualTo(codec.sample()).isNotSameAs(codec.sample());
+    assertThat(decoded.toString())
+        .contains(Schema.SAMPLE.name(), Schema.SAMPLE.source().fileName())
+        .contains(Schema.SAMPLE.oneofs());
+    for (Schema.Field field : Schema.SAMPLE.fields()) {
+      assertThat(decoded.toString()).contains(field.name(), field.typeUrl(), field.jsonName());
+    }
+  }
+}

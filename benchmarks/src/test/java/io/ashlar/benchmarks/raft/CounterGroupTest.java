@@ -1,0 +1,19 @@
+package io.ashlar.benchmarks.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The peers need their own flags or class path, so {@link CounterGroup#close} checks their work. */
+class CounterGroupTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"ashlar", "fsync"})
+  void everyCommandAddsOne(String library) throws IOException {
+    try (CounterGroup group = new CounterGroup(library)) {
+      assertThat(group.increment().join()).isEqualTo(1);
+      assertThat(group.increment().join()).isEqualTo(2);
+    }
+  }
+}

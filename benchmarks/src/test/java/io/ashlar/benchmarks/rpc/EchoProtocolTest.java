@@ -1,0 +1,29 @@
+package io.ashlar.benchmarks.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.testkit.process.FreePorts;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Random;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class EchoProtocolTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"ashlar", "grpc", "http", "tcp"})
+  void everyLibraryReturnsThePayload(String library) throws IOException {
+    byte[] payload = new byte[64 << 10];
+    new Random(1).nextBytes(payload);
+    int port = FreePorts.next();
+    EchoProtocol protocol = EchoProtocol.of(library);
+
+    Closeable server = protocol.serve(port);
+    try (server;
+        EchoProtocol.Client client = protocol.connect(port, payload)) {
+      assertThat(client.call()).isEqualTo(ByteBuffer.wrap(payload));
+      assertThat(client.callAsync().join()).isEqualTo(ByteBuffer.wrap(payload));
+    }
+  }
+}
