@@ -36,7 +36,18 @@ import org.openjdk.jmh.annotations.Warmup;
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Warmup(iterations = 4, time = 5)
 @Measurement(iterations = 2, time = 2)
-@Fork(value = 1, jvmArgs = {"-Xms512m", "-Xmx512m", "--add-modules=java.se", "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED", "--add-opens=java.base/java.lang=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED", "--add-opens=java.management/sun.management=ALL-UNNAMED", "--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED"})
+@Fork(
+    value = 1,
+    jvmArgs = {
+      "-Xms512m",
+      "-Xmx512m",
+      "--add-modules=java.se",
+      "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
+      "--add-opens=java.base/java.lang=ALL-UNNAMED",
+      "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+      "--add-opens=java.management/sun.management=ALL-UNNAMED",
+      "--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED"
+    })
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class KvBenchmark {
   private static final int KEYS = 10_000;

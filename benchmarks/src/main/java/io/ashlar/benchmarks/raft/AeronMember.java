@@ -53,29 +53,29 @@ final class AeronMember implements CounterMember {
     ClusterConfig config =
         ClusterConfig.create(0, index, hosts, hosts, ports.get(0), folder.toFile(), counter);
     driverFolder = config.mediaDriverContext().aeronDirectoryName();
-      config
-          .mediaDriverContext()
-          .threadingMode(ThreadingMode.SHARED)
-          .sharedIdleStrategy(idle())
-          .dirDeleteOnStart(true)
-          .dirDeleteOnShutdown(true)
-          .termBufferSparseFile(true)
-          .mtuLength(8_192)
-          .ipcTermBufferLength(4 << 20);
-      config
-          .archiveContext()
-          .threadingMode(ArchiveThreadingMode.SHARED)
-          .idleStrategySupplier(AeronMember::idle)
-          .fileSyncLevel(1)
-          .catalogFileSyncLevel(1);
-      config
-          .consensusModuleContext()
-          .fileSyncLevel(1)
-          .idleStrategySupplier(AeronMember::idle)
-          .appointedLeaderId(LEADER)
-.isIpcIngressAllowed(true)
-          .ingressChannel("aeron:udp?term-length=1m")
-          .logChannel("aeron:udp?term-length=4m");
+    config
+        .mediaDriverContext()
+        .threadingMode(ThreadingMode.SHARED)
+        .sharedIdleStrategy(idle())
+        .dirDeleteOnStart(true)
+        .dirDeleteOnShutdown(true)
+        .termBufferSparseFile(true)
+        .mtuLength(8_192)
+        .ipcTermBufferLength(4 << 20);
+    config
+        .archiveContext()
+        .threadingMode(ArchiveThreadingMode.SHARED)
+        .idleStrategySupplier(AeronMember::idle)
+        .fileSyncLevel(1)
+        .catalogFileSyncLevel(1);
+    config
+        .consensusModuleContext()
+        .fileSyncLevel(1)
+        .idleStrategySupplier(AeronMember::idle)
+        .appointedLeaderId(LEADER)
+        .isIpcIngressAllowed(true)
+        .ingressChannel("aeron:udp?term-length=1m")
+        .logChannel("aeron:udp?term-length=4m");
     components.push(
         ClusteredMediaDriver.launch(
             config.mediaDriverContext(), config.archiveContext(), config.consensusModuleContext()));

@@ -57,7 +57,7 @@ public final class ServerProcesses implements Closeable {
     Runtime.getRuntime().halt(0);
   }
 
-  /** Lets the servers release their resources, and waits until they have exited. */
+  /** Stops the servers gracefully, and waits until they have exited. */
   @Override
   public void close() {
     children.forEach(ChildJvm::endInput);

@@ -1,4 +1,4 @@
-/** What the benchmarks of networked libraries share: server processes and asynchronous calls. */
+/** Server processes and asynchronous calls for the benchmarks of networked libraries. */
 @NullMarked
 package io.ashlar.benchmarks.remote;
 

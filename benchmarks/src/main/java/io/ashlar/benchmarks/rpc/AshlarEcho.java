@@ -31,7 +31,10 @@ public final class AshlarEcho implements EchoProtocol {
   @Override
   public Closeable serve(int port) {
     RpcServer server =
-        RpcServer.builder().listenAddress(new InetSocketAddress(HOST, port)).service(EchoService.class, new Handler()).build();
+        RpcServer.builder()
+            .listenAddress(new InetSocketAddress(HOST, port))
+            .service(EchoService.class, new Handler())
+            .build();
     return server::close;
   }
 

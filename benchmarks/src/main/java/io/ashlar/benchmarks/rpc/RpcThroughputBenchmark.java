@@ -27,7 +27,9 @@ import org.openjdk.jmh.annotations.Warmup;
 @OutputTimeUnit(TimeUnit.SECONDS)
 @Warmup(iterations = 4, time = 5)
 @Measurement(iterations = 2, time = 2)
-@Fork(value = 1, jvmArgs = {"-Xms1g", "-Xmx1g"})
+@Fork(
+    value = 1,
+    jvmArgs = {"-Xms1g", "-Xmx1g"})
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class RpcThroughputBenchmark {
   @Param({"ashlar", "grpc", "http"})
@@ -75,7 +77,9 @@ public class RpcThroughputBenchmark {
 
   /** Both processes have the heap of a small container, where buffers are hardest to manage. */
   @Benchmark
-  @Fork(value = 1, jvmArgs = {"-Xms256m", "-Xmx256m"})
+  @Fork(
+      value = 1,
+      jvmArgs = {"-Xms256m", "-Xmx256m"})
   public void large(LargeMessages large) throws InterruptedException {
     large.window.start(large.connection.client()::callAsync);
   }

@@ -11,7 +11,8 @@ import java.util.List;
  * @param name the suite and the case, such as {@code cache/hit}
  * @param libraries values of the parameter {@code library}; the first is compared with the others
  * @param benchmark the class and the method, such as {@code CacheBenchmark.hit}, or a main class
- * @param percentiles JMH's names of the percentiles to report; if it is empty, the score is reported
+ * @param percentiles JMH's names of the percentiles to report; if it is empty, the score is
+ *     reported
  * @param options further options for JMH
  * @param label what is measured, in plain words
  */

@@ -40,7 +40,8 @@ final class PublishedResults {
     all.removeIf(row -> row.name().equals(name) || !caseNames.contains(row.name()));
     all.addAll(rows);
     all.sort(comparingInt(row -> caseNames.indexOf(row.name())));
-    Files.writeString(data, all.stream().map(PublishedResults::format).collect(joining("", HEADER, "")));
+    Files.writeString(
+        data, all.stream().map(PublishedResults::format).collect(joining("", HEADER, "")));
     for (Map.Entry<Path, String> file : generatedFiles().entrySet()) {
       Files.writeString(file.getKey(), file.getValue());
     }

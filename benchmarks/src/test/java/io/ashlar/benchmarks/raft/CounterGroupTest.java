@@ -6,7 +6,9 @@ import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The peers need their own flags or class path, so {@link CounterGroup#close} checks their work. */
+/**
+ * The peers need their own flags or class path, so {@link CounterGroup#close} checks their work.
+ */
 class CounterGroupTest {
   @ParameterizedTest
   @ValueSource(strings = {"ashlar", "fsync"})

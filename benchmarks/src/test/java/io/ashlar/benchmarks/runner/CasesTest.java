@@ -46,8 +46,10 @@ class CasesTest {
       assertThat(BenchmarkList.defaultList().find(silent, List.of(pattern), List.of()))
           .singleElement()
           .extracting(BenchmarkListEntry::getParams)
-          .satisfies(
-              all -> assertThat(all.get().get("library")).containsAll(inTheJar).doesNotContainAnyElementsOf(NOT_IN_THE_JAR));
+          .satisfies(all ->
+              assertThat(all.get().get("library"))
+                  .containsAll(inTheJar)
+                  .doesNotContainAnyElementsOf(NOT_IN_THE_JAR));
     }
   }
 
