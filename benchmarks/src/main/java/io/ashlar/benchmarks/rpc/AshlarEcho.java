@@ -40,7 +40,7 @@ public final class AshlarEcho implements EchoProtocol {
 
   @Override
   public Client connect(int port, byte[] payload) {
-    RpcClient client = RpcClient.builder().address(HOST, port).build();
+    RpcClient client = RpcClient.builder().address(HOST.getHostAddress(), port).build();
     EchoService service = client.service(EchoService.class);
     return new Client() {
       @Override

@@ -2,12 +2,13 @@ package io.ashlar.benchmarks.rpc;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /** A service that returns the bytes it receives, and its client, on one loopback connection. */
 interface EchoProtocol {
-  String HOST = "127.0.0.1";
+  InetAddress HOST = InetAddress.getLoopbackAddress();
 
   static EchoProtocol of(String library) {
     return switch (library) {

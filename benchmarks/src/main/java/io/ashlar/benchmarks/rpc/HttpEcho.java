@@ -90,7 +90,7 @@ final class HttpEcho implements EchoProtocol {
         FullHttpRequest request =
             new DefaultFullHttpRequest(
                 HttpVersion.HTTP_1_1, HttpMethod.POST, "/echo", encode(new Message(payload)));
-        request.headers().set(HttpHeaderNames.HOST, HOST);
+        request.headers().set(HttpHeaderNames.HOST, "localhost");
         CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
         loop.execute(() -> {
           responses.pending.add(response);

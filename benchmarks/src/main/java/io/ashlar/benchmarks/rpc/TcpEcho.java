@@ -5,7 +5,6 @@ import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -18,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 final class TcpEcho implements EchoProtocol {
   @Override
   public Closeable serve(int port) throws IOException {
-    ServerSocket listener = new ServerSocket(port, 1, InetAddress.getByName(HOST));
+    ServerSocket listener = new ServerSocket(port, 1, HOST);
     new Thread(() -> echo(listener), "echo").start();
     return listener;
   }
