@@ -53,7 +53,8 @@ final class GrpcEcho implements EchoProtocol {
 
   @Override
   public Client connect(int port, byte[] payload) {
-    ManagedChannel channel = NettyChannelBuilder.forAddress(HOST.getHostAddress(), port).usePlaintext().build();
+    ManagedChannel channel =
+        NettyChannelBuilder.forAddress(HOST.getHostAddress(), port).usePlaintext().build();
     BytesValue request = BytesValue.of(ByteString.copyFrom(payload));
     return new Client() {
       @Override
