@@ -34,6 +34,11 @@
 
     <!-- Peers of resilience, loadbalancer and storage -->
     <finagle.version>24.2.0</finagle.version>
+    <failsafe.version>3.3.2</failsafe.version>
+    <spring-cloud-loadbalancer.version>5.0.2</spring-cloud-loadbalancer.version>
+    <spring-context.version>7.0.8</spring-context.version>
+    <lmdbjava.version>0.9.3</lmdbjava.version>
+    <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
 
     <!-- Peers of rpc, raft and distributed-kv -->
     <hazelcast.version>5.7.0</hazelcast.version>
@@ -119,6 +124,41 @@
       <groupId>com.twitter</groupId>
       <artifactId>finagle-core_2.13</artifactId>
       <version>${finagle.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.github.resilience4j</groupId>
+      <artifactId>resilience4j-all</artifactId>
+      <version>${resilience4j.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.failsafe</groupId>
+      <artifactId>failsafe</artifactId>
+      <version>${failsafe.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-loadbalancer</artifactId>
+      <version>${spring-cloud-loadbalancer.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <version>${spring-context.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.lmdbjava</groupId>
+      <artifactId>lmdbjava</artifactId>
+      <version>${lmdbjava.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>${sqlite-jdbc.version}</version>
+      <scope>runtime</scope>
     </dependency>
 
     <!-- Peers of rpc, raft and distributed-kv -->

@@ -422,11 +422,6 @@
     <Class name="~io\.ashlar\.examples\.simulators\.overload\.VirtualScheduler\b.*"/>
   </Match>
   <Match>
-    <!-- The product only keeps the compiler from removing the read. -->
-    <Bug pattern="ICAST_INTEGER_MULTIPLY_CAST_TO_LONG"/>
-    <Class name="~io\.ashlar\.benchmarks\.suites\.log\.LogBenchmark\b.*"/>
-  </Match>
-  <Match>
     <!-- The number of remaining arguments is never negative. -->
     <Bug pattern="IM_BAD_CHECK_FOR_ODD"/>
     <Class name="~io\.ashlar\.examples\.redis\.SortedSetCommands\b.*"/>

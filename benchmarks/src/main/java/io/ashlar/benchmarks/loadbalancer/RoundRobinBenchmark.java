@@ -1,0 +1,39 @@
+package io.ashlar.benchmarks.loadbalancer;
+
+import java.util.concurrent.TimeUnit;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.Warmup;
+
+/** The choice of the next of 100 endpoints. With {@code -t 2}, most of the time goes into moving the shared counter between the cores. */
+@State(Scope.Benchmark)
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.NANOSECONDS)
+@Warmup(iterations = 2, time = 1)
+@Measurement(iterations = 2, time = 1)
+@Fork(value = 1, jvmArgs = {"-Xms1g", "-Xmx1g"})
+@SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
+public class RoundRobinBenchmark {
+  @Param({"ashlar", "spring"})
+  public String library;
+
+  private MeasuredBalancer balancer;
+
+  @Setup
+  public void create() {
+    balancer = MeasuredBalancer.roundRobin(library, 100);
+  }
+
+  @Benchmark
+  public Object choose() {
+    return balancer.choose();
+  }
+}

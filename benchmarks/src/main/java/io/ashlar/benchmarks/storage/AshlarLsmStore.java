@@ -1,0 +1,82 @@
+package io.ashlar.benchmarks.storage;
+
+import io.ashlar.storage.lsm.LsmIterator;
+import io.ashlar.storage.lsm.LsmOptions;
+import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.storage.lsm.WriteBatch;
+import io.ashlar.storage.lsm.WriteOptions;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Ashlar's LSM store. LZ4 and Bloom filters are its defaults. */
+final class AshlarLsmStore implements MeasuredStore {
+  private final LsmStore store;
+
+  AshlarLsmStore(Path folder, boolean sync, long memoryBytes) {
+    WriteOptions writes = sync ? WriteOptions.sync() : WriteOptions.ofDefaults();
+    store = LsmStore.open(folder, LsmOptions.builder().memoryBytes(memoryBytes).writeOptions(writes).build());
+  }
+
+  @Override
+  public void commit(byte[][] keys, byte[][] values) {
+    if (keys.length == 1) {
+      store.put(keys[0], values[0]);
+      return;
+    }
+    WriteBatch batch = new WriteBatch();
+    for (int i = 0; i < keys.length; i++) {
+      batch.put(keys[i], values[i]);
+    }
+    store.write(batch);
+  }
+
+  @Override
+  public Reader reader() {
+    return new Reader() {
+      private final byte[] value = new byte[VALUE_BYTES];
+
+      /** Opened by the first scan, because a get does not need it. */
+      private @Nullable LsmIterator iterator;
+
+      @Override
+      public byte[] get(byte[] key) {
+        store.get(key, value);
+        return value;
+      }
+
+      @Override
+      public byte[] scan(byte[] from, int count) {
+        if (iterator == null) {
+          iterator = store.iterator();
+        }
+        byte[] key = new byte[KEY_BYTES];
+        iterator.seek(from);
+        for (int i = 0; i < count; i++, iterator.next()) {
+          iterator.key(key);
+          iterator.value(value);
+        }
+        return value;
+      }
+
+      @Override
+      public void close() {
+        if (iterator != null) {
+          iterator.close();
+        }
+      }
+    };
+  }
+
+  @Override
+  public void settle() throws InterruptedException {
+    store.flush();
+    while (store.stats().backgroundTasks() > 0) {
+      Thread.sleep(5);
+    }
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+}

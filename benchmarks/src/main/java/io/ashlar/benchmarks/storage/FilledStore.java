@@ -1,0 +1,86 @@
+package io.ashlar.benchmarks.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.SplittableRandom;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A store with numbered entries of 16 + 100 bytes, in a folder that is deleted when it is closed. Thread-safe.
+ */
+final class FilledStore implements AutoCloseable {
+  private static final int BATCH = 1_000;
+
+  private final Path folder;
+  private final MeasuredStore store;
+  private final int entries;
+
+  FilledStore(String library, int entries, boolean sync, int memoryMiB) throws Exception {
+    this.entries = entries;
+    // In the working directory, because /tmp is often in memory, where an fsync costs nothing.
+    folder = Files.createTempDirectory(Path.of("").toAbsolutePath(), "benchmark-store-");
+    store = MeasuredStore.open(library, folder, sync, (long) memoryMiB << 20);
+    for (int first = 0; first < entries; first += BATCH) {
+      commit(IntStream.range(first, Math.min(first + BATCH, entries)).toArray());
+    }
+    // After a sorted load, an LSM tree has no overlapping tables, which would flatter its reads.
+    SplittableRandom random = new SplittableRandom(1);
+    for (int updated = 0; updated < entries / 10; updated += BATCH) {
+      commit(random.ints(BATCH, 0, entries).toArray());
+    }
+    store.settle();
+  }
+
+  /** Returns the key of an entry. Keys are in the order of their numbers. */
+  static byte[] key(int number) {
+    return ByteBuffer.allocate(MeasuredStore.KEY_BYTES).putInt(MeasuredStore.KEY_BYTES - Integer.BYTES, number).array();
+  }
+
+  /** Returns a new value. Half of it is random, so it compresses to about half its size. */
+  static byte[] newValue() {
+    ByteBuffer value = ByteBuffer.allocate(MeasuredStore.VALUE_BYTES);
+    while (value.position() + Long.BYTES <= MeasuredStore.VALUE_BYTES / 2) {
+      value.putLong(ThreadLocalRandom.current().nextLong());
+    }
+    return value.array();
+  }
+
+  /** Overwrites the entries with these numbers in one commit. */
+  void commit(int... numbers) throws Exception {
+    byte[][] keys = new byte[numbers.length][];
+    byte[][] values = new byte[numbers.length][];
+    for (int i = 0; i < numbers.length; i++) {
+      keys[i] = key(numbers[i]);
+      values[i] = newValue();
+    }
+    store.commit(keys, values);
+  }
+
+  int randomEntry() {
+    return ThreadLocalRandom.current().nextInt(entries);
+  }
+
+  /** Returns a random key that has at least this many entries after it. */
+  byte[] randomStart(int count) {
+    return key(ThreadLocalRandom.current().nextInt(entries - count));
+  }
+
+  MeasuredStore.Reader reader() throws Exception {
+    return store.reader();
+  }
+
+  @Override
+  public void close() throws IOException {
+    store.close();
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+}

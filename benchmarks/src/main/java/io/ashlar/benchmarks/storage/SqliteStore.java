@@ -1,0 +1,81 @@
+package io.ashlar.benchmarks.storage;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+
+/** SQLite in WAL mode, with one clustered table, one connection and prepared statements. */
+final class SqliteStore implements MeasuredStore {
+  private final Connection connection;
+  private final PreparedStatement insert;
+  private final PreparedStatement selectOne;
+  private final PreparedStatement selectRange;
+
+  SqliteStore(Path folder, boolean sync, long memoryBytes) throws SQLException {
+    // A negative cache size is in KiB instead of pages.
+    connection = DriverManager.getConnection(
+        "jdbc:sqlite:%s?journal_mode=WAL&synchronous=%s&cache_size=%s"
+            .formatted(folder.resolve("data"), sync ? "FULL" : "OFF", -memoryBytes / 1024));
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("CREATE TABLE entries (k BLOB PRIMARY KEY, v BLOB) WITHOUT ROWID");
+    }
+    connection.setAutoCommit(false);
+    insert = connection.prepareStatement("INSERT OR REPLACE INTO entries VALUES (?, ?)");
+    selectOne = connection.prepareStatement("SELECT v FROM entries WHERE k = ?");
+    selectRange = connection.prepareStatement("SELECT k, v FROM entries WHERE k >= ? ORDER BY k");
+  }
+
+  @Override
+  public synchronized void commit(byte[][] keys, byte[][] values) throws SQLException {
+    for (int i = 0; i < keys.length; i++) {
+      insert.setBytes(1, keys[i]);
+      insert.setBytes(2, values[i]);
+      insert.executeUpdate();
+    }
+    connection.commit();
+  }
+
+  /** The reader uses the connection's transaction, so no other thread may use the store. */
+  @Override
+  public Reader reader() {
+    return new Reader() {
+      @Override
+      public byte[] get(byte[] key) throws SQLException {
+        selectOne.setBytes(1, key);
+        try (ResultSet row = selectOne.executeQuery()) {
+          row.next();
+          return row.getBytes(1);
+        }
+      }
+
+      @Override
+      public byte[] scan(byte[] from, int count) throws SQLException {
+        selectRange.setBytes(1, from);
+        byte[] value = {};
+        try (ResultSet rows = selectRange.executeQuery()) {
+          for (int i = 0; i < count && rows.next(); i++) {
+            rows.getBytes(1);
+            value = rows.getBytes(2);
+          }
+        }
+        return value;
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  @Override
+  public void close() {
+    try {
+      connection.close();
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

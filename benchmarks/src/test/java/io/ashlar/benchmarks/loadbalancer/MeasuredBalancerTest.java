@@ -1,0 +1,31 @@
+package io.ashlar.benchmarks.loadbalancer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** All balancers must do the same work, or their times cannot be compared. */
+class MeasuredBalancerTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"ashlar", "spring"})
+  void roundRobinTakesEachEndpointInTurn(String library) {
+    MeasuredBalancer balancer = MeasuredBalancer.roundRobin(library, 10);
+
+    List<Object> cycle = Stream.generate(balancer::choose).limit(10).toList();
+
+    assertThat(cycle).doesNotHaveDuplicates();
+    assertThat(Stream.generate(balancer::choose).limit(10)).containsExactlyElementsOf(cycle);
+  }
+
+  /** The slowest endpoints may lose every comparison, so not all of them need to appear. */
+  @ParameterizedTest
+  @ValueSource(strings = {"ashlar", "finagle"})
+  void peakEwmaSpreadsTheCalls(String library) {
+    MeasuredBalancer balancer = MeasuredBalancer.peakEwma(library, 100);
+
+    assertThat(Stream.generate(balancer::choose).limit(10_000).distinct().count()).isBetween(50L, 100L);
+  }
+}

@@ -1,0 +1,47 @@
+package io.ashlar.benchmarks.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** All stores must do the same work, or their times cannot be compared. */
+class MeasuredStoreTest {
+  private final byte[][] keys = IntStream.range(0, 300).mapToObj(FilledStore::key).toArray(byte[][]::new);
+  private final byte[][] values = Stream.generate(FilledStore::newValue).limit(300).toArray(byte[][]::new);
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"btree", "locked", "lsm", "lmdb", "rocksdb", "sqlite"})
+  void readsTheLatestValuesInTheOrderOfTheirKeys(String library) throws Exception {
+    try (MeasuredStore store = MeasuredStore.open(library, folder, true, 16 << 20)) {
+      store.commit(keys, values);
+      store.settle();
+      byte[] updated = FilledStore.newValue();
+      store.commit(new byte[][] {keys[259]}, new byte[][] {updated});
+
+      try (MeasuredStore.Reader reader = store.reader()) {
+        assertThat(reader.get(keys[7])).isEqualTo(values[7]);
+        assertThat(reader.get(keys[259])).isEqualTo(updated);
+        assertThat(reader.scan(keys[250], 10)).isEqualTo(updated);
+        assertThat(reader.scan(keys[0], 200)).isEqualTo(values[199]);
+      }
+    }
+  }
+
+  @Test
+  void plainFileAppendsEveryEntry() throws Exception {
+    try (MeasuredStore file = MeasuredStore.open("fsync", folder, true, 0)) {
+      file.commit(keys, values);
+      file.commit(keys, values);
+    }
+
+    assertThat(folder.resolve("data")).hasSize(600 * (16 + 100));
+  }
+}
