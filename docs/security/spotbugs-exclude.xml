@@ -348,7 +348,6 @@
     <!-- One key, seed or port is drawn at the start. -->
     <Bug pattern="DMI_RANDOM_USED_ONLY_ONCE"/>
     <Or>
-      <Class name="~io\.ashlar\.benchmarks\.suites\.coordination\.Servers\b.*"/>
       <Class name="~io\.ashlar\.examples\.(microblog\.lab\.Lab|redis\.Dict|shop\.standin\.StandIns|shortener\.Instance)\b.*"/>
     </Or>
   </Match>
@@ -430,11 +429,6 @@
     <!-- Javalin closes the stream after sending it. -->
     <Bug pattern="OBL_UNSATISFIED_OBLIGATION"/>
     <Class name="~io\.ashlar\.examples\.(rides\.MapPage|shortener\.Api)\b.*"/>
-  </Match>
-  <Match>
-    <!-- A line is only a signal; its text does not matter. -->
-    <Bug pattern="RV_DONT_JUST_NULL_CHECK_READLINE"/>
-    <Class name="~io\.ashlar\.benchmarks\.suites\.raft\.ServingMember\b.*"/>
   </Match>
   <Match>
     <!-- The lesson needs wasteful code to profile. -->
