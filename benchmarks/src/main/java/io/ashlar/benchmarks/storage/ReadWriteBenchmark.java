@@ -65,11 +65,9 @@ public class ReadWriteBenchmark {
   }
 
   /**
-   * A hundred operations on uniformly random keys. JMH times only a sample of very short calls, and could miss a stall. It times every one of these batches.
+   * A hundred operations on uniformly random keys. Add {@code -bm sample} to see stalls. JMH would time only a sample of single operations, but it times every one of these batches.
    */
   @Benchmark
-  @BenchmarkMode(Mode.SampleTime)
-  @OutputTimeUnit(TimeUnit.MILLISECONDS)
   @Measurement(iterations = 3, time = 10)
   public void sustained(Blackhole values) throws Exception {
     for (int i = 0; i < 100; i++) {
