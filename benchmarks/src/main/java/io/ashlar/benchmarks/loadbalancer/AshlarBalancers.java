@@ -27,7 +27,13 @@ final class AshlarBalancers {
   }
 
   private static LoadBalancer create(String policy, int endpoints) {
-    List<Endpoint> all = IntStream.range(0, endpoints).mapToObj(i -> Endpoint.of("e" + i, "10.0.0.1", 8000 + i)).toList();
-    return LoadBalancer.builder().source(EndpointSource.fixed(all)).policy(Policies.named(policy)).build();
+    List<Endpoint> all =
+        IntStream.range(0, endpoints)
+            .mapToObj(i -> Endpoint.of("e" + i, "10.0.0.1", 8000 + i))
+            .toList();
+    return LoadBalancer.builder()
+        .source(EndpointSource.fixed(all))
+        .policy(Policies.named(policy))
+        .build();
   }
 }

@@ -20,19 +20,23 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.runtime.BoxedUnit;
 
 /**
- * Finagle's power of two choices with peak EWMA. A call acquires a service and closes it again, which is when Finagle records its latency.
+ * Finagle's power of two choices with peak EWMA. A call acquires a service and closes it again,
+ * which is when Finagle records its latency.
  */
 final class FinagleBalancer implements MeasuredBalancer {
   private final ServiceFactory<Object, Object> balancer;
 
   FinagleBalancer(int endpoints) {
     List<EndpointFactory<Object, Object>> all =
-        IntStream.range(0, endpoints).<EndpointFactory<Object, Object>>mapToObj(Endpoint::new).toList();
-    balancer = Balancers.p2cPeakEwma(Duration.fromSeconds(10), Rng.threadLocal())
-        .newBalancer(
-            Activity.value(CollectionConverters.asScala(all).toIndexedSeq()),
-            new NoBrokersAvailableException("measured"),
-            Stack.Params$.MODULE$.empty());
+        IntStream.range(0, endpoints)
+            .<EndpointFactory<Object, Object>>mapToObj(Endpoint::new)
+            .toList();
+    balancer =
+        Balancers.p2cPeakEwma(Duration.fromSeconds(10), Rng.threadLocal())
+            .newBalancer(
+                Activity.value(CollectionConverters.asScala(all).toIndexedSeq()),
+                new NoBrokersAvailableException("measured"),
+                Stack.Params$.MODULE$.empty());
   }
 
   @Override
@@ -44,19 +48,22 @@ final class FinagleBalancer implements MeasuredBalancer {
   }
 
   /** An endpoint without a connection, which responds immediately with its address. */
-  private static final class Endpoint extends ServiceFactory<Object, Object> implements EndpointFactory<Object, Object> {
+  private static final class Endpoint extends ServiceFactory<Object, Object>
+      implements EndpointFactory<Object, Object> {
     private final Address address;
     private final Future<Service<Object, Object>> service;
 
     Endpoint(int number) {
       address = Address.apply("10.0.0.1", 8000 + number);
       Future<Object> response = Future.value(address);
-      service = Future.value(new Service<Object, Object>() {
-        @Override
-        public Future<Object> apply(Object request) {
-          return response;
-        }
-      });
+      service =
+          Future.value(
+              new Service<Object, Object>() {
+                @Override
+                public Future<Object> apply(Object request) {
+                  return response;
+                }
+              });
     }
 
     @Override

@@ -1,6 +1,9 @@
 package io.ashlar.benchmarks.loadbalancer;
 
-/** A balancer with one policy. Each library has a class of its own, so that a fork loads no other library. */
+/**
+ * A balancer with one policy. Each library has a class of its own, so that a fork loads no other
+ * library.
+ */
 interface MeasuredBalancer {
   /** Returns a balancer that takes the better of two random endpoints, and records each call. */
   static MeasuredBalancer peakEwma(String library, int endpoints) {

@@ -13,13 +13,18 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** A call that ends immediately, from the choice among 100 endpoints to the record of its latency. Finagle has no interface for the choice alone. */
+/**
+ * A call that ends immediately, from the choice among 100 endpoints to the record of its latency.
+ * Finagle has no interface for the choice alone.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 3, time = 500, timeUnit = TimeUnit.MILLISECONDS)
-@Fork(value = 1, jvmArgs = {"-Xms1g", "-Xmx1g"})
+@Fork(
+    value = 1,
+    jvmArgs = {"-Xms1g", "-Xmx1g"})
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class PeakEwmaBenchmark {
   @Param({"ashlar", "finagle"})

@@ -13,13 +13,18 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** The choice of the next of 100 endpoints. With {@code -t 2}, most of the time goes into moving the shared counter between the cores. */
+/**
+ * The choice of the next of 100 endpoints. With {@code -t 2}, most of the time goes into moving the
+ * shared counter between the cores.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 3, time = 500, timeUnit = TimeUnit.MILLISECONDS)
-@Fork(value = 1, jvmArgs = {"-Xms1g", "-Xmx1g"})
+@Fork(
+    value = 1,
+    jvmArgs = {"-Xms1g", "-Xmx1g"})
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class RoundRobinBenchmark {
   @Param({"ashlar", "spring"})

@@ -19,9 +19,11 @@ final class SpringBalancer implements MeasuredBalancer {
   private final RoundRobinLoadBalancer balancer;
 
   SpringBalancer(int endpoints) {
-    List<ServiceInstance> all = IntStream.range(0, endpoints)
-        .<ServiceInstance>mapToObj(i -> new DefaultServiceInstance("e" + i, SERVICE, "10.0.0.1", 8000 + i, false))
-        .toList();
+    List<ServiceInstance> all =
+        IntStream.range(0, endpoints)
+            .<ServiceInstance>mapToObj(
+                i -> new DefaultServiceInstance("e" + i, SERVICE, "10.0.0.1", 8000 + i, false))
+            .toList();
     ServiceInstanceListSupplier instances = new FixedInstances(Flux.just(all));
     balancer = new RoundRobinLoadBalancer(new SimpleObjectProvider<>(instances), SERVICE);
   }
@@ -31,7 +33,8 @@ final class SpringBalancer implements MeasuredBalancer {
     return requireNonNull(requireNonNull(Mono.from(balancer.choose()).block()).getServer());
   }
 
-  private record FixedInstances(Flux<List<ServiceInstance>> instances) implements ServiceInstanceListSupplier {
+  private record FixedInstances(Flux<List<ServiceInstance>> instances)
+      implements ServiceInstanceListSupplier {
     @Override
     public String getServiceId() {
       return SERVICE;

@@ -18,14 +18,18 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Lookups among random {@code Long} keys. A million entries do not fit into the processor's caches, so a lookup mostly waits for memory: a B+tree visits about four nodes, and a {@code TreeMap} about twenty.
+ * Lookups among random {@code Long} keys. A million entries do not fit into the processor's caches,
+ * so a lookup mostly waits for memory: a B+tree visits about four nodes, and a {@code TreeMap}
+ * about twenty.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 500, timeUnit = TimeUnit.MILLISECONDS)
 @Measurement(iterations = 3, time = 500, timeUnit = TimeUnit.MILLISECONDS)
-@Fork(value = 1, jvmArgs = {"-Xms1g", "-Xmx1g"})
+@Fork(
+    value = 1,
+    jvmArgs = {"-Xms1g", "-Xmx1g"})
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class BPlusTreeMapBenchmark {
   private static final int RANGE = 100;

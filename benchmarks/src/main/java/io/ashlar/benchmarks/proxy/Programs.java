@@ -16,11 +16,14 @@ final class Programs {
   /** Searches the PATH, and then /usr/sbin, where Debian installs nginx. */
   static String find(String name) throws IOException {
     String folders = System.getenv("PATH") + File.pathSeparator + "/usr/sbin";
-    return Pattern.compile(File.pathSeparator).splitAsStream(folders)
+    return Pattern.compile(File.pathSeparator)
+        .splitAsStream(folders)
         .map(folder -> Path.of(folder, name))
         .filter(Files::isExecutable)
         .findFirst()
-        .orElseThrow(() -> new IOException("The proxy's benchmark needs " + name + ". Install it, and put it on the PATH."))
+        .orElseThrow(() ->
+            new IOException(
+                "The proxy's benchmark needs " + name + ". Install it, and put it on the PATH."))
         .toString();
   }
 

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Sends requests through a proxy, with 64 in flight. wrk, the proxy and the server behind it share the machine. A load generator in Java would take too much of it, so this program takes JMH's place. It understands these of JMH's options:
+ * Sends requests through a proxy, with 64 in flight. wrk, the proxy and the server behind it share
+ * the machine. A load generator in Java would take too much of it, so this program takes JMH's
+ * place. It understands these of JMH's options:
  *
  * <ul>
  *   <li>{@code -p library=ashlar} or {@code nginx}
@@ -24,7 +26,8 @@ public final class ProxyBenchmark {
   private static final int CONNECTIONS = 64;
 
   /** One request at a time leaves a core to the JIT compiler, which then finishes much sooner. */
-  private static final List<Integer> JVM_WARM_UP = List.of(CONNECTIONS, 1, 1, CONNECTIONS, 1, CONNECTIONS);
+  private static final List<Integer> JVM_WARM_UP =
+      List.of(CONNECTIONS, 1, 1, CONNECTIONS, 1, CONNECTIONS);
 
   private static final List<String> BROWSER_HEADERS =
       List.of(
@@ -40,7 +43,8 @@ public final class ProxyBenchmark {
   public static void main(String[] arguments) throws InterruptedException {
     Map<String, String> options = new HashMap<>();
     for (int i = 0; i + 1 < arguments.length; i += 2) {
-      String option = arguments[i].equals("-p") ? arguments[i + 1] : arguments[i] + "=" + arguments[i + 1];
+      String option =
+          arguments[i].equals("-p") ? arguments[i + 1] : arguments[i] + "=" + arguments[i + 1];
       String[] nameAndValue = option.split("=", 2);
       options.put(nameAndValue[0], nameAndValue[1]);
     }
@@ -53,7 +57,8 @@ public final class ProxyBenchmark {
   }
 
   /** Returns the results in JMH's CSV format. */
-  private static String measure(Map<String, String> options) throws IOException, InterruptedException {
+  private static String measure(Map<String, String> options)
+      throws IOException, InterruptedException {
     String library = options.getOrDefault("library", "ashlar");
     try (Site site = new Site()) {
       List<String> load = load(options.getOrDefault("load", "small"), site);
@@ -62,8 +67,12 @@ public final class ProxyBenchmark {
         send(load, connections, options.getOrDefault("-w", "4"));
       }
       WrkResult result = send(load, CONNECTIONS, options.getOrDefault("-r", "8"));
-      String score = "memory".equals(options.get("score")) ? residentMiB(proxy) + ",MiB" : result.requestsPerSecond() + ",ops/s";
-      return "Benchmark,Score,Unit\nproxy,%s\nproxy:p0.99,%s,ms/op\n".formatted(score, result.p99Millis());
+      String score =
+          "memory".equals(options.get("score"))
+              ? residentMiB(proxy) + ",MiB"
+              : result.requestsPerSecond() + ",ops/s";
+      return "Benchmark,Score,Unit\nproxy,%s\nproxy:p0.99,%s,ms/op\n"
+          .formatted(score, result.p99Millis());
     }
   }
 
@@ -82,7 +91,8 @@ public final class ProxyBenchmark {
     return command;
   }
 
-  private static WrkResult send(List<String> load, int connections, String seconds) throws IOException, InterruptedException {
+  private static WrkResult send(List<String> load, int connections, String seconds)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(load);
     command.addAll(1, List.of("-c" + connections, "-d" + seconds));
     return WrkResult.parse(Programs.run(command));
@@ -91,7 +101,8 @@ public final class ProxyBenchmark {
   /** Adds up the resident memory of a process and its workers. */
   private static double residentMiB(Process proxy) throws IOException {
     double kibibytes = 0;
-    for (ProcessHandle process : Stream.concat(Stream.of(proxy.toHandle()), proxy.descendants()).toList()) {
+    for (ProcessHandle process :
+        Stream.concat(Stream.of(proxy.toHandle()), proxy.descendants()).toList()) {
       for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
         if (line.startsWith("VmRSS:")) {
           kibibytes += Double.parseDouble(line.replaceAll("\\D", ""));

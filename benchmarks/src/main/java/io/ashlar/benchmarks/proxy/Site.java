@@ -27,8 +27,10 @@ final class Site implements AutoCloseable {
   Process start(String library) throws IOException, InterruptedException {
     Path certificate = folder.resolve("localhost.crt");
     Path key = folder.resolve("localhost.key");
-    List<String> openssl = new ArrayList<>(List.of(Programs.find("openssl"), "req", "-x509", "-nodes"));
-    openssl.addAll(List.of("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-subj", "/CN=localhost"));
+    List<String> openssl =
+        new ArrayList<>(List.of(Programs.find("openssl"), "req", "-x509", "-nodes"));
+    openssl.addAll(
+        List.of("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-subj", "/CN=localhost"));
     openssl.addAll(List.of("-out", certificate.toString(), "-keyout", key.toString()));
     Programs.run(openssl);
 
@@ -52,7 +54,9 @@ final class Site implements AutoCloseable {
 
   /** The server responds from memory: with 16 KiB for /page, and otherwise with 13 bytes. */
   private List<String> origin() throws IOException {
-    return nginx("origin", "1",
+    return nginx(
+        "origin",
+        "1",
         """
         server {
           listen 127.0.0.1:%s backlog=1024;
@@ -77,16 +81,24 @@ final class Site implements AutoCloseable {
             .formatted(plainPort, tlsPort, certificate, key, originPort);
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:+UseSerialGC", "-Xms16m", "-Xmn8m", "-Xmx256m", "-XX:TrimNativeHeapInterval=5000",
+        "-XX:+UseSerialGC",
+        "-Xms16m",
+        "-Xmn8m",
+        "-Xmx256m",
+        "-XX:TrimNativeHeapInterval=5000",
         "--enable-native-access=ALL-UNNAMED",
-        "-cp", System.getProperty("java.class.path"),
+        "-cp",
+        System.getProperty("java.class.path"),
         "io.ashlar.loadbalancer.proxy.ProxyApp",
-        "--config", Files.writeString(folder.resolve("proxy.yaml"), configuration).toString());
+        "--config",
+        Files.writeString(folder.resolve("proxy.yaml"), configuration).toString());
   }
 
   /** nginx has a worker for each core, and persistent connections on both sides. */
   private List<String> nginxProxy(Path certificate, Path key) throws IOException {
-    return nginx("proxy", "auto",
+    return nginx(
+        "proxy",
+        "auto",
         """
         upstream origin { server 127.0.0.1:%s; keepalive 256; keepalive_requests 1000000000; }
         server {
@@ -127,13 +139,15 @@ final class Site implements AutoCloseable {
         """
             .formatted(workers, name, servers);
     Path file = Files.writeString(folder.resolve(name + ".conf"), configuration);
-    return List.of(Programs.find("nginx"), "-p", folder.toString(), "-e", "stderr", "-c", file.toString());
+    return List.of(
+        Programs.find("nginx"), "-p", folder.toString(), "-e", "stderr", "-c", file.toString());
   }
 
   /** Starts a server, and waits for up to 30 seconds until it accepts connections. */
   private Process listen(List<String> command, int port) throws IOException, InterruptedException {
     Path log = folder.resolve(port + ".log");
-    Process server = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    Process server =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     processes.add(server);
     for (int i = 0; i < 600 && !server.waitFor(50, TimeUnit.MILLISECONDS); i++) {
       try {
@@ -143,7 +157,8 @@ final class Site implements AutoCloseable {
         // It is still starting.
       }
     }
-    throw new IOException(command.get(0) + " does not listen on port " + port + ":\n" + Files.readString(log));
+    throw new IOException(
+        command.get(0) + " does not listen on port " + port + ":\n" + Files.readString(log));
   }
 
   @Override

@@ -13,7 +13,10 @@ record WrkResult(double requestsPerSecond, double p99Millis) {
   static WrkResult parse(String output) throws IOException {
     Matcher rate = RATE.matcher(output);
     Matcher p99 = P99.matcher(output);
-    if (output.contains("Non-2xx") || output.contains("Socket errors") || !rate.find() || !p99.find()) {
+    if (output.contains("Non-2xx")
+        || output.contains("Socket errors")
+        || !rate.find()
+        || !p99.find()) {
       throw new IOException("wrk reports failed requests, or no result:\n" + output);
     }
     double millisPerUnit =
@@ -22,6 +25,7 @@ record WrkResult(double requestsPerSecond, double p99Millis) {
           case "ms" -> 1;
           default -> 1_000;
         };
-    return new WrkResult(Double.parseDouble(rate.group(1)), Double.parseDouble(p99.group(1)) * millisPerUnit);
+    return new WrkResult(
+        Double.parseDouble(rate.group(1)), Double.parseDouble(p99.group(1)) * millisPerUnit);
   }
 }

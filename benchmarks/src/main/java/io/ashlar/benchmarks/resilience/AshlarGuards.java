@@ -22,11 +22,12 @@ final class AshlarGuards implements MeasuredGuards {
 
   @Override
   public Supplier<String> pipeline(Supplier<String> call) {
-    Pipeline pipeline = Pipeline.builder()
-        .retry(Retry.builder().maxAttempts(ATTEMPTS).backoff(Backoff.fixed(BACKOFF)).build())
-        .breaker(newBreaker())
-        .bulkhead(Bulkhead.builder(CONCURRENT_CALLS).build())
-        .build();
+    Pipeline pipeline =
+        Pipeline.builder()
+            .retry(Retry.builder().maxAttempts(ATTEMPTS).backoff(Backoff.fixed(BACKOFF)).build())
+            .breaker(newBreaker())
+            .bulkhead(Bulkhead.builder(CONCURRENT_CALLS).build())
+            .build();
     return () -> pipeline.call(call::get);
   }
 
@@ -36,6 +37,10 @@ final class AshlarGuards implements MeasuredGuards {
   }
 
   private static CircuitBreaker newBreaker() {
-    return CircuitBreaker.builder().countWindow(WINDOW_CALLS).minimumCalls(WINDOW_CALLS).failureRate(0.5).build();
+    return CircuitBreaker.builder()
+        .countWindow(WINDOW_CALLS)
+        .minimumCalls(WINDOW_CALLS)
+        .failureRate(0.5)
+        .build();
   }
 }

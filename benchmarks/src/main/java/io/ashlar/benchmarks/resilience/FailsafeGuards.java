@@ -21,9 +21,12 @@ final class FailsafeGuards implements MeasuredGuards {
 
   @Override
   public Supplier<String> pipeline(Supplier<String> call) {
-    RetryPolicy<String> retry = RetryPolicy.<String>builder().withMaxAttempts(ATTEMPTS).withDelay(BACKOFF).build();
+    RetryPolicy<String> retry =
+        RetryPolicy.<String>builder().withMaxAttempts(ATTEMPTS).withDelay(BACKOFF).build();
     FailsafeExecutor<String> executor =
-        Failsafe.with(List.of(retry)).compose(newBreaker()).compose(Bulkhead.<String>of(CONCURRENT_CALLS));
+        Failsafe.with(List.of(retry))
+            .compose(newBreaker())
+            .compose(Bulkhead.<String>of(CONCURRENT_CALLS));
     return () -> executor.get(call::get);
   }
 
@@ -33,6 +36,8 @@ final class FailsafeGuards implements MeasuredGuards {
   }
 
   private static CircuitBreaker<String> newBreaker() {
-    return CircuitBreaker.<String>builder().withFailureThreshold(WINDOW_CALLS / 2, WINDOW_CALLS).build();
+    return CircuitBreaker.<String>builder()
+        .withFailureThreshold(WINDOW_CALLS / 2, WINDOW_CALLS)
+        .build();
   }
 }

@@ -18,22 +18,32 @@ final class Resilience4jGuards implements MeasuredGuards {
 
   @Override
   public Supplier<String> breaker(Supplier<String> call) {
-    CircuitBreakerConfig config = CircuitBreakerConfig.custom()
-        .slidingWindowSize(WINDOW_CALLS).minimumNumberOfCalls(WINDOW_CALLS).failureRateThreshold(50).build();
+    CircuitBreakerConfig config =
+        CircuitBreakerConfig.custom()
+            .slidingWindowSize(WINDOW_CALLS)
+            .minimumNumberOfCalls(WINDOW_CALLS)
+            .failureRateThreshold(50)
+            .build();
     return CircuitBreaker.decorateSupplier(CircuitBreaker.of(NAME, config), call);
   }
 
   @Override
   public Supplier<String> pipeline(Supplier<String> call) {
-    Retry retry = Retry.of(NAME, RetryConfig.custom().maxAttempts(ATTEMPTS).waitDuration(BACKOFF).build());
-    Bulkhead bulkhead = Bulkhead.of(NAME, BulkheadConfig.custom().maxConcurrentCalls(CONCURRENT_CALLS).build());
+    Retry retry =
+        Retry.of(NAME, RetryConfig.custom().maxAttempts(ATTEMPTS).waitDuration(BACKOFF).build());
+    Bulkhead bulkhead =
+        Bulkhead.of(NAME, BulkheadConfig.custom().maxConcurrentCalls(CONCURRENT_CALLS).build());
     return Retry.decorateSupplier(retry, breaker(Bulkhead.decorateSupplier(bulkhead, call)));
   }
 
   @Override
   public BooleanSupplier rateLimiter(int permits, Duration period) {
-    RateLimiterConfig config = RateLimiterConfig.custom()
-        .limitForPeriod(permits).limitRefreshPeriod(period).timeoutDuration(Duration.ZERO).build();
+    RateLimiterConfig config =
+        RateLimiterConfig.custom()
+            .limitForPeriod(permits)
+            .limitRefreshPeriod(period)
+            .timeoutDuration(Duration.ZERO)
+            .build();
     return RateLimiter.of(NAME, config)::acquirePermission;
   }
 }

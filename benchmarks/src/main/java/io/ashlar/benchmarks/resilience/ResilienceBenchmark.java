@@ -17,14 +17,17 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Successful calls through guards. The call does nothing, so the time is that of the guards. Add {@code -t 2} to measure contention.
+ * Successful calls through guards. The call does nothing, so the time is that of the guards. Add
+ * {@code -t 2} to measure contention.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 2, time = 1)
 @Measurement(iterations = 2, time = 1)
-@Fork(value = 1, jvmArgs = {"-Xms1g", "-Xmx1g"})
+@Fork(
+    value = 1,
+    jvmArgs = {"-Xms1g", "-Xmx1g"})
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class ResilienceBenchmark {
   @Param({"ashlar", "resilience4j", "failsafe"})

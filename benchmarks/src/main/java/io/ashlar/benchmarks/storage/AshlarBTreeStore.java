@@ -19,7 +19,9 @@ final class AshlarBTreeStore implements MeasuredStore {
 
   AshlarBTreeStore(Path folder, boolean sync, long memoryBytes) {
     Durability durability = sync ? Durability.SYNC : Durability.OS_BUFFERED;
-    store = BTreeStore.open(folder, BTreeOptions.builder().memoryBytes(memoryBytes).durability(durability).build());
+    store =
+        BTreeStore.open(
+            folder, BTreeOptions.builder().memoryBytes(memoryBytes).durability(durability).build());
   }
 
   @Override

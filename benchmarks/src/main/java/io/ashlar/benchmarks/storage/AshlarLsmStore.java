@@ -14,7 +14,9 @@ final class AshlarLsmStore implements MeasuredStore {
 
   AshlarLsmStore(Path folder, boolean sync, long memoryBytes) {
     WriteOptions writes = sync ? WriteOptions.sync() : WriteOptions.ofDefaults();
-    store = LsmStore.open(folder, LsmOptions.builder().memoryBytes(memoryBytes).writeOptions(writes).build());
+    store =
+        LsmStore.open(
+            folder, LsmOptions.builder().memoryBytes(memoryBytes).writeOptions(writes).build());
   }
 
   @Override

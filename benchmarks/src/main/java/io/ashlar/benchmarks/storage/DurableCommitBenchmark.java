@@ -16,14 +16,24 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Commits that overwrite one random entry and wait for an fsync, with 64 MiB of memory. The measurement is long enough to include the B+tree's checkpoints. Add {@code -t 16} to let commits share an fsync.
+ * Commits that overwrite one random entry and wait for an fsync, with 64 MiB of memory. The
+ * measurement is long enough to include the B+tree's checkpoints. Add {@code -t 16} to let commits
+ * share an fsync.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 @Warmup(iterations = 2, time = 2)
 @Measurement(iterations = 5, time = 2)
-@Fork(value = 1, jvmArgs = {"-Xms1g", "-Xmx1g", MeasuredStore.OPEN_NIO, MeasuredStore.EXPORT_CHANNELS, MeasuredStore.NATIVE_ACCESS})
+@Fork(
+    value = 1,
+    jvmArgs = {
+      "-Xms1g",
+      "-Xmx1g",
+      MeasuredStore.OPEN_NIO,
+      MeasuredStore.EXPORT_CHANNELS,
+      MeasuredStore.NATIVE_ACCESS
+    })
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class DurableCommitBenchmark {
   @Param({"btree", "lsm", "lmdb", "rocksdb", "sqlite", "fsync"})

@@ -11,7 +11,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A store with numbered entries of 16 + 100 bytes, in a folder that is deleted when it is closed. Thread-safe.
+ * A store with numbered entries of 16 + 100 bytes, in a folder that is deleted when it is closed.
+ * Thread-safe.
  */
 final class FilledStore implements AutoCloseable {
   private static final int BATCH = 1_000;
@@ -38,7 +39,9 @@ final class FilledStore implements AutoCloseable {
 
   /** Returns the key of an entry. Keys are in the order of their numbers. */
   static byte[] key(int number) {
-    return ByteBuffer.allocate(MeasuredStore.KEY_BYTES).putInt(MeasuredStore.KEY_BYTES - Integer.BYTES, number).array();
+    return ByteBuffer.allocate(MeasuredStore.KEY_BYTES)
+        .putInt(MeasuredStore.KEY_BYTES - Integer.BYTES, number)
+        .array();
   }
 
   /** Returns a new value. Half of it is random, so it compresses to about half its size. */

@@ -22,8 +22,15 @@ final class LmdbStore implements MeasuredStore {
 
   @SuppressWarnings("deprecation") // The overloads that take the flags as arguments.
   LmdbStore(Path folder, boolean sync) {
-    EnvFlags[] flags = sync ? new EnvFlags[] {EnvFlags.MDB_NOTLS} : new EnvFlags[] {EnvFlags.MDB_NOTLS, EnvFlags.MDB_NOSYNC};
-    environment = Env.create(ByteBufferProxy.PROXY_OPTIMAL).setMapSize(4L << 30).setMaxDbs(1).open(folder.toFile(), flags);
+    EnvFlags[] flags =
+        sync
+            ? new EnvFlags[] {EnvFlags.MDB_NOTLS}
+            : new EnvFlags[] {EnvFlags.MDB_NOTLS, EnvFlags.MDB_NOSYNC};
+    environment =
+        Env.create(ByteBufferProxy.PROXY_OPTIMAL)
+            .setMapSize(4L << 30)
+            .setMaxDbs(1)
+            .open(folder.toFile(), flags);
     entries = environment.openDbi("entries", DbiFlags.MDB_CREATE);
   }
 
@@ -31,7 +38,10 @@ final class LmdbStore implements MeasuredStore {
   public void commit(byte[][] keys, byte[][] values) {
     try (Txn<ByteBuffer> transaction = environment.txnWrite()) {
       for (int i = 0; i < keys.length; i++) {
-        entries.put(transaction, newKey.clear().put(keys[i]).flip(), newValue.clear().put(values[i]).flip());
+        entries.put(
+            transaction,
+            newKey.clear().put(keys[i]).flip(),
+            newValue.clear().put(values[i]).flip());
       }
       transaction.commit();
     }

@@ -3,7 +3,8 @@ package io.ashlar.benchmarks.storage;
 import java.nio.file.Path;
 
 /**
- * An embedded key-value store. Each library has a class of its own, so that a fork loads no other library, and each copies entries into existing arrays if it can.
+ * An embedded key-value store. Each library has a class of its own, so that a fork loads no other
+ * library, and each copies entries into existing arrays if it can.
  */
 interface MeasuredStore extends AutoCloseable {
   int KEY_BYTES = 16;
@@ -23,7 +24,8 @@ interface MeasuredStore extends AutoCloseable {
    * @param sync whether a commit waits for an fsync, or only for the operating system
    * @param memoryBytes the limit of its caches and write buffers
    */
-  static MeasuredStore open(String library, Path folder, boolean sync, long memoryBytes) throws Exception {
+  static MeasuredStore open(String library, Path folder, boolean sync, long memoryBytes)
+      throws Exception {
     return switch (library) {
       case "btree" -> new AshlarBTreeStore(folder, sync, memoryBytes);
       case "locked" -> new LockedStore(new AshlarBTreeStore(folder, sync, memoryBytes));

@@ -22,14 +22,18 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * One thread commits without fsync, while another runs reports that scan a tenth of the entries. With snapshots (MVCC), neither waits for the other. Behind a read-write lock, a commit waits for the end of a report.
+ * One thread commits without fsync, while another runs reports that scan a tenth of the entries.
+ * With snapshots (MVCC), neither waits for the other. Behind a read-write lock, a commit waits for
+ * the end of a report.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 @Warmup(iterations = 4, time = 1)
 @Measurement(iterations = 5, time = 1)
-@Fork(value = 1, jvmArgs = {"-Xms1g", "-Xmx1g"})
+@Fork(
+    value = 1,
+    jvmArgs = {"-Xms1g", "-Xmx1g"})
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class MvccBenchmark {
   @Param({"btree", "locked"})
@@ -59,12 +63,13 @@ public class MvccBenchmark {
     void keepRunning(Callable<?> work) {
       if (loop == null) {
         stopped = false;
-        loop = new FutureTask<>(() -> {
-          while (!stopped) {
-            work.call();
-          }
-          return true;
-        });
+        loop =
+            new FutureTask<>(() -> {
+              while (!stopped) {
+                work.call();
+              }
+              return true;
+            });
         new Thread(loop, "other-thread").start();
       }
     }

@@ -12,7 +12,9 @@ final class PlainFile implements MeasuredStore {
   private final FileChannel file;
 
   PlainFile(Path folder) throws IOException {
-    file = FileChannel.open(folder.resolve("data"), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    file =
+        FileChannel.open(
+            folder.resolve("data"), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
   @Override

@@ -21,14 +21,17 @@ import org.openjdk.jmh.annotations.Warmup;
 import org.openjdk.jmh.infra.Blackhole;
 
 /**
- * Half reads and half updates, without fsync. Flushes, compactions and checkpoints run during the measurement, and compete with it for the cores.
+ * Half reads and half updates, without fsync. Flushes, compactions and checkpoints run during the
+ * measurement, and compete with it for the cores.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 @Warmup(iterations = 5, time = 2)
 @Measurement(iterations = 4, time = 2)
-@Fork(value = 1, jvmArgs = {"-Xms1g", "-Xmx1g", MeasuredStore.NATIVE_ACCESS})
+@Fork(
+    value = 1,
+    jvmArgs = {"-Xms1g", "-Xmx1g", MeasuredStore.NATIVE_ACCESS})
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class ReadWriteBenchmark {
   @Param({"btree", "lsm", "rocksdb"})
@@ -61,11 +64,13 @@ public class ReadWriteBenchmark {
   /** YCSB's workload A: one operation on a key that is chosen by Zipf 0.99. */
   @Benchmark
   public void popularKeys(Blackhole values) throws Exception {
-    readOrUpdate(popularEntries[ThreadLocalRandom.current().nextInt(popularEntries.length)], values);
+    readOrUpdate(
+        popularEntries[ThreadLocalRandom.current().nextInt(popularEntries.length)], values);
   }
 
   /**
-   * A hundred operations on uniformly random keys. Add {@code -bm sample} to see stalls. JMH would time only a sample of single operations, but it times every one of these batches.
+   * A hundred operations on uniformly random keys. Add {@code -bm sample} to see stalls. JMH would
+   * time only a sample of single operations, but it times every one of these batches.
    */
   @Benchmark
   @Measurement(iterations = 3, time = 10)

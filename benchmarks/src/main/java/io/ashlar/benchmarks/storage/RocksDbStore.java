@@ -16,12 +16,17 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * RocksDB as an experienced user configures it: with LZ4, Bloom filters and a lock-free cache. Its memtables are as large as Ashlar's. Synced logs are recycled, so that an fsync need not write a new file length.
+ * RocksDB as an experienced user configures it: with LZ4, Bloom filters and a lock-free cache. Its
+ * memtables are as large as Ashlar's. Synced logs are recycled, so that an fsync need not write a
+ * new file length.
  */
 final class RocksDbStore implements MeasuredStore {
   private static final int MEMTABLES = 4;
   private static final List<String> BACKGROUND_WORK =
-      List.of("rocksdb.num-running-flushes", "rocksdb.compaction-pending", "rocksdb.num-running-compactions");
+      List.of(
+          "rocksdb.num-running-flushes",
+          "rocksdb.compaction-pending",
+          "rocksdb.num-running-compactions");
 
   static {
     RocksDB.loadLibrary();
@@ -46,7 +51,8 @@ final class RocksDbStore implements MeasuredStore {
         .setMaxBytesForLevelBase(MEMTABLES * memtableBytes)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setRecycleLogFileNum(sync ? MEMTABLES : 0)
-        .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter));
+        .setTableFormatConfig(
+            new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter));
     store = RocksDB.open(options, folder.toString());
   }
 

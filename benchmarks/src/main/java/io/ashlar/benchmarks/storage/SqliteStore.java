@@ -17,9 +17,10 @@ final class SqliteStore implements MeasuredStore {
 
   SqliteStore(Path folder, boolean sync, long memoryBytes) throws SQLException {
     // A negative cache size is in KiB instead of pages.
-    connection = DriverManager.getConnection(
-        "jdbc:sqlite:%s?journal_mode=WAL&synchronous=%s&cache_size=%s"
-            .formatted(folder.resolve("data"), sync ? "FULL" : "OFF", -memoryBytes / 1024));
+    connection =
+        DriverManager.getConnection(
+            "jdbc:sqlite:%s?journal_mode=WAL&synchronous=%s&cache_size=%s"
+                .formatted(folder.resolve("data"), sync ? "FULL" : "OFF", -memoryBytes / 1024));
     try (Statement statement = connection.createStatement()) {
       statement.execute("CREATE TABLE entries (k BLOB PRIMARY KEY, v BLOB) WITHOUT ROWID");
     }

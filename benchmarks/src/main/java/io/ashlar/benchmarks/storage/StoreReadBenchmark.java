@@ -16,14 +16,24 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Reads of random keys within one read transaction. The default memory holds a million entries. With less, the files are still in the cache of the operating system. Each thread has a store of its own.
+ * Reads of random keys within one read transaction. The default memory holds a million entries.
+ * With less, the files are still in the cache of the operating system. Each thread has a store of
+ * its own.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 4, time = 1)
 @Measurement(iterations = 3, time = 1)
-@Fork(value = 1, jvmArgs = {"-Xms1g", "-Xmx1g", MeasuredStore.OPEN_NIO, MeasuredStore.EXPORT_CHANNELS, MeasuredStore.NATIVE_ACCESS})
+@Fork(
+    value = 1,
+    jvmArgs = {
+      "-Xms1g",
+      "-Xmx1g",
+      MeasuredStore.OPEN_NIO,
+      MeasuredStore.EXPORT_CHANNELS,
+      MeasuredStore.NATIVE_ACCESS
+    })
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class StoreReadBenchmark {
   @Param({"btree", "lsm", "lmdb", "rocksdb", "sqlite"})

@@ -26,6 +26,7 @@ class MeasuredBalancerTest {
   void peakEwmaSpreadsTheCalls(String library) {
     MeasuredBalancer balancer = MeasuredBalancer.peakEwma(library, 100);
 
-    assertThat(Stream.generate(balancer::choose).limit(10_000).distinct().count()).isBetween(50L, 100L);
+    assertThat(Stream.generate(balancer::choose).limit(10_000).distinct().count())
+        .isBetween(50L, 100L);
   }
 }

@@ -23,11 +23,13 @@ class WrkResultTest {
 
   @Test
   void rejectsARunWithFailedRequests() {
-    assertThatThrownBy(() -> WrkResult.parse(OUTPUT + "  Non-2xx or 3xx responses: 3")).hasMessageContaining("failed requests");
+    assertThatThrownBy(() -> WrkResult.parse(OUTPUT + "  Non-2xx or 3xx responses: 3"))
+        .hasMessageContaining("failed requests");
   }
 
   @Test
   void missingProgramIsNamed() {
-    assertThatThrownBy(() -> Programs.find("no-such-program")).hasMessageContaining("needs no-such-program");
+    assertThatThrownBy(() -> Programs.find("no-such-program"))
+        .hasMessageContaining("needs no-such-program");
   }
 }

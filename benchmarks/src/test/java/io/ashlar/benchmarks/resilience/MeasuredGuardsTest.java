@@ -41,7 +41,8 @@ class MeasuredGuardsTest {
 
   @Test
   void pipelineRetriesAFailedCall() {
-    Supplier<String> guarded = guards.pipeline(() -> failIf(calls.incrementAndGet() < MeasuredGuards.ATTEMPTS));
+    Supplier<String> guarded =
+        guards.pipeline(() -> failIf(calls.incrementAndGet() < MeasuredGuards.ATTEMPTS));
 
     assertThat(guarded.get()).isEqualTo("result");
     assertThat(calls).hasValue(MeasuredGuards.ATTEMPTS);
@@ -51,7 +52,8 @@ class MeasuredGuardsTest {
   void rateLimiterGrantsOnlyItsPermits() {
     BooleanSupplier limiter = guards.rateLimiter(3, Duration.ofHours(1));
 
-    assertThat(Stream.generate(limiter::getAsBoolean).limit(4)).containsExactly(true, true, true, false);
+    assertThat(Stream.generate(limiter::getAsBoolean).limit(4))
+        .containsExactly(true, true, true, false);
   }
 
   private static String failIf(boolean fails) {

@@ -12,8 +12,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** All stores must do the same work, or their times cannot be compared. */
 class MeasuredStoreTest {
-  private final byte[][] keys = IntStream.range(0, 300).mapToObj(FilledStore::key).toArray(byte[][]::new);
-  private final byte[][] values = Stream.generate(FilledStore::newValue).limit(300).toArray(byte[][]::new);
+  private final byte[][] keys =
+      IntStream.range(0, 300).mapToObj(FilledStore::key).toArray(byte[][]::new);
+  private final byte[][] values =
+      Stream.generate(FilledStore::newValue).limit(300).toArray(byte[][]::new);
 
   @TempDir Path folder;
 
