@@ -37,7 +37,7 @@ final class AshlarLsmStore implements MeasuredStore {
     return new Reader() {
       private final byte[] value = new byte[VALUE_BYTES];
 
-      /** Opened by the first scan, because a get does not need it. */
+      // Opened by the first scan, because a get does not need it.
       private @Nullable LsmIterator iterator;
 
       @Override

@@ -75,7 +75,7 @@ final class RocksDbStore implements MeasuredStore {
     return new Reader() {
       private final byte[] value = new byte[VALUE_BYTES];
 
-      /** Opened by the first scan, because a get does not need it. */
+      // Opened by the first scan, because a get does not need it.
       private @Nullable RocksIterator iterator;
 
       @Override
