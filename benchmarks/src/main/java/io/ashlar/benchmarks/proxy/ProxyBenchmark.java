@@ -79,6 +79,8 @@ public final class ProxyBenchmark {
   /** Returns wrk's command for a load. Connections stay open, so TLS handshakes hardly count. */
   private static List<String> load(String name, Site site) throws IOException {
     List<String> command = new ArrayList<>(List.of(Programs.find("wrk"), "-t1", "--latency"));
+    // The first TLS handshakes of a cold JVM can exceed the default of two seconds.
+    command.add("--timeout=30s");
     switch (name) {
       case "small" -> command.add(site.plainUrl());
       case "tls" -> command.add(site.tlsUrl());
