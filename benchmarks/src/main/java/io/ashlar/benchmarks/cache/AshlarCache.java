@@ -4,6 +4,7 @@ import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.policy.PolicyFactory;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /** Ashlar's cache, with its default eviction policy, LRU or LFU. It always keeps statistics. */
@@ -21,6 +22,6 @@ final class AshlarCache implements MeasuredCache {
 
   @Override
   public Long get(Long key) {
-    return cache.get(key);
+    return Objects.requireNonNull(cache.get(key));
   }
 }
