@@ -114,7 +114,8 @@ class ReadmeExampleTest {
 
   @Test
   void raftCounterAddsItsCommands() {
-    Cluster cluster = Cluster.of("a", "a=localhost:" + FreePorts.next()).withDirectory(folder);
+    String members = "a=localhost:" + FreePorts.next();
+    Cluster cluster = Cluster.of("a", members).withDirectory(folder).withBootstrap();
     // snippet: raft
     CommandTypes<Long, Long> types = CommandTypes.of(Long.class, Long.class);
     var counter =

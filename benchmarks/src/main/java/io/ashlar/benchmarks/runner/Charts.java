@@ -77,7 +77,7 @@ final class Charts {
   static String curves(List<Comparison> results) {
     Collection<List<Comparison>> cases =
         results.stream()
-            .filter(row -> row.variant().matches("\\w+=\\d+"))
+            .filter(row -> row.variant().matches("\\w+=\\d+.*"))
             .collect(groupingBy(Comparison::name, LinkedHashMap::new, toList()))
             .values();
     Charts chart = new Charts();
@@ -108,7 +108,7 @@ final class Charts {
         line("curve", previousX, previousY, x, y);
       }
       text(x, y - 8, "middle", format(point.ours()));
-      text(x, baseline + 16, "middle", point.variant().replaceFirst(".*=", ""));
+      text(x, baseline + 16, "middle", point.variant().split("[= ]", -1)[1]);
       previousX = x;
       previousY = y;
     }

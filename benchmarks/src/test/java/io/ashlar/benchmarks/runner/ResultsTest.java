@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ResultsTest {
@@ -59,6 +60,17 @@ class ResultsTest {
 
     assertThat(Score.parse(csv, List.of()))
         .containsExactly(new Score("keys=10", 12.5, "ns/op"), new Score("keys=1000", 80, "ns/op"));
+  }
+
+  @Test
+  void curveHasOnePointForEachSize() {
+    List<Comparison> rows =
+        Stream.of("nodes=3 p50 (closed loop)", "nodes=9 p50 (closed loop)")
+            .map(variant -> List.of(new Score(variant, 120, "us/op")))
+            .map(scores -> compare(scores, scores))
+            .toList();
+
+    assertThat(Charts.curves(rows)).contains(">nodes<", ">3<", ">9<", ">120<");
   }
 
   @Test
