@@ -53,7 +53,6 @@
       <Class name="~io\.ashlar\.loadbalancer\.(EndpointFile|proxy\.admin\.AdminServer|proxy\.message\.BodyDecoder)\b.*"/>
       <Class name="~io\.ashlar\.loadbalancer\.proxy\.config\.(ConfigSection|RouteParser|Values)\b.*"/>
       <Class name="~io\.ashlar\.messaging\.kafka\.ClientSettings\b.*"/>
-      <Class name="~io\.ashlar\.network\.codec\.JsonDefaults\b.*"/>
       <Class name="~io\.ashlar\.sharding\.sql\.Lexer\b.*"/>
     </Or>
   </Match>

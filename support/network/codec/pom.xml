@@ -34,11 +34,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.datatype</groupId>
-      <artifactId>jackson-datatype-jsr310</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-conventions</artifactId>
       <version>${project.version}</version>

@@ -14,7 +14,9 @@ module io.ashlar.messaging {
   requires static lettuce.core;
   requires static micrometer.core;
   requires static micrometer.observation;
+  requires static com.fasterxml.jackson.databind;
   requires static org.jspecify;
+  requires static tools.jackson.databind;
 
   exports io.ashlar.messaging;
   exports io.ashlar.messaging.event;

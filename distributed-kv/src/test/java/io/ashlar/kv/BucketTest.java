@@ -274,7 +274,7 @@ class BucketTest {
   void keysThatCanHideASetAreRejected() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ada.bucket("loose", Loose.class, String.class))
-        .withMessageContaining("contains a Collection");
+        .withMessageContaining("Collection");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ada.bucket("bounded", Bounded.class, String.class))
         .withMessageContaining("contains a Set");

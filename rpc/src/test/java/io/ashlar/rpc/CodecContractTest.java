@@ -26,13 +26,9 @@ import java.time.ZonedDateTime;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.Currency;
-import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -93,8 +89,6 @@ class CodecContractTest {
 
     Currency currency(Currency value);
 
-    Date date(Date value);
-
     Instant instant(Instant value);
 
     Duration duration(Duration value);
@@ -108,10 +102,6 @@ class CodecContractTest {
     DayOfWeek constant(DayOfWeek value);
 
     Optional<String> optional(Optional<String> value);
-
-    OptionalInt optionalInt(OptionalInt value);
-
-    SortedSet<String> sorted(SortedSet<String> value);
 
     Map<Long, List<String>> map(Map<Long, List<String>> value);
   }
@@ -129,13 +119,11 @@ class CodecContractTest {
         Map.entry("integer", BigInteger.TWO.pow(100)),
         Map.entry("number", Long.MIN_VALUE),
         Map.entry("real", 0.1),
-        Map.entry("optionalInt", OptionalInt.of(7)),
         Map.entry("text", "\"é\n✓"),
         Map.entry("bytes", new byte[] {0, -1}),
         Map.entry("uuid", new UUID(1, 2)),
         Map.entry("uri", URI.create("a:b")),
         Map.entry("currency", Currency.getInstance("EUR")),
-        Map.entry("date", new Date(1)),
         Map.entry("instant", Instant.ofEpochSecond(1, 1)),
         Map.entry("duration", Duration.ofNanos(1)),
         Map.entry("local", time),
@@ -143,7 +131,6 @@ class CodecContractTest {
         Map.entry("zoned", time.atZone(ZoneId.of("Europe/Paris"))),
         Map.entry("constant", DayOfWeek.MONDAY),
         Map.entry("optional", Optional.of("a")),
-        Map.entry("sorted", new TreeSet<>(Set.of("a", "b"))),
         Map.entry("map", Map.of(1L, List.of())));
   }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * UTF-8 and unpaired surrogates are errors.
  */
 public final class Serializer {
-  private static final Serializer JSON = ofCodec(JacksonCodec::ofDefaults);
+  private static final Serializer JSON = ofCodec(() -> JacksonCodec.of(DefaultMapper.create()));
 
   private final Writer writer;
   private final Reader reader;
@@ -75,8 +75,8 @@ public final class Serializer {
   /**
    * Returns the default serializer: JSON by Jackson 3, or by Jackson 2 if only that is present. It
    * ignores unknown properties, so that a producer can add fields before its consumers know them.
-   * It neither invents nor drops values: a fraction for an integer and a private field without a
-   * getter are errors. The rules are those of {@code JacksonCodec.ofDefaults()}.
+   * A fraction for an integer is an error. In all other respects Jackson's own rules apply, so a
+   * field of a sealed type needs {@code @JsonTypeInfo}.
    *
    * @return the serializer; without Jackson it handles only {@code byte[]} and {@code String}
    */

@@ -17,6 +17,8 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.storage.log.file",
         "io.ashlar.network.bytes",
         "io.ashlar.network.codec",
+        "com.fasterxml.jackson..",
+        "tools.jackson..",
         "io.lettuce.core..",
         "io.micrometer.core..",
         "io.micrometer.observation..",

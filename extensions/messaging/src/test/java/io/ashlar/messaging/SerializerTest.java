@@ -1,5 +1,7 @@
 package io.ashlar.messaging;
 
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -80,6 +82,8 @@ class SerializerTest {
     }
   }
 
+  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+  @JsonSubTypes(@JsonSubTypes.Type(Card.class))
   sealed interface Payment {}
 
   record Card(String number) implements Payment {}

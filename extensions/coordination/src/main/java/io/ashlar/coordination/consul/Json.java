@@ -19,7 +19,7 @@ record Json(@Nullable Object value) {
   private static Format<Object> untyped() {
     Format<Object> format = untyped;
     if (format == null) {
-      format = JacksonCodec.ofDefaults().format(Object.class);
+      format = JacksonCodec.untyped();
       untyped = format;
     }
     return format;

@@ -21,7 +21,6 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
@@ -86,7 +85,7 @@ final class Samples {
       Map<Color, Integer> byColor,
       Map<Circle, String> byCircle,
       Optional<String> absent,
-      OptionalInt present,
+      Optional<Integer> present,
       @Default String unset) {}
 
   static final Everything EVERYTHING =
@@ -126,7 +125,7 @@ final class Samples {
           Map.of(Color.RED, 0),
           Map.of(new Circle(2), "a"),
           Optional.empty(),
-          OptionalInt.of(0),
+          Optional.of(0),
           null);
 
   @RpcName("demo.Types")

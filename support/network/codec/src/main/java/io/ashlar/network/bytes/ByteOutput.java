@@ -98,6 +98,10 @@ public final class ByteOutput {
    * @param value any number, taken as unsigned
    */
   public void writeVarint(long value) {
+    if ((value & ~0x7FL) == 0) {
+      writeByte((int) value);
+      return;
+    }
     ensure(sizeOfVarint(value));
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
@@ -138,24 +142,54 @@ public final class ByteOutput {
   public void writeText(@Nullable String text) {
     if (text == null) {
       writeByte(0);
-      return;
+    } else if (!tryWriteAscii(text)) {
+      writeArray(text.getBytes(StandardCharsets.UTF_8));
     }
+  }
+
+  /**
+   * Writes a string as {@link #writeText} does, but only if it can be read back unchanged.
+   *
+   * @param text a string or null
+   * @throws CodecException if the string has half of a surrogate pair
+   */
+  public void writeExactText(@Nullable String text) {
+    if (text == null) {
+      writeByte(0);
+    } else if (!tryWriteAscii(text)) {
+      requireWholeCodePoints(text);
+      writeArray(text.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  @SuppressWarnings("deprecation") // No other method copies a string into an existing byte array.
+  private boolean tryWriteAscii(String text) {
     int length = text.length();
-    int start = position;
-    ensure(length + 5);
-    writeVarint(length + 1L);
-    int end = position;
-    byte[] target = bytes;
+    int bits = 0;
     for (int i = 0; i < length; i++) {
-      char next = text.charAt(i);
-      if (next >= SINGLE_BYTE) {
-        position = start;
-        writeArray(text.getBytes(StandardCharsets.UTF_8));
-        return;
-      }
-      target[end + i] = (byte) next;
+      bits |= text.charAt(i);
     }
-    position = end + length;
+    if (bits >= SINGLE_BYTE) {
+      return false;
+    }
+    writeVarint(length + 1L);
+    ensure(length);
+    text.getBytes(0, length, bytes, position);
+    position += length;
+    return true;
+  }
+
+  private static void requireWholeCodePoints(String text) {
+    for (int index = 0; index < text.length(); ) {
+      int codePoint = text.codePointAt(index);
+      if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
+        throw new CodecException(
+            "a string has half of a surrogate pair at index "
+                + index
+                + ", which UTF-8 cannot encode; cut strings between code points");
+      }
+      index += Character.charCount(codePoint);
+    }
   }
 
   /**

@@ -1,30 +1,33 @@
 package io.ashlar.network.codec;
 
+import java.util.Set;
+import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Queue;
-import java.util.SortedSet;
-import java.util.concurrent.PriorityBlockingQueue;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A list, a set or a collection: the number of elements plus one, then the elements. */
+/** A list or a set: the number of elements plus one, then the elements. */
 final class CollectionShape extends Shape implements TypeModel.Sequence {
-  private final Shape element;
-  private final Supplier<Collection<@Nullable Object>> factory;
-  private final boolean isSorted;
-  private final boolean isQueue;
+  private static final int MAX_INITIAL_CAPACITY = 32;
 
-  CollectionShape(Shape element, Supplier<Collection<@Nullable Object>> factory) {
+  private final Shape element;
+  private final boolean isSet;
+
+  private CollectionShape(Shape element, boolean isSet) {
     this.element = element;
-    this.factory = factory;
-    this.isSorted = factory.get() instanceof SortedSet;
-    this.isQueue = factory.get() instanceof Queue;
+    this.isSet = isSet;
+  }
+
+  static Shape listOf(Shape element) {
+    return new CollectionShape(element, /* isSet= */ false);
+  }
+
+  static Shape setOf(Shape element) {
+    return new CollectionShape(element, /* isSet= */ true);
   }
 
   @Override
@@ -56,46 +59,43 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
     if (size < 0) {
       return null;
     }
-    Collection<@Nullable Object> elements = factory.get();
-    HashCollisions collisions = elements instanceof HashSet ? new HashCollisions(element) : null;
+    // Nested lists could each claim all remaining bytes, so their sizes are not trusted.
+    List<@Nullable Object> elements = new ArrayList<>(Math.min(size, MAX_INITIAL_CAPACITY));
     for (int i = 0; i < size; i++) {
-      add(elements, decoder.read(in), collisions);
+      elements.add(decoder.read(in));
     }
-    return elements;
+    return isSet ? toSet(elements) : elements;
   }
 
   /**
    * Elements that differ for the sender can be equal here, and a set must not drop one silently.
    */
-  private static void add(
-      Collection<@Nullable Object> elements,
-      @Nullable Object element,
-      @Nullable HashCollisions collisions) {
-    boolean isNew;
-    try {
-      if (collisions != null) {
-        collisions.check(element);
+  private static Set<@Nullable Object> toSet(List<@Nullable Object> elements) {
+    Set<@Nullable Object> set = new LinkedHashSet<>();
+    HashCollisions collisions = new HashCollisions();
+    for (Object each : elements) {
+      boolean isNew;
+      try {
+        collisions.check(each);
+        isNew = set.add(each);
+      } catch (RuntimeException e) { // from the application's hashCode or equals
+        throw failure("create", Set.class, e);
       }
-      isNew = elements.add(element);
-    } catch (RuntimeException e) { // for example a null in a sorted set
-      throw failure("create", elements.getClass(), e);
+      if (!isNew) {
+        throw HashCollisions.duplicate("elements of a set", each);
+      }
     }
-    if (!isNew) {
-      throw new CodecException(
-          "two elements of a set become "
-              + element
-              + " in the receiver's version, which may lack a constant or a field");
-    }
+    return set;
   }
 
   @Override
   boolean isHashTable() {
-    return factory.get() instanceof HashSet;
+    return isSet;
   }
 
   @Override
   Object absent() {
-    return factory.get();
+    return fromElements(List.of());
   }
 
   @Override
@@ -116,20 +116,11 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
 
   @Override
   public Collection<?> elementsOf(Object value) {
-    if (isSorted) {
-      Containers.requireNaturalOrder(((SortedSet<?>) value).comparator());
-    }
-    if (isQueue && (value instanceof PriorityQueue || value instanceof PriorityBlockingQueue)) {
-      throw new CodecException("a priority queue would lose its order; send a sorted List");
-    }
     return (Collection<?>) value;
   }
 
   @Override
   public Object fromElements(List<@Nullable Object> elements) {
-    Collection<@Nullable Object> collection = factory.get();
-    HashCollisions collisions = collection instanceof HashSet ? new HashCollisions(element) : null;
-    elements.forEach(each -> add(collection, each, collisions));
-    return collection;
+    return isSet ? toSet(elements) : new ArrayList<>(elements);
   }
 }

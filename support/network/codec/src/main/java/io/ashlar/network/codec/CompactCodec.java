@@ -1,10 +1,10 @@
 package io.ashlar.network.codec;
 
-import io.ashlar.network.bytes.CodecException;
+import java.util.Locale;
+import java.time.format.DateTimeFormatter;
 import io.ashlar.network.codec.ConvertedShape.Converter;
 import java.lang.reflect.Type;
 import java.net.URI;
-import java.time.Instant;
 import java.time.MonthDay;
 import java.time.OffsetTime;
 import java.time.Period;
@@ -14,9 +14,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Currency;
-import java.util.Date;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -27,13 +25,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * A compact binary codec for ordinary Java and Kotlin types.
  *
- * <p><b>Types.</b> Records, beans, Kotlin data classes, enums and sealed types, also generic ones;
- * primitive types and their boxes, {@code String}, arrays, {@code UUID}, {@code BigInteger}, {@code
- * BigDecimal}, the classes of {@code java.time}, {@code Date}, {@code URI}, {@code Locale}, {@code
- * Currency}, {@code Optional} and its primitive variants, and the JDK's usual collections and maps;
- * any other class {@linkplain #withConverter with a converter}. Null is a value of every type that
- * is not primitive, but a null {@code Optional} is decoded as an empty one. Decoded collections are
- * mutable. A collection that is declared as sorted must use natural ordering.
+ * <p><b>Types.</b> A value of these types is decoded to an equal value, or the call fails:
+ *
+ * <ul>
+ *   <li>primitive types and their boxes, {@code String}, arrays, {@code UUID}, {@code BigInteger},
+ *       {@code BigDecimal}, {@code URI}, {@code Currency} and the value classes of {@code
+ *       java.time}
+ *   <li>records, enums and sealed types of these, also generic ones
+ *   <li>beans and Kotlin data classes of these, if the value has exactly the declared class
+ *   <li>{@code List}, {@code Set}, {@code Map} and {@code Optional}, declared as exactly these
+ *       types. The elements of a set and the keys of a map must not contain a set or a map
+ *   <li>any other class {@linkplain #withConverter with a converter}
+ * </ul>
+ *
+ * <p>Other types are rejected when their format is created. Arrays and beans count as equal if
+ * their elements and fields are. Null is a value of every type except primitive types and {@code
+ * Optional}. A string must not contain half of a surrogate pair. Decoded collections are mutable,
+ * and keep the sender's order.
  *
  * <p><b>Versions.</b> Values carry no names. Instead, the writer passes on the {@linkplain
  * Format#description description} of its type once, and the reader {@linkplain Format#decoderOf
@@ -54,21 +62,20 @@ import org.jspecify.annotations.Nullable;
 public final class CompactCodec implements Codec {
   private static final int ID = 1;
 
-  @SuppressWarnings("JavaUtilDate") // only if the application declares it
+  /** Unlike {@code toString}, this writes the sign that a year of five digits needs. */
+  private static final DateTimeFormatter YEAR_MONTH =
+      DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT);
+
   private static final CompactCodec DEFAULTS =
       new CompactCodec(
           Stream.of(
-              Converter.of(
-                  Date.class, Instant.class, CompactCodec::instantOf, CompactCodec::dateOf),
-              Converter.of(
-                  Locale.class, String.class, CompactCodec::languageTagOf, CompactCodec::localeOf),
               Converter.ofText(Currency.class, Currency::getInstance),
               Converter.ofText(MonthDay.class, MonthDay::parse),
               Converter.ofText(OffsetTime.class, OffsetTime::parse),
               Converter.ofText(Period.class, Period::parse),
               Converter.ofText(URI.class, URI::create),
               Converter.of(Year.class, Integer.class, Year::getValue, Year::of),
-              Converter.ofText(YearMonth.class, YearMonth::parse),
+              Converter.of(YearMonth.class, String.class, YEAR_MONTH::format, YearMonth::parse),
               Converter.ofText(ZoneId.class, ZoneId::of),
               Converter.ofText(ZoneOffset.class, ZoneOffset::of)));
 
@@ -176,11 +183,15 @@ public final class CompactCodec implements Codec {
       if (parts.stream().anyMatch(part -> part.name().equals(name))) {
         throw new IllegalArgumentException("two parameters have the name " + name);
       }
-      parts.add(
-          Part.of(
-              name,
-              compilation.shape(parameter.type()),
-              Stream.ofNullable(parameter.declaration()).toList()));
+      try {
+        parts.add(
+            Part.of(
+                name,
+                compilation.shape(parameter.type()),
+                Stream.ofNullable(parameter.declaration()).toList()));
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException("parameter " + name + ": " + e.getMessage(), e);
+      }
     }
     return new ParametersShape(parts);
   }
@@ -188,39 +199,5 @@ public final class CompactCodec implements Codec {
   @Override
   public String toString() {
     return "CompactCodec";
-  }
-
-  @SuppressWarnings("JavaUtilDate") // only if the application declares it
-  private static Instant instantOf(Date date) {
-    Instant instant = Instant.ofEpochMilli(date.getTime());
-    if (date.getClass().getName().equals("java.sql.Timestamp")
-        && !date.toInstant().equals(instant)) {
-      throw new CodecException(date + " is more precise than a Date; declare an Instant");
-    }
-    return instant;
-  }
-
-  private static String languageTagOf(Locale locale) {
-    String tag = locale.toLanguageTag();
-    if (!Locale.forLanguageTag(tag).equals(locale)) {
-      throw new CodecException(
-          "the locale " + locale + " has no language tag; create it with Locale.forLanguageTag");
-    }
-    return tag;
-  }
-
-  private static Date dateOf(Instant instant) {
-    if (!Instant.ofEpochMilli(instant.toEpochMilli()).equals(instant)) {
-      throw new CodecException(instant + " is more precise than a Date; declare an Instant");
-    }
-    return Date.from(instant);
-  }
-
-  private static Locale localeOf(String tag) {
-    if (!tag.isEmpty()) {
-      // The builder rejects a malformed tag, which forLanguageTag would silently truncate.
-      Locale.Builder unused = new Locale.Builder().setLanguageTag(tag);
-    }
-    return Locale.forLanguageTag(tag);
   }
 }

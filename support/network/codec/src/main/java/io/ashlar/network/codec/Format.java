@@ -5,8 +5,7 @@ import io.ashlar.network.bytes.CodecException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of the values of one type. Null is a value of every type that is not primitive.
- * Thread-safe.
+ * The encoding of the values of one type. Thread-safe.
  *
  * @param <T> the type
  */

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * modules. Use it for documents whose form is agreed with other systems, and {@link JsonCodec} for
  * remote calls.
  *
- * <p>It needs Jackson 2 or 3. Unknown fields are ignored, so that new ones can be added.
- * Thread-safe.
+ * <p>It needs Jackson 2 or 3. The mapper alone decides what is written and read, so this codec does
+ * not promise that a value is decoded to an equal one. Thread-safe.
  */
 public final class JacksonCodec implements Codec {
   private static final int ID = 3;
@@ -22,30 +22,19 @@ public final class JacksonCodec implements Codec {
 
   private final Function<Type, Format<Object>> formats;
 
-  JacksonCodec(Function<Type, Format<Object>> formats) {
+  private JacksonCodec(Function<Type, Format<Object>> formats) {
     this.formats = formats;
   }
 
   /**
-   * Returns a codec that uses the Jackson modules on the class path, for example the one for {@code
-   * java.time}, and writes times as text. If both versions of Jackson are present, it uses 3.
+   * Returns the format of JSON documents that have no Java type. It reads objects as maps, arrays
+   * as lists and fractions as {@code BigDecimal}s, and rejects duplicate members. If both versions
+   * of Jackson are present, it uses 3.
    *
-   * <p>An absent record component takes its {@link Default}. Without one it is null, or an error if
-   * it is primitive. Numbers are never truncated, or coerced to enum constants, booleans or times.
-   * A sealed type names its variant in the member {@code "@type"}. A fraction whose declared type
-   * is {@code Object} is read as a {@code BigDecimal}. A class with a field that Jackson would omit
-   * is rejected, and so is a value that has more fields than its declared class, or is nested more
-   * than 64 levels deep.
-   *
-   * @return a new codec
+   * @return a new format, which the caller should keep
    * @throws IllegalStateException if Jackson is missing
    */
-  public static JacksonCodec ofDefaults() {
-    return new JacksonCodec(
-        usesJackson3() ? Jackson3Formats.ofDefaults() : Jackson2Formats.ofDefaults());
-  }
-
-  static Format<Object> trees() {
+  public static Format<Object> untyped() {
     return usesJackson3() ? Jackson3Formats.ofTrees() : Jackson2Formats.ofTrees();
   }
 

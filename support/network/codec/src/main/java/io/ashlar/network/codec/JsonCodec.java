@@ -45,7 +45,7 @@ public final class JsonCodec implements Codec {
    * @throws IllegalStateException if Jackson is missing
    */
   public static JsonCodec of(CompactCodec types) {
-    return new JsonCodec(Objects.requireNonNull(types, "types"), JacksonCodec.trees());
+    return new JsonCodec(Objects.requireNonNull(types, "types"), JacksonCodec.untyped());
   }
 
   /** {@return the codec whose types and converters this one uses} */

@@ -41,7 +41,12 @@ record JsonTreeReader(String place, @Nullable Description writer, int depth) {
     } else if (model instanceof TypeModel.Enumeration enumeration) {
       return enumeration.constant(as(String.class, node));
     }
-    return scalar((TypeModel.Scalar) model, node);
+    TypeModel.Scalar scalar = (TypeModel.Scalar) model;
+    if (scalar.type() == Double.class && writer != null) {
+      // The shortest decimal form of a float denotes another double than the float itself does.
+      return ((Number) scalar(ScalarShape.named(writer.names.get(0)), node)).doubleValue();
+    }
+    return scalar(scalar, node);
   }
 
   private Object struct(TypeModel.Struct struct, Map<?, ?> members) {

@@ -1,24 +1,19 @@
 package io.ashlar.network.codec;
 
+import java.util.LinkedHashMap;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A map: the number of entries plus one, then each key before its value. */
 final class MapShape extends Shape implements TypeModel.Mapping {
   private final Shape key;
   private final Shape value;
-  private final Supplier<Map<@Nullable Object, @Nullable Object>> factory;
-  private final boolean isSorted;
 
-  MapShape(Shape key, Shape value, Supplier<Map<@Nullable Object, @Nullable Object>> factory) {
-    this.factory = factory;
-    this.isSorted = factory.get() instanceof SortedMap;
+  MapShape(Shape key, Shape value) {
     this.key = key;
     this.value = value;
   }
@@ -53,8 +48,8 @@ final class MapShape extends Shape implements TypeModel.Mapping {
     if (size < 0) {
       return null;
     }
-    Map<@Nullable Object, @Nullable Object> entries = factory.get();
-    HashCollisions collisions = new HashCollisions(key);
+    Map<@Nullable Object, @Nullable Object> entries = new LinkedHashMap<>();
+    HashCollisions collisions = new HashCollisions();
     for (int i = 0; i < size; i++) {
       put(entries, collisions, keys.read(in), values.read(in));
     }
@@ -68,7 +63,7 @@ final class MapShape extends Shape implements TypeModel.Mapping {
 
   @Override
   Object absent() {
-    return factory.get();
+    return new LinkedHashMap<>();
   }
 
   @Override
@@ -95,16 +90,13 @@ final class MapShape extends Shape implements TypeModel.Mapping {
 
   @Override
   public Map<?, ?> entriesOf(Object map) {
-    if (isSorted) {
-      Containers.requireNaturalOrder(((SortedMap<?, ?>) map).comparator());
-    }
     return (Map<?, ?>) map;
   }
 
   @Override
   public Object fromEntries(List<@Nullable Object> keys, List<@Nullable Object> values) {
-    Map<@Nullable Object, @Nullable Object> entries = factory.get();
-    HashCollisions collisions = new HashCollisions(key);
+    Map<@Nullable Object, @Nullable Object> entries = new LinkedHashMap<>();
+    HashCollisions collisions = new HashCollisions();
     for (int i = 0; i < keys.size(); i++) {
       put(entries, collisions, keys.get(i), values.get(i));
     }
@@ -121,14 +113,11 @@ final class MapShape extends Shape implements TypeModel.Mapping {
     try {
       collisions.check(key);
       entries.put(key, value);
-    } catch (RuntimeException e) { // for example a null key in a sorted map
-      throw failure("create", entries.getClass(), e);
+    } catch (RuntimeException e) { // from the application's hashCode or equals
+      throw failure("create", Map.class, e);
     }
     if (entries.size() == size) {
-      throw new CodecException(
-          "two keys of a map become "
-              + key
-              + " in the receiver's version, which may lack a constant or a field");
+      throw HashCollisions.duplicate("keys of a map", key);
     }
   }
 }

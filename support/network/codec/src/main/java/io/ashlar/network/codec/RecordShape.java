@@ -1,5 +1,6 @@
 package io.ashlar.network.codec;
 
+import java.util.Map;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import java.lang.invoke.MethodHandle;
@@ -17,71 +18,45 @@ import org.jspecify.annotations.Nullable;
  * A record.
  *
  * <p><b>Speed.</b> Accessors and readers are combined into method handles whose types are the exact
- * types of the components, so that numbers are not boxed on their way: one handle writes a
- * component, and one reads all components and calls the constructor.
+ * types of the components, so that numbers are not boxed on their way: one handle writes all
+ * components, and one reads them and calls the constructor. The JIT compiler inlines the parts of
+ * such a handle as if they were code that was written for this record.
  */
 final class RecordShape extends StructShape {
   private static final MethodType WRITER =
       MethodType.methodType(void.class, Object.class, ByteOutput.class);
   private static final MethodType READER = MethodType.methodType(Object.class, ByteInput.class);
 
-  private static final MethodHandle WRITE;
-  private static final MethodHandle WRITE_INT;
-  private static final MethodHandle WRITE_LONG;
-  private static final MethodHandle READ;
-  private static final MethodHandle READ_INT;
-  private static final MethodHandle READ_LONG;
+  /** The types that have methods of their own below, with the names of their readers. */
+  private static final Map<Class<?>, String> DIRECT_READERS =
+      Map.of(
+          int.class, "readInt",
+          long.class, "readLong",
+          boolean.class, "readBoolean",
+          String.class, "readText");
 
-  static {
-    MethodHandles.Lookup lookup = MethodHandles.lookup();
-    try {
-      WRITE =
-          lookup.findVirtual(
-              Shape.class,
-              "write",
-              MethodType.methodType(void.class, Object.class, ByteOutput.class));
-      WRITE_INT = writer(lookup, "writeInt", int.class);
-      WRITE_LONG = writer(lookup, "writeLong", long.class);
-      READ = lookup.findVirtual(Shape.class, "readOrAbsent", READER);
-      READ_INT =
-          lookup.findStatic(
-              RecordShape.class, "readInt", MethodType.methodType(int.class, ByteInput.class));
-      READ_LONG =
-          lookup.findStatic(
-              RecordShape.class, "readLong", MethodType.methodType(long.class, ByteInput.class));
-    } catch (ReflectiveOperationException e) {
-      throw new ExceptionInInitializerError(e);
-    }
-  }
+  private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
 
-  private final MethodHandle[] writers;
   private final List<Method> accessors = new ArrayList<>();
 
-  /** Set by {@link #link}, because a record can contain records of its own type. */
+  // Set by link, because a record can contain records of its own type.
+  private MethodHandle writer = MethodHandles.empty(WRITER);
   private @Nullable MethodHandle reader;
-
   private @Nullable Constructor<?> constructor;
 
   RecordShape(Class<?> type) {
     super(type);
-    this.writers = new MethodHandle[type.getRecordComponents().length];
-  }
-
-  private static MethodHandle writer(MethodHandles.Lookup lookup, String name, Class<?> number)
-      throws ReflectiveOperationException {
-    return lookup.findStatic(
-        RecordShape.class, name, MethodType.methodType(void.class, number, ByteOutput.class));
   }
 
   // The following are called by method handles.
 
   @SuppressWarnings("UnusedMethod")
-  private static void writeInt(int value, ByteOutput out) {
+  private static void writeDirectly(int value, ByteOutput out) {
     out.writeSigned(value);
   }
 
   @SuppressWarnings("UnusedMethod")
-  private static void writeLong(long value, ByteOutput out) {
+  private static void writeDirectly(long value, ByteOutput out) {
     out.writeSigned(value);
   }
 
@@ -95,39 +70,78 @@ final class RecordShape extends StructShape {
     return in.remaining() > 0 ? in.readSigned() : 0;
   }
 
+  @SuppressWarnings("UnusedMethod")
+  private static void writeDirectly(boolean value, ByteOutput out) {
+    out.writeByte(value ? 1 : 0);
+  }
+
+  @SuppressWarnings("UnusedMethod")
+  private static void writeDirectly(@Nullable String value, ByteOutput out) {
+    out.writeExactText(value);
+  }
+
+  @SuppressWarnings("UnusedMethod")
+  private static boolean readBoolean(ByteInput in) {
+    return in.remaining() > 0 && in.readByte() != 0;
+  }
+
+  @SuppressWarnings("UnusedMethod")
+  private static @Nullable String readText(ByteInput in) {
+    return in.remaining() > 0 ? in.readText() : null;
+  }
+
   @Override
   void prepare() throws ReflectiveOperationException {
     RecordComponent[] declared = type.getRecordComponents();
+    List<MethodHandle> writers = new ArrayList<>();
     MethodHandle[] readers = new MethodHandle[declared.length];
     Class<?>[] types = new Class<?>[declared.length];
-    MethodHandles.Lookup lookup = MethodHandles.lookup();
     for (int i = 0; i < declared.length; i++) {
       types[i] = declared[i].getType();
       Method accessor = declared[i].getAccessor();
       accessor.setAccessible(true);
       accessors.add(accessor);
-      writers[i] = writer(lookup.unreflect(accessor), types[i], fields.get(i).shape());
+      writers.add(writer(LOOKUP.unreflect(accessor), types[i], fields.get(i).shape()));
       readers[i] = reader(types[i], fields.get(i).shape());
     }
     constructor = type.getDeclaredConstructor(types);
     constructor.setAccessible(true);
-    reader = combine(lookup.unreflectConstructor(constructor), readers);
+    writer = inOrder(writers);
+    reader = combine(LOOKUP.unreflectConstructor(constructor), readers);
   }
 
-  private static MethodHandle writer(MethodHandle accessor, Class<?> type, Shape shape) {
+  private static boolean isDirect(Class<?> type, Shape shape) {
+    return DIRECT_READERS.containsKey(type) && shape instanceof ScalarShape;
+  }
+
+  private static MethodHandle writer(MethodHandle accessor, Class<?> type, Shape shape)
+      throws ReflectiveOperationException {
     MethodHandle write =
-        type == int.class ? WRITE_INT : type == long.class ? WRITE_LONG : WRITE.bindTo(shape);
+        isDirect(type, shape)
+            ? LOOKUP.findStatic(
+                RecordShape.class, "writeDirectly", WRITER.changeParameterType(0, type))
+            : LOOKUP.bind(shape, "write", WRITER);
     MethodHandle get =
         accessor.asType(MethodType.methodType(write.type().parameterType(0), Object.class));
     return MethodHandles.filterArguments(write, 0, get).asType(WRITER);
   }
 
-  private static MethodHandle reader(Class<?> type, Shape shape) {
-    return type == int.class
-        ? READ_INT
-        : type == long.class
-            ? READ_LONG
-            : READ.bindTo(shape).asType(MethodType.methodType(type, ByteInput.class));
+  private static MethodHandle reader(Class<?> type, Shape shape)
+      throws ReflectiveOperationException {
+    MethodType exact = READER.changeReturnType(type);
+    return isDirect(type, shape)
+        ? LOOKUP.findStatic(RecordShape.class, DIRECT_READERS.get(type), exact)
+        : LOOKUP.bind(shape, "readOrAbsent", READER).asType(exact);
+  }
+
+  /** Joins the writers as a balanced tree, because the compiler inlines only to a certain depth. */
+  private static MethodHandle inOrder(List<MethodHandle> writers) {
+    if (writers.size() <= 1) {
+      return writers.isEmpty() ? MethodHandles.empty(WRITER) : writers.get(0);
+    }
+    int half = writers.size() / 2;
+    return MethodHandles.foldArguments(
+        inOrder(writers.subList(half, writers.size())), inOrder(writers.subList(0, half)));
   }
 
   private static MethodHandle combine(MethodHandle constructor, MethodHandle[] readers) {
@@ -142,9 +156,7 @@ final class RecordShape extends StructShape {
 
   @Override
   void writeFields(Object value, ByteOutput out) throws Throwable {
-    for (MethodHandle writer : writers) {
-      writer.invokeExact(value, out);
-    }
+    writer.invokeExact(value, out);
   }
 
   @Override

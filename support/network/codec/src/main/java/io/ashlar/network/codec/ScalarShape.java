@@ -67,7 +67,7 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
         0d,
         (v, out) -> out.writeLong(Double.doubleToLongBits(v)),
         in -> Double.longBitsToDouble(in.readLong()));
-    SHAPES.put(String.class, plain(String.class, ScalarShape::writeString, ByteInput::readText));
+    SHAPES.put(String.class, plain(String.class, (v, out) -> out.writeExactText(v), ByteInput::readText));
     SHAPES.put(
         byte[].class, plain(byte[].class, (v, out) -> out.writeArray(v), ByteInput::readArray));
     flagged(UUID.class, ScalarShape::writeUuid, in -> new UUID(in.readLong(), in.readLong()));
@@ -340,21 +340,6 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
 
   private static OffsetDateTime readOffsetDateTime(ByteInput in) {
     return OffsetDateTime.of(readDateTime(in), ZoneOffset.ofTotalSeconds(readInt(in)));
-  }
-
-  private static void writeString(@Nullable String text, ByteOutput out) {
-    int index = 0;
-    while (text != null && index < text.length()) {
-      int codePoint = text.codePointAt(index);
-      if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
-        throw new CodecException(
-            "a string has half of a surrogate pair at index "
-                + index
-                + ", which UTF-8 cannot encode; cut strings between code points");
-      }
-      index += Character.charCount(codePoint);
-    }
-    out.writeText(text);
   }
 
   private static void writeZonedDateTime(ZonedDateTime value, ByteOutput out) {

@@ -4,16 +4,11 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.CodecException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The compact format of one type. Every value occupies at least one byte, even null. */
 abstract class Shape implements Format<Object>, TypeModel {
-  /** Computed on first use, because the parts of a recursive type are not known earlier. */
-  private @Nullable Boolean containsHashTable;
-
   /** Returns null, zero or an empty collection, as the type suggests. */
   @Nullable Object absent() {
     return null;
@@ -41,25 +36,9 @@ abstract class Shape implements Format<Object>, TypeModel {
     return outline().kind() == writer.kind;
   }
 
-  /** Returns whether the values of this type are sets or maps that may hash their keys. */
+  /** Returns whether the values of this type are sets or maps. */
   boolean isHashTable() {
     return false;
-  }
-
-  /** Returns whether this type is a hash table, or has one among its parts at any depth. */
-  final boolean containsHashTable() {
-    Boolean known = containsHashTable;
-    if (known == null) {
-      known = reachesHashTable(new HashSet<>());
-      containsHashTable = known;
-    }
-    return known;
-  }
-
-  private boolean reachesHashTable(Set<Shape> visited) {
-    return visited.add(this)
-        && (onTheWire().isHashTable()
-            || outline().parts().stream().anyMatch(part -> part.reachesHashTable(visited)));
   }
 
   /** Returns whether the type can contain itself. */

@@ -1,5 +1,9 @@
 package io.ashlar.network.codec;
 
+import java.util.Set;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.ArrayDeque;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.ConvertedShape.Converter;
 import java.lang.reflect.AnnotatedElement;
@@ -25,7 +29,9 @@ final class ShapeCompiler {
 
   private final Map<Class<?>, Converter> converters;
   private final Map<Generic, Shape> shapes = new HashMap<>();
-  private int depth;
+
+  /** The types whose parts are being compiled, which therefore contain the current type. */
+  private final Deque<Generic> enclosing = new ArrayDeque<>();
 
   ShapeCompiler(Map<Class<?>, Converter> converters) {
     this.converters = converters;
@@ -39,7 +45,7 @@ final class ShapeCompiler {
   static IllegalArgumentException unsupported(Class<?> type) {
     return new IllegalArgumentException(
         type.getName()
-            + " cannot be encoded; use a record, a bean, an enum, a sealed interface, a List<...>, Set<...> or Map<..., ...>, or CompactCodec.withConverter");
+            + " cannot be encoded; use a record, a bean, an enum, a sealed interface, a List<...>, Set<...> or Map<..., ...>, or add a converter with CompactCodec.withConverter");
   }
 
   Shape shape(Type type) {
@@ -49,13 +55,14 @@ final class ShapeCompiler {
   private Shape shape(Generic type) {
     Shape shape = shapes.get(type);
     if (shape == null) {
-      if (++depth > ByteOutput.MAX_DEPTH) {
+      enclosing.push(type);
+      if (enclosing.size() > ByteOutput.MAX_DEPTH) {
         throw new IllegalArgumentException(
             "types are nested more than " + ByteOutput.MAX_DEPTH + " times");
       }
       shape = compile(type);
       shapes.put(type, shape);
-      depth--;
+      enclosing.pop();
     }
     return shape;
   }
@@ -89,27 +96,42 @@ final class ShapeCompiler {
   }
 
   private Shape container(Class<?> raw, List<Generic> arguments) {
-    if (arguments.size() == 2 && Map.class.isAssignableFrom(raw)) {
-      return new MapShape(
-          shape(arguments.get(0)),
-          shape(arguments.get(1)),
-          Containers.map(raw, arguments.get(0).raw));
-    }
-    Shape optional = OptionalShape.ofPrimitive(raw);
-    if (optional != null) {
-      return optional;
-    }
-    if (arguments.size() != 1) {
+    if (arguments.isEmpty()) {
+      throw unsupported(raw);
+    } else if (raw == List.class) {
+      return CollectionShape.listOf(shape(arguments.get(0)));
+    } else if (raw == Set.class) {
+      return CollectionShape.setOf(key(arguments.get(0)));
+    } else if (raw == Map.class) {
+      return new MapShape(key(arguments.get(0)), shape(arguments.get(1)));
+    } else if (raw != Optional.class) {
       throw unsupported(raw);
     }
-    Shape element = shape(arguments.get(0));
-    if (raw == Optional.class && element instanceof OptionalShape) {
+    Shape value = shape(arguments.get(0));
+    if (value instanceof OptionalShape) {
       throw new IllegalArgumentException(
           "an Optional of an Optional cannot be encoded; wrap the inner one in a record");
     }
-    return raw == Optional.class
-        ? OptionalShape.of(element)
-        : new CollectionShape(element, Containers.collection(raw, arguments.get(0).raw));
+    return new OptionalShape(value);
+  }
+
+  /** Hash collisions in nested tables would multiply the time that comparing two keys takes. */
+  private Shape key(Generic type) {
+    Shape key = shape(type);
+    if (containsHashTable(key, new HashSet<>())) {
+      throw new IllegalArgumentException(
+          type.raw.getSimpleName()
+              + " contains a set or a map, so it cannot be an element of a set or a key of a map; declare a List");
+    }
+    return key;
+  }
+
+  private boolean containsHashTable(Shape shape, Set<Shape> visited) {
+    Shape sent = shape.onTheWire();
+    return visited.add(sent)
+        && (sent.isHashTable()
+            || enclosing.stream().map(shapes::get).anyMatch(sent::equals)
+            || sent.outline().parts().stream().anyMatch(part -> containsHashTable(part, visited)));
   }
 
   private Shape record(Generic type) {

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * declaration. Records and classes have the same bytes, so one can replace the other.
  */
 abstract class StructShape extends Shape implements TypeModel.Struct {
+  private static final int MAX_BUFFER_SIZE = 1 << 16;
+
   final Class<?> type;
 
   /** Set by {@link #link}, because a type can contain itself. */
@@ -20,6 +22,9 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
 
   /** The length of a recent value. Any thread may change it: a wrong one only costs a copy. */
   private int expectedLength;
+
+  /** The buffer size that suited a recent {@link #encode}. Any thread may change it, too. */
+  private int bufferSize;
 
   StructShape(Class<?> type) {
     this.type = type;
@@ -48,6 +53,18 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
   abstract Object readFields(ByteInput in) throws Throwable;
 
   abstract Object create(@Nullable Object[] values) throws ReflectiveOperationException;
+
+  @Override
+  public final byte[] encode(@Nullable Object value) {
+    int capacity = bufferSize;
+    ByteOutput out = new ByteOutput(capacity);
+    write(value, out);
+    int size = out.size();
+    if (size > capacity || size < capacity / 2) {
+      bufferSize = Math.min(size, MAX_BUFFER_SIZE);
+    }
+    return size == out.array().length ? out.array() : out.toByteArray();
+  }
 
   @Override
   public final void write(@Nullable Object value, ByteOutput out) {
@@ -101,7 +118,6 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
 
   @Override
   final Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
-
     Function<ByteInput, @Nullable Object[]> values =
         Part.decoder(fields, writer, resolution, type.getSimpleName() + ".");
     return in -> read(in, values);

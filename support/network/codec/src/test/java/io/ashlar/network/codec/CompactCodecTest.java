@@ -21,7 +21,6 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -180,7 +179,7 @@ class CompactCodecTest {
   interface Declared {
     Page<Item> page();
 
-    Collection<Set<Long>> sets();
+    List<Set<Long>> sets();
 
     Map<Integer, List<? extends Number>> unsupported();
 

@@ -9,16 +9,8 @@ import io.ashlar.network.bytes.CodecException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -97,24 +89,6 @@ class HostileValuesTest {
         .hasMessageContaining("replaces more than 8 types");
   }
 
-  record Ranking(SortedSet<Integer> scores, SortedMap<String, String> names) {}
-
-  @ParameterizedTest
-  @MethodSource("codecs")
-  void comparatorIsNotLostSilently(Codec codec) {
-    Format<Ranking> format = codec.format(Ranking.class);
-
-    assertThat(
-            format.encode(new Ranking(new TreeSet<>(Comparator.naturalOrder()), new TreeMap<>())))
-        .isNotEmpty();
-    assertThatThrownBy(
-            () -> format.encode(new Ranking(new TreeSet<>(Comparator.reverseOrder()), null)))
-        .hasMessageContaining("comparator");
-    assertThatThrownBy(
-            () -> format.encode(new Ranking(null, new TreeMap<>(String.CASE_INSENSITIVE_ORDER))))
-        .hasMessageContaining("comparator");
-  }
-
   record Times(Set<LocalDateTime> times) {}
 
   @Test
@@ -139,35 +113,5 @@ class HostileValuesTest {
 
     assertThatThrownBy(() -> CODEC.format(Node.class).decoderOf(description.toByteArray()))
         .hasMessageContaining("malformed");
-  }
-
-  sealed interface Figure {}
-
-  record Polygon(String name, Optional<Map<String, Set<Point>>> corners) implements Figure {}
-
-  record Drawing(Set<Figure> figures) {}
-
-  /** Each set stayed below the limit, but comparing two figures searches their inner sets. */
-  @ParameterizedTest
-  @MethodSource("codecs")
-  void collisionsOfNestedSetsCountTogether(Codec codec) {
-    Format<Drawing> format = codec.format(Drawing.class);
-
-    assertThat(format.decode(format.encode(collidingDrawing(8)))).isEqualTo(collidingDrawing(8));
-    byte[] flood = format.encode(collidingDrawing(20));
-    assertThatThrownBy(() -> format.decode(flood)).hasMessageContaining("same hash code");
-  }
-
-  /** Returns figures with equal hash codes, each of which has as many colliding points. */
-  private static Drawing collidingDrawing(int size) {
-    Set<Figure> figures = new HashSet<>();
-    for (int first = 0; first < size; first++) {
-      Set<Point> points =
-          IntStream.range(first, first + size)
-              .mapToObj(x -> new Point(x, -31 * x))
-              .collect(Collectors.toSet());
-      figures.add(new Polygon(null, Optional.of(Map.of("outline", points))));
-    }
-    return new Drawing(figures);
   }
 }

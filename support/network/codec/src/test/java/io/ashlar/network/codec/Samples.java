@@ -14,7 +14,6 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 
@@ -74,7 +73,7 @@ final class Samples {
       Map<Color, Integer> byColor,
       Map<Circle, String> byCircle,
       Optional<String> absent,
-      OptionalInt present,
+      Optional<Integer> present,
       @Default String unset) {}
 
   static final Everything EVERYTHING =
@@ -114,7 +113,7 @@ final class Samples {
           Map.of(Color.RED, 0),
           Map.of(new Circle(2), "a"),
           Optional.empty(),
-          OptionalInt.of(0),
+          Optional.of(0),
           null);
 
   private Samples() {}

@@ -1,11 +1,13 @@
 package io.ashlar.network.codec;
 
+import java.util.Optional;
+import java.lang.reflect.Method;
+import java.util.Collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.bytes.CodecException;
 import java.net.URI;
-import java.time.DayOfWeek;
 import java.time.Period;
 import java.time.Year;
 import java.time.YearMonth;
@@ -15,21 +17,14 @@ import java.util.Arrays;
 import java.util.Currency;
 import java.util.Date;
 import java.util.Deque;
-import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.LinkedList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -80,20 +75,12 @@ class TypesTest {
   static final class Samples {
     Result<Data> ok = new Ok<>(new Data("Lovelace", "Ada"));
     List<Result<String>> results = Arrays.asList(new Ok<>("a"), Known.LATE, null);
-    Date date = new Date(5);
     URI uri = URI.create("http://a/b%20c");
-    Locale locale = Locale.CANADA_FRENCH;
     Currency currency = Currency.getInstance("EUR");
     ZoneId zone = ZoneId.of("Europe/Paris");
     Period period = Period.ofDays(3);
     Year year = null;
     YearMonth month = YearMonth.of(2026, 2);
-    SortedSet<String> sorted = new TreeSet<>(Set.of("b", "a"));
-    Deque<Integer> deque = new LinkedList<>(List.of(1));
-    EnumSet<DayOfWeek> days = EnumSet.of(DayOfWeek.MONDAY);
-    EnumMap<DayOfWeek, Long> hours = new EnumMap<>(Map.of(DayOfWeek.MONDAY, 8L));
-    ConcurrentMap<String, Long> counts = new ConcurrentHashMap<>(Map.of("a", 1L));
-    HashMap<String, Long> empty = new HashMap<>();
   }
 
   private static final CompactCodec CODEC = CompactCodec.ofDefaults();
@@ -217,21 +204,51 @@ class TypesTest {
         .isInstanceOf(CodecException.class);
   }
 
-  record Limits(OptionalInt count, OptionalLong bytes, OptionalDouble rate) {}
+  record Tagged(Set<String> tags) {}
 
-  record NoLimits() {}
+  record Family(Set<Family> children) {}
+
+  record Box<T>(T content) {}
+
+  record Shipment<T>(List<Box<T>> boxes) {}
+
+  /** Each method returns a type that is outside the closed set. */
+  interface Outsiders {
+    Shipment<Object> untyped();
+
+    Shipment<Date> date();
+
+    Shipment<Locale> locale();
+
+    Shipment<OptionalInt> primitiveOptional();
+
+    Shipment<Collection<String>> collection();
+
+    Shipment<ArrayList<String>> implementation();
+
+    Shipment<Deque<String>> queue();
+
+    Shipment<SortedSet<String>> sorted();
+
+    Shipment<ConcurrentMap<String, String>> concurrent();
+  }
 
   @Test
-  void primitiveOptionalsArriveAndAreEmptyIfTheWriterLacksThem() {
-    Format<Limits> format = CompactCodec.ofDefaults().format(Limits.class);
-    Format<NoLimits> old = CompactCodec.ofDefaults().format(NoLimits.class);
-    Limits all = new Limits(OptionalInt.of(0), OptionalLong.of(-1), OptionalDouble.of(0.5));
-    Limits none = new Limits(OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty());
+  void typeOutsideTheSetIsRejectedWithItsPathAndAdvice() {
+    for (Method method : Outsiders.class.getMethods()) {
+      assertThatThrownBy(() -> CODEC.format(method.getGenericReturnType()), method.getName())
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageStartingWith("Shipment.boxes: Box.content: java.")
+          .hasMessageContaining("add a converter");
+    }
+  }
 
-    assertThat(format.decode(format.encode(all))).isEqualTo(all);
-    assertThat(format.decode(format.encode(none))).isEqualTo(none);
-    assertThat(format.decoderOf(old.description()).decode(old.encode(new NoLimits())))
-        .isEqualTo(none);
+  record Index(Map<Optional<Tagged>, String> byTags) {}
+
+  @ParameterizedTest
+  @ValueSource(classes = {Family.class, Index.class})
+  void keyThatContainsASetIsRejected(Class<?> type) {
+    assertThatThrownBy(() -> CODEC.format(type)).hasMessageContaining("contains a set or a map");
   }
 
   record Text(String value) {}
