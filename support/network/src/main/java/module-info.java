@@ -16,4 +16,7 @@ module io.ashlar.network {
 
   exports io.ashlar.network;
   exports io.ashlar.network.peer;
+  exports io.ashlar.network.name to
+      io.ashlar.kv,
+      io.ashlar.raft;
 }

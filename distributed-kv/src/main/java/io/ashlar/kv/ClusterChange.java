@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import io.ashlar.network.name.Names;
 import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.network.Addresses;
@@ -37,7 +38,7 @@ public final class ClusterChange {
    * @param name the node
    */
   public static ClusterChange leave(String name) {
-    return new ClusterChange(new Request.Change(null, "", Cluster.requireName("name", name)));
+    return new ClusterChange(new Request.Change(null, "", Names.require("name", name)));
   }
 
   /**
@@ -47,7 +48,7 @@ public final class ClusterChange {
    * @param member the new node, as {@code name=host:port}
    */
   public static ClusterChange replace(String name, String member) {
-    return addition(member, Cluster.requireName("name", name));
+    return addition(member, Names.require("name", name));
   }
 
   private static ClusterChange addition(String member, @Nullable String leaves) {

@@ -1,5 +1,6 @@
 package io.ashlar.raft;
 
+import io.ashlar.network.name.Names;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.wire.Change;
@@ -39,7 +40,7 @@ public final class MembershipChange {
    * @param member as {@code name=host:port}
    */
   public static MembershipChange replace(String name, String member) {
-    return addition(Change.Type.ADD_VOTER, member, Cluster.requireName("name", name));
+    return addition(Change.Type.ADD_VOTER, member, Names.require("name", name));
   }
 
   private static MembershipChange addition(Change.Type type, String member, String replaces) {
@@ -74,7 +75,7 @@ public final class MembershipChange {
 
   private static MembershipChange of(Change.Type type, String name) {
     return new MembershipChange(
-        new Change(type, Cluster.requireName("name", name), "", "", 0, false));
+        new Change(type, Names.require("name", name), "", "", 0, false));
   }
 
   byte[] encode() {

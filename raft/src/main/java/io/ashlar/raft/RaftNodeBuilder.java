@@ -1,5 +1,6 @@
 package io.ashlar.raft;
 
+import io.ashlar.network.name.Names;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
@@ -140,7 +141,8 @@ public final class RaftNodeBuilder {
    * files are then in a subdirectory of this name. Clients outside the group reach only the unnamed
    * group.
    *
-   * @param name the same on all members; as for {@link Cluster#requireName}
+   * @param name the same on all members; 1 to 200 characters without spaces, {@code =},
+   *     {@code ,} or {@code #}
    * @return this builder
    * @throws IllegalStateException if the member has connections of its own, or if the group is
    *     already named
@@ -149,7 +151,7 @@ public final class RaftNodeBuilder {
     if (peers == null || !group.isEmpty()) {
       throw new IllegalStateException("a group can be named once, and only on shared Peers");
     }
-    this.group = Cluster.requireName("name", name);
+    this.group = Names.require("name", name);
     this.cluster =
         cluster
             .directory()

@@ -18,6 +18,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.network",
         "io.ashlar.network.bytes",
         "io.ashlar.network.codec",
+        "io.ashlar.network.name",
         "io.ashlar.network.peer",
         "io.ashlar.storage.log",
         "io.ashlar.storage.log.file");

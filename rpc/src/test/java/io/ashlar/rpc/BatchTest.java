@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.network.Connection;
 import io.ashlar.network.HandlerFactory;
-import io.ashlar.network.InProcessTransport;
+import io.ashlar.network.simulation.InProcessTransport;
 import io.ashlar.network.Listener;
 import io.ashlar.network.Transport;
 import java.lang.reflect.InvocationTargetException;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ashlar.conventions.NettyLeaks;
-import io.ashlar.network.InProcessTransport;
+import io.ashlar.network.simulation.InProcessTransport;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Transport;
 import io.ashlar.network.codec.JsonCodec;

@@ -2,7 +2,7 @@ package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.network.InProcessTransport;
+import io.ashlar.network.simulation.InProcessTransport;
 import io.ashlar.network.Transport;
 import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;

@@ -1,5 +1,6 @@
 package io.ashlar.kv.node;
 
+import io.ashlar.network.peer.PeerStatus;
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvException;
@@ -152,7 +153,7 @@ final class StatusReports {
   static boolean waitsForLaterMembers(Cluster cluster, Topology topology, Links links) {
     // A member that responds and rejects this node is not one that has yet to start.
     if (links.status().stream()
-        .anyMatch(peer -> !peer.connected() && !peer.state().startsWith("cannot be reached"))) {
+        .anyMatch(peer -> !peer.connected() && peer.reason() != PeerStatus.Reason.UNREACHABLE)) {
       return false;
     }
     boolean isAnyAbsent = false;

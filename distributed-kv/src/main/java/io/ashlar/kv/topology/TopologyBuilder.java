@@ -1,12 +1,12 @@
 package io.ashlar.kv.topology;
 
+import io.ashlar.network.name.Names;
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.placement.PartitionTable;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.network.Addresses;
-import io.ashlar.network.Cluster;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -270,7 +270,7 @@ public final class TopologyBuilder {
 
   private void join(Host host, Request.Change request) {
     // A malformed member would fail on every node that tries to connect to it.
-    Cluster.requireName("name", host.name());
+    Names.require("name", host.name());
     InetSocketAddress unused = Addresses.parse(request.address());
     Member known = members.get(host.name());
     if (known != null && !known.address().equals(request.address())) {

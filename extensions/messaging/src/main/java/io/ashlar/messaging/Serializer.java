@@ -74,8 +74,8 @@ public final class Serializer {
 
   /**
    * Returns the default serializer: JSON by Jackson 3, or by Jackson 2 if only that is present. It
-   * ignores unknown properties, so that a producer can add fields before its consumers know them.
-   * A fraction for an integer is an error. In all other respects Jackson's own rules apply, so a
+   * ignores unknown properties, so that a producer can add fields before its consumers know them. A
+   * fraction for an integer is an error. In all other respects Jackson's own rules apply, so a
    * field of a sealed type needs {@code @JsonTypeInfo}.
    *
    * @return the serializer; without Jackson it handles only {@code byte[]} and {@code String}

@@ -142,7 +142,7 @@ public final class RemoteRoute implements Route {
     }
     return peers.status(adminChannel).stream()
         .filter(link -> views.containsKey(link.name()))
-        .allMatch(link -> link.state().contains("administration"));
+        .allMatch(link -> link.reason() == PeerStatus.Reason.NOT_AN_ADMINISTRATOR);
   }
 
   /**
@@ -195,7 +195,8 @@ public final class RemoteRoute implements Route {
       Announcement view = views.get(link.name());
       text.append("\n  ").append(link).append(view == null ? "" : ": " + view.summary());
     }
-    return text.indexOf("no channel for clients") < 0
+    return peers.status(channel).stream()
+            .noneMatch(link -> link.reason() == PeerStatus.Reason.SERVES_NO_CLIENTS)
         ? text.toString()
         : text + "\n  Members need RaftNodeBuilder.serveClients()";
   }

@@ -1,7 +1,7 @@
 package io.ashlar.raft.wire;
 
+import io.ashlar.network.name.Names;
 import io.ashlar.network.Addresses;
-import io.ashlar.network.Cluster;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
@@ -59,9 +59,9 @@ public record Change(
             in.readByte() != 0);
     try {
       // A malformed member would stop every node that tries to connect to it.
-      Cluster.requireName("name", change.name);
+      Names.require("name", change.name);
       if (!change.replaces.isEmpty()) {
-        Cluster.requireName("replaces", change.replaces);
+        Names.require("replaces", change.replaces);
       }
       if ((type == Type.ADD_VOTER || type == Type.ADD_LEARNER)
           && !Addresses.format(Addresses.parse(change.address)).equals(change.address)) {

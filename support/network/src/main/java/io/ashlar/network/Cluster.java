@@ -1,5 +1,6 @@
 package io.ashlar.network;
 
+import io.ashlar.network.name.Names;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  */
 public final class Cluster {
-  private static final Pattern NAME = Pattern.compile("[^\\s=,#\\p{Cc}\\p{Cs}]{1,200}");
   private static final String CLIENT = "#client";
 
   private final String name;
@@ -80,7 +79,7 @@ public final class Cluster {
   public static Cluster of(String self, String... members) {
     return new Cluster(
         "default",
-        requireName("self", self),
+        Names.require("self", self),
         parse(self, members),
         null,
         null,
@@ -112,7 +111,7 @@ public final class Cluster {
       }
       InetSocketAddress address = Addresses.parse(parts[parts.length - 1]);
       String name =
-          parts.length < 2 ? Addresses.format(address) : requireName("member", parts[0].strip());
+          parts.length < 2 ? Addresses.format(address) : Names.require("member", parts[0].strip());
       if (members.put(name, address) != null) {
         throw new IllegalArgumentException("the member " + name + " is listed twice");
       }
@@ -145,33 +144,13 @@ public final class Cluster {
   }
 
   /**
-   * Checks the name of a node or a cluster.
-   *
-   * @param option the option's name, for the error message
-   * @param name from 1 to 200 Unicode characters, none of which is a space, {@code =}, {@code ,} or
-   *     {@code #}
-   * @return the name
-   * @throws IllegalArgumentException if the name is not valid
-   */
-  public static String requireName(String option, String name) {
-    if (!NAME.matcher(Objects.requireNonNull(name, option)).matches()) {
-      throw new IllegalArgumentException(
-          option
-              + "="
-              + name
-              + ", must be a name of 1 to 200 Unicode characters without spaces, = , or #");
-    }
-    return name;
-  }
-
-  /**
    * {@return a copy with the given cluster name} Nodes reject peers from other clusters.
    *
    * @param name the same on all nodes
    */
   public Cluster withName(String name) {
     return new Cluster(
-        requireName("name", name), self, members, listenAddress, directory, tls, identity);
+        Names.require("name", name), self, members, listenAddress, directory, tls, identity);
   }
 
   /**

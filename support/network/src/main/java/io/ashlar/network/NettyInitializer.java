@@ -1,6 +1,7 @@
 package io.ashlar.network;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.security.PrivilegedAction;
 import java.util.Objects;
@@ -38,6 +39,7 @@ final class NettyInitializer {
 
   private static void initialize() {
     Objects.requireNonNull(ByteBufAllocator.DEFAULT);
+    Objects.requireNonNull(PooledByteBufAllocator.DEFAULT);
     Objects.requireNonNull(GlobalEventExecutor.INSTANCE); // keeps an exception in Netty 4.1
   }
 

@@ -2,6 +2,7 @@ package io.ashlar.network;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Names are resolved at each connect, in threads of their own, because a lookup can take
  * seconds. If a name has several addresses, they are tried one after the other. The threads are
  * daemons. Thread-safe.
+ *
+ * <p>Buffers come from Netty's pooled allocator. The default allocator of Netty 4.2 stops pooling
+ * large buffers if the heap has 512 MiB or less, which makes large messages four times slower.
  */
 public final class TcpTransport implements Transport {
   private static final int BACKLOG = 1_024;
@@ -85,6 +89,7 @@ public final class TcpTransport implements Transport {
     bootstrap =
         new Bootstrap()
             .channel(NioSocketChannel.class)
+            .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.SO_KEEPALIVE, true)
             .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark)
@@ -95,6 +100,7 @@ public final class TcpTransport implements Transport {
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .option(ChannelOption.SO_REUSEADDR, true)
+            .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark);

@@ -13,9 +13,8 @@ import java.util.concurrent.ScheduledExecutorService;
  * transport.connect(new InetSocketAddress("localhost", 7000), ClientHandler::new);
  * }</pre>
  *
- * <p>Everything above this interface runs unchanged over TCP ({@link TcpTransport}), within one
- * process ({@link InProcessTransport}) and in a simulation ({@code
- * io.ashlar.network.simulation.SimulatedTransport}).
+ * <p>Everything above this interface runs unchanged over TCP ({@link TcpTransport}), and on the two
+ * transports for tests in the jar with the classifier {@code simulation}.
  *
  * <h2>Threads</h2>
  *

@@ -47,6 +47,7 @@ class ArchitectureTest extends ModuleArchitecture {
             "io.netty..",
             "io.ashlar.network.buffer..",
             "io.ashlar.network.log..",
+            "io.ashlar.network.name..",
             "io.ashlar.network")
         .check(mainClasses());
   }

@@ -3,6 +3,7 @@ package io.ashlar.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.network.name.Names;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,8 +68,8 @@ class ClusterTest {
   void nameMustNotContainHalfOfASurrogatePair() {
     String name = "node" + Character.toString(0x1F600);
 
-    assertThat(Cluster.requireName("name", name)).isEqualTo(name);
-    assertThatThrownBy(() -> Cluster.requireName("name", name.substring(0, 5)))
+    assertThat(Names.require("name", name)).isEqualTo(name);
+    assertThatThrownBy(() -> Names.require("name", name.substring(0, 5)))
         .hasMessageContaining("Unicode characters");
   }
 }

@@ -2,7 +2,6 @@ package io.ashlar.examples.clusters;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.ashlar.network.Cluster;
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
@@ -28,7 +27,7 @@ final class LocalServers implements AutoCloseable {
 
   /** Assigns a port to a server, without starting it. */
   void add(String name) {
-    ports.computeIfAbsent(Cluster.requireName("name", name), absent -> FreePorts.next());
+    ports.computeIfAbsent(name, absent -> FreePorts.next());
   }
 
   List<String> names() {

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.NettyLeaks;
+import io.ashlar.loadbalancer.proxy.transport.LoopBuffers;
 import io.ashlar.testkit.Tier;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import java.io.IOException;
 import java.io.InputStream;
@@ -265,7 +265,7 @@ class LimitsTest {
   }
 
   private static long directBytes() {
-    return ((ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT).metric().usedDirectMemory();
+    return ((ByteBufAllocatorMetricProvider) LoopBuffers.ALLOCATOR).metric().usedDirectMemory();
   }
 
   /** Red if clients that stop in the middle of a request take a server out of service. */

@@ -1,6 +1,7 @@
 package io.ashlar.network.peer;
 
 import io.ashlar.network.log.ThrottledLog;
+import io.ashlar.network.peer.PeerStatus.Reason;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,8 +21,11 @@ public final class Channel implements AutoCloseable {
   /** The connected sessions by the names of their peers. Confined to the event loop. */
   final Map<String, Session> sessions = new HashMap<>();
 
-  /** The states of the sessions with members, as {@link PeerStatus#state} shows them. */
-  final Map<String, String> states = new ConcurrentHashMap<>();
+  /** The states of the sessions with members, by their names. */
+  final Map<String, State> states = new ConcurrentHashMap<>();
+
+  /** The part of a {@link PeerStatus} that depends on the channel. */
+  record State(Reason reason, String text) {}
 
   private final Consumer<Channel> onClose;
   private final AtomicBoolean closed = new AtomicBoolean();

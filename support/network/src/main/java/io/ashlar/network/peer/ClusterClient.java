@@ -4,6 +4,7 @@ import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
 import io.ashlar.network.log.ThrottledLog;
+import io.ashlar.network.peer.PeerStatus.Reason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -300,23 +301,23 @@ final class ClusterClient implements Connector {
     status =
         endpoints.values().stream()
             .filter(endpoint -> endpoint.isActive || routeTo(endpoint.name) == null)
-            .map(endpoint ->
-                new PeerStatus(
-                    endpoint.name,
-                    endpoint.dialer.status.address(),
-                    endpoint.isActive,
-                    stateOf(endpoint)))
+            .map(this::statusOf)
             .sorted(Comparator.comparing(PeerStatus::name))
             .toList();
   }
 
-  private String stateOf(Endpoint endpoint) {
+  private PeerStatus statusOf(Endpoint endpoint) {
+    PeerStatus dialled = endpoint.dialer.status;
+    PeerStatus named =
+        new PeerStatus(endpoint.name, dialled.address(), dialled.reason(), dialled.state());
     if (endpoint.isActive) {
-      return PeerStatus.CONNECTED;
+      return named.with(Reason.CONNECTED, PeerStatus.CONNECTED);
     } else if (endpoint.clusterId != 0 && !isOwn(endpoint)) {
-      return "is not used: it has the cluster id %016x".formatted(endpoint.clusterId);
+      return named.with(
+          Reason.REJECTED,
+          "is not used: it has the cluster id %016x".formatted(endpoint.clusterId));
     }
-    return endpoint.dialer.status.state();
+    return named;
   }
 
   // Events of the links
@@ -345,6 +346,7 @@ final class ClusterClient implements Connector {
     endpoint.dialer.attempt = null;
     endpoint.dialer.link = link;
     endpoint.dialer.setState(
+        Reason.PENDING,
         "belongs to no " + settings.service() + " cluster yet, or does not serve its clients");
     link.establish(
         new PeerId(hello.from(), hello.incarnation()), hello, EnumSet.allOf(Audience.class), true);

@@ -2,6 +2,7 @@ package io.ashlar.network.peer;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.peer.PeerStatus.Reason;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -58,7 +59,21 @@ final class FrameFormat {
   private static final int TLS_HANDSHAKE = 0x16;
   private static final int TLS_ALERT = 0x15;
 
+  // The texts of two rejections are part of the protocol, because the other side acts on them.
+  static final String NO_CLIENTS = "it has no channel for clients";
+  static final String NOT_AN_ADMINISTRATOR =
+      "administration needs loopback or a listed certificate";
+
   private FrameFormat() {}
+
+  /** Returns what the text of a GOODBYE or REJECT frame means for its receiver. */
+  static Reason reasonOf(String rejection) {
+    return switch (rejection) {
+      case NO_CLIENTS -> Reason.SERVES_NO_CLIENTS;
+      case NOT_AN_ADMINISTRATOR -> Reason.NOT_AN_ADMINISTRATOR;
+      default -> Reason.REJECTED;
+    };
+  }
 
   /** Consumes the first bytes of a connection; returns false if some are missing. */
   static boolean readMagic(ByteBuffer bytes) {

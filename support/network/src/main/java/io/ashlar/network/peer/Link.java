@@ -5,6 +5,7 @@ import io.ashlar.network.ConnectionHandler;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.peer.PeerStatus.Reason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -105,6 +106,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
 
   private boolean ended;
   private boolean rejected;
+  private Reason endReason = Reason.DISCONNECTED;
 
   Link(Owner owner, Connection connection, @Nullable String dialled, long maxUnsentBytes) {
     this.owner = owner;
@@ -192,10 +194,16 @@ final class Link implements ConnectionHandler, Session.Carrier {
     return rejected;
   }
 
+  /** Returns why the link has ended. */
+  Reason endReason() {
+    return endReason;
+  }
+
   /** Called at regular intervals. */
   void check() {
     checks++;
     if (++silentChecks > MAX_SILENT_CHECKS) {
+      endReason = peer == null && !connection.isOpen() ? Reason.UNREACHABLE : Reason.DISCONNECTED;
       reset(
           peer != null
               ? "does not respond"
@@ -342,6 +350,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
       String reason = FrameFormat.readText(body);
       closed = true;
       connection.close();
+      endReason = reason.isEmpty() ? Reason.DISCONNECTED : FrameFormat.reasonOf(reason);
       end(reason.isEmpty() ? null : "rejects this node: " + reason);
     } else if (peer != null) {
       onEstablished(kind, channel, body);
@@ -402,6 +411,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
   /** Ends the connection, and tells the other side why. */
   void reject(String reason) {
     rejected = true;
+    endReason = Reason.REJECTED;
     sayGoodbye(reason);
     end("is rejected: " + reason);
   }
@@ -450,6 +460,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
     closed = true;
     if (cause != null) {
       String text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+      endReason = Reason.UNREACHABLE;
       end(dialled == null && peer == null ? null : "cannot be reached: " + text);
     } else if (peer != null) {
       end("has closed the connection");

@@ -2,6 +2,7 @@ package io.ashlar.network.peer;
 
 import io.ashlar.network.Transport;
 import io.ashlar.network.log.ThrottledLog;
+import io.ashlar.network.peer.PeerStatus.Reason;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -35,17 +36,17 @@ final class Member {
   Member(String self, String name, InetSocketAddress address) {
     this.name = name;
     this.log = new ThrottledLog(self, MAX_LOG_LINES);
-    this.status = new PeerStatus(name, address, false, "is not connected yet");
+    this.status = new PeerStatus(name, address, Reason.PENDING, "is not connected yet");
   }
 
   void setAddress(InetSocketAddress address) {
     PeerStatus known = status;
-    status = new PeerStatus(name, address, known.connected(), known.state());
+    status = new PeerStatus(name, address, known.reason(), known.state());
   }
 
-  void setState(String state) {
+  void setState(Reason reason, String state) {
     PeerStatus known = status;
-    status = known.withState(state);
+    status = known.with(reason, state);
   }
 
   /** Returns the time until the next attempt: exponential backoff with jitter. */
@@ -73,7 +74,7 @@ final class Member {
             return opening;
           });
     } catch (IllegalStateException e) {
-      setState("cannot be reached: the transport is closed");
+      setState(Reason.UNREACHABLE, "cannot be reached: the transport is closed");
     }
   }
 
@@ -98,7 +99,7 @@ final class Member {
       resetBackoff();
     }
     if (cause != null || ended.peer != null) {
-      setState(cause == null ? "is not connected" : cause);
+      setState(ended.endReason(), cause == null ? "is not connected" : cause);
     }
   }
 }

@@ -5,6 +5,7 @@ import io.ashlar.network.Connection;
 import io.ashlar.network.ConnectionHandler;
 import io.ashlar.network.Transport;
 import io.ashlar.network.log.ThrottledLog;
+import io.ashlar.network.peer.PeerStatus.Reason;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -224,7 +225,7 @@ final class Mesh implements Connector {
       }
       member.attempt = null;
       member.link = link;
-      member.setState(PeerStatus.CONNECTED);
+      member.setState(Reason.CONNECTED, PeerStatus.CONNECTED);
       member.log.info(member.status.toString());
       establish(link, new PeerId(member.name, hello.incarnation()), hello);
     }
@@ -259,7 +260,7 @@ final class Mesh implements Connector {
 
   private @Nullable String rejectionOfClient() {
     if (channels.stream().allMatch(channel -> channel.audience == Audience.MEMBERS)) {
-      return self + " has no channel for clients";
+      return FrameFormat.NO_CLIENTS;
     }
     return clients < MAX_CLIENTS ? null : self + " has " + MAX_CLIENTS + " clients already";
   }
@@ -371,7 +372,7 @@ final class Mesh implements Connector {
   public void warn(Link link, String text, @Nullable Throwable failure) {
     Member member = memberOf(link);
     if (member != null) {
-      member.log.warn(member.status.withState(text).toString(), failure);
+      member.log.warn(member.status.with(member.status.reason(), text).toString(), failure);
     } else {
       String host = link.connection.remoteAddress().getHostString();
       log.warn("the peer at " + host + " " + text, failure);

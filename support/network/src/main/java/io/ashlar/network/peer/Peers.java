@@ -2,10 +2,11 @@ package io.ashlar.network.peer;
 
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
-import io.ashlar.network.InProcessTransport;
 import io.ashlar.network.Listener;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Transport;
+import io.ashlar.network.name.Names;
+import io.ashlar.network.peer.PeerStatus.Reason;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -73,7 +74,7 @@ public final class Peers implements AutoCloseable {
             : null;
     this.watchdog = new Watchdog(cluster.self(), transport.executor(), settings.timeout());
     // Other transports may run in virtual time.
-    if (transport instanceof TcpTransport || transport instanceof InProcessTransport) {
+    if (transport instanceof TcpTransport) {
       watchdog.start(() -> {
         closed.set(true);
         connector.closeChannels();
@@ -131,7 +132,7 @@ public final class Peers implements AutoCloseable {
    * @param address for example from {@link Addresses#parse}
    */
   public void add(String name, InetSocketAddress address) {
-    if (Cluster.requireName("name", name).equals(cluster.self())) {
+    if (Names.require("name", name).equals(cluster.self())) {
       throw new IllegalArgumentException("name=" + name + " is the name of this node");
     }
     Objects.requireNonNull(address, "address");
@@ -172,7 +173,7 @@ public final class Peers implements AutoCloseable {
    */
   public void advertise(String service, ClusterView view) {
     Mesh mesh = mesh();
-    Cluster.requireName("service", service);
+    Names.require("service", service);
     Objects.requireNonNull(view, "view");
     boolean unused = tryExecute(() -> mesh.advertise(service, view));
   }
@@ -198,7 +199,7 @@ public final class Peers implements AutoCloseable {
   public Channel register(String name, Audience audience, PeerHandler handler) {
     Channel channel =
         new Channel(
-            Cluster.requireName("name", name),
+            Names.require("name", name),
             channelIds.incrementAndGet(),
             Objects.requireNonNull(audience, "audience"),
             Objects.requireNonNull(handler, "handler"),
@@ -285,7 +286,7 @@ public final class Peers implements AutoCloseable {
       return members;
     }
     String state = "is not served: the event loop of " + cluster.self() + " is blocked";
-    return members.stream().map(member -> member.withState(state)).toList();
+    return members.stream().map(member -> member.with(Reason.DISCONNECTED, state)).toList();
   }
 
   /**
@@ -295,12 +296,13 @@ public final class Peers implements AutoCloseable {
    * @return sorted by name
    */
   public List<PeerStatus> status(Channel channel) {
-    String absent = "has not opened the channel " + channel.name;
+    Channel.State absent =
+        new Channel.State(Reason.PENDING, "has not opened the channel " + channel.name);
     return status().stream()
-        .map(link ->
-            link.connected()
-                ? link.withState(channel.states.getOrDefault(link.name(), absent))
-                : link)
+        .map(link -> {
+          Channel.State state = channel.states.getOrDefault(link.name(), absent);
+          return link.connected() ? link.with(state.reason(), state.text()) : link;
+        })
         .toList();
   }
 

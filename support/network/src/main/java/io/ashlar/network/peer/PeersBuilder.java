@@ -4,6 +4,7 @@ import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.TcpTransportBuilder;
 import io.ashlar.network.Transport;
+import io.ashlar.network.name.Names;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -135,7 +136,7 @@ public final class PeersBuilder {
    * @return this builder
    */
   public PeersBuilder discover(String service) {
-    this.service = Cluster.requireName("service", service);
+    this.service = Names.require("service", service);
     return this;
   }
 

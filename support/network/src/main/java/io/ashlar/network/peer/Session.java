@@ -2,6 +2,7 @@ package io.ashlar.network.peer;
 
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.peer.PeerStatus.Reason;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +103,7 @@ final class Session {
       if (pairing == this && own == Verdict.PENDING) {
         own = Verdict.REJECTED;
         respond(FrameFormat.REJECT, reason);
-        report("is rejected on the channel " + name + ": " + reason);
+        report(Reason.REJECTED, "is rejected on the channel " + name + ": " + reason);
         outbox.flush();
       }
     }
@@ -175,7 +176,7 @@ final class Session {
       pairing.remote = Verdict.NONE;
       guarded(this::announce);
     } else if (pairing.own == Verdict.PENDING) {
-      setState("waits for this node to admit it on the channel " + name);
+      setState(Reason.PENDING, "waits for this node to admit it on the channel " + name);
     } else if (pairing.own == Verdict.ACCEPTED && !pairing.connected) {
       setStateIfNone("has not yet admitted this node on the channel " + name);
     }
@@ -192,7 +193,7 @@ final class Session {
     } else if (local.audience == Audience.MEMBERS) {
       pairing.reject("the channel is for members only");
     } else if (peer.isClient()) {
-      pairing.reject("administration needs loopback or a listed certificate");
+      pairing.reject(FrameFormat.NOT_AN_ADMINISTRATOR);
     } else {
       pairing.own = Verdict.NONE; // Another member that serves administrators, too.
     }
@@ -211,7 +212,7 @@ final class Session {
     if (local != null && accepted && !pairing.connected) {
       pairing.connected = true;
       local.sessions.put(peer.name(), this);
-      setState(PeerStatus.CONNECTED);
+      setState(Reason.CONNECTED, PeerStatus.CONNECTED);
       guarded(() -> local.handler.onConnected(peer));
     }
   }
@@ -245,7 +246,7 @@ final class Session {
       sendClose();
       respond(FrameFormat.REJECT, "its handler has thrown " + failure.getClass().getName());
       restart();
-      setState(state);
+      setState(Reason.REJECTED, state);
       outbox.flush();
     }
   }
@@ -305,7 +306,8 @@ final class Session {
   void onReject(String reason) {
     if (!pairing.connected) {
       pairing.remote = Verdict.REJECTED;
-      report("rejects this node on the channel " + name + ": " + reason);
+      report(
+          FrameFormat.reasonOf(reason), "rejects this node on the channel " + name + ": " + reason);
     }
   }
 
@@ -374,20 +376,20 @@ final class Session {
     }
   }
 
-  private void report(String state) {
-    setState(state);
+  private void report(Reason reason, String state) {
+    setState(reason, state);
     carrier.warn(state, null);
   }
 
   private void setStateIfNone(String state) {
     if (channel != null && !channel.states.containsKey(peer.name())) {
-      setState(state);
+      setState(Reason.PENDING, state);
     }
   }
 
-  private void setState(String state) {
+  private void setState(Reason reason, String state) {
     if (channel != null && !peer.isClient()) {
-      channel.states.put(peer.name(), state);
+      channel.states.put(peer.name(), new Channel.State(reason, state));
     }
   }
 }

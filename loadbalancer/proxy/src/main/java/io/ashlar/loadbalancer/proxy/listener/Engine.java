@@ -7,6 +7,7 @@ import io.ashlar.loadbalancer.proxy.log.AccessLog;
 import io.ashlar.loadbalancer.proxy.relay.ProxyContext;
 import io.ashlar.loadbalancer.proxy.relay.ProxyLoop;
 import io.ashlar.loadbalancer.proxy.relay.Router;
+import io.ashlar.loadbalancer.proxy.transport.LoopBuffers;
 import io.ashlar.loadbalancer.proxy.transport.LoopResources;
 import io.ashlar.loadbalancer.proxy.transport.MemoryBudget;
 import io.ashlar.loadbalancer.proxy.transport.MessageChannel;
@@ -92,6 +93,7 @@ public final class Engine {
             .group(group)
             .channel(settings.transport().listener())
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .childOption(ChannelOption.ALLOCATOR, LoopBuffers.ALLOCATOR)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.AUTO_READ, false)

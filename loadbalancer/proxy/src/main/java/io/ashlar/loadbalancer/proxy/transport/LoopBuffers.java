@@ -3,6 +3,7 @@ package io.ashlar.loadbalancer.proxy.transport;
 import io.ashlar.loadbalancer.proxy.message.HeadBytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
@@ -19,6 +20,12 @@ import java.nio.ByteBuffer;
  */
 @SuppressWarnings("deprecation") // Netty's interface has no successor yet.
 public final class LoopBuffers implements RecvByteBufAllocator {
+  /**
+   * Provides all other buffers. The default allocator of Netty 4.2 stops pooling large ones if the
+   * heap has 512 MiB or less.
+   */
+  public static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
+
   private static final int INPUT_BYTES = 64 * 1024;
   private static final int OUTPUT_BYTES = 4 * 1024;
 

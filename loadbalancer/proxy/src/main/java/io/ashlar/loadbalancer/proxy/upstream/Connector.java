@@ -5,6 +5,7 @@ import io.ashlar.loadbalancer.proxy.cluster.Cluster;
 import io.ashlar.loadbalancer.proxy.config.ServerProtocol;
 import io.ashlar.loadbalancer.proxy.config.Transport;
 import io.ashlar.loadbalancer.proxy.log.Cause;
+import io.ashlar.loadbalancer.proxy.transport.LoopBuffers;
 import io.ashlar.loadbalancer.proxy.transport.LoopResources;
 import io.ashlar.loadbalancer.proxy.transport.MessageChannel;
 import io.ashlar.loadbalancer.proxy.transport.TlsHandler;
@@ -81,6 +82,7 @@ final class Connector {
     return new Bootstrap()
         .group(loop.eventLoop())
         .channel(transport.connection())
+        .option(ChannelOption.ALLOCATOR, LoopBuffers.ALLOCATOR)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.SO_KEEPALIVE, true)
         .option(ChannelOption.AUTO_READ, false)

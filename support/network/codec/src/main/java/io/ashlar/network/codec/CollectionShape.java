@@ -1,13 +1,13 @@
 package io.ashlar.network.codec;
 
-import java.util.Set;
-import java.util.LinkedHashSet;
-import java.util.ArrayList;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A list or a set: the number of elements plus one, then the elements. */

@@ -1,7 +1,5 @@
 package io.ashlar.network.codec;
 
-import java.util.Locale;
-import java.time.format.DateTimeFormatter;
 import io.ashlar.network.codec.ConvertedShape.Converter;
 import java.lang.reflect.Type;
 import java.net.URI;
@@ -12,9 +10,11 @@ import java.time.Year;
 import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Currency;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;

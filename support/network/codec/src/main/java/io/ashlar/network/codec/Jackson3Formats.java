@@ -51,8 +51,7 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
   }
 
   /** A single value. */
-  private record ValueFormat(ObjectWriter writer, ObjectReader reader)
-      implements Format<Object> {
+  private record ValueFormat(ObjectWriter writer, ObjectReader reader) implements Format<Object> {
     @Override
     public void write(@Nullable Object value, ByteOutput out) {
       try {

@@ -1,8 +1,8 @@
 package io.ashlar.network.codec;
 
-import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -67,7 +67,8 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
         0d,
         (v, out) -> out.writeLong(Double.doubleToLongBits(v)),
         in -> Double.longBitsToDouble(in.readLong()));
-    SHAPES.put(String.class, plain(String.class, (v, out) -> out.writeExactText(v), ByteInput::readText));
+    SHAPES.put(
+        String.class, plain(String.class, (v, out) -> out.writeExactText(v), ByteInput::readText));
     SHAPES.put(
         byte[].class, plain(byte[].class, (v, out) -> out.writeArray(v), ByteInput::readArray));
     flagged(UUID.class, ScalarShape::writeUuid, in -> new UUID(in.readLong(), in.readLong()));

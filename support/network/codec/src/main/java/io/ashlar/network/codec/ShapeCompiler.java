@@ -1,9 +1,5 @@
 package io.ashlar.network.codec;
 
-import java.util.Set;
-import java.util.Deque;
-import java.util.HashSet;
-import java.util.ArrayDeque;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.ConvertedShape.Converter;
 import java.lang.reflect.AnnotatedElement;
@@ -15,11 +11,15 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Builds the shapes of some Java types and of all types in them. Used once, by one thread. */

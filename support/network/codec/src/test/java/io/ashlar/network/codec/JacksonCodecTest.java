@@ -1,12 +1,12 @@
 package io.ashlar.network.codec;
 
-import java.math.BigDecimal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.network.bytes.CodecException;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,8 @@ class JacksonCodecTest {
 
   JacksonCodecTest(int version) {
     codec =
-        JacksonCodec.of(version == 2 ? new ObjectMapper() : new tools.jackson.databind.ObjectMapper());
+        JacksonCodec.of(
+            version == 2 ? new ObjectMapper() : new tools.jackson.databind.ObjectMapper());
   }
 
   /** A bean whose getter throws. */
@@ -44,8 +45,7 @@ class JacksonCodecTest {
 
     assertThat(new String(format.encode(new Item(1, "nut")), StandardCharsets.UTF_8))
         .isEqualTo("{\"id\":1,\"name\":\"nut\"}");
-    assertThat(format.decode(json("{\"name\":\"bolt\",\"id\":2}")))
-        .isEqualTo(new Item(2, "bolt"));
+    assertThat(format.decode(json("{\"name\":\"bolt\",\"id\":2}"))).isEqualTo(new Item(2, "bolt"));
     assertThat(codec.id()).isEqualTo(3);
   }
 

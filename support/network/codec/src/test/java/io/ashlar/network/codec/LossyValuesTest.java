@@ -33,7 +33,8 @@ class LossyValuesTest {
   static List<Object> lossyValues() {
     return List.of(
         String.valueOf(Character.MIN_HIGH_SURROGATE),
-        new Note("ü" + Character.MIN_LOW_SURROGATE, Optional.empty()), new Note("", null));
+        new Note("ü" + Character.MIN_LOW_SURROGATE, Optional.empty()),
+        new Note("", null));
   }
 
   @ParameterizedTest(name = "value {index}")
@@ -67,5 +68,4 @@ class LossyValuesTest {
     assertThatThrownBy(() -> CompactCodec.ofDefaults().format(Bag.class))
         .hasMessageContaining("transient fields");
   }
-
 }

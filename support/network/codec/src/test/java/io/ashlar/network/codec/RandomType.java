@@ -1,10 +1,11 @@
 package io.ashlar.network.codec;
 
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * A generated type, which can print its Java source.
  *

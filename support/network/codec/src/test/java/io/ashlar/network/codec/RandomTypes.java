@@ -1,41 +1,41 @@
 package io.ashlar.network.codec;
 
-import java.time.Duration;
-import java.time.Year;
-import java.util.HashSet;
-import java.util.Arrays;
-import java.util.Collection;
-import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.stream.IntStream;
-import java.util.UUID;
-import java.math.BigDecimal;
-import java.util.stream.Stream;
-import java.time.YearMonth;
-import java.util.Collections;
-import java.time.ZoneOffset;
-import java.time.LocalDateTime;
-import java.math.BigInteger;
-import java.util.Currency;
-import java.util.ArrayList;
-import java.time.ZonedDateTime;
-import java.time.ZoneId;
-import java.time.Period;
-import java.time.LocalTime;
-import java.nio.file.Path;
-import java.time.LocalDate;
-import java.util.Map;
-import java.util.Set;
-import java.net.URI;
-import java.util.HashMap;
-import java.util.Random;
-import java.time.OffsetDateTime;
-import java.util.List;
-import java.util.function.Supplier;
 import io.ashlar.network.codec.RandomType.Kind;
 import io.ashlar.network.codec.RandomType.Member;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.MonthDay;
+import java.time.OffsetDateTime;
 import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Currency;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Draws types, later versions of them, and values. A value is kept in a neutral form: a constant is
@@ -56,8 +56,18 @@ final class RandomTypes {
 
   private static final List<Class<?>> NUMBERS =
       List.of(
-          byte.class, short.class, int.class, long.class, float.class, double.class, Byte.class,
-          Short.class, Integer.class, Long.class, Float.class, Double.class);
+          byte.class,
+          short.class,
+          int.class,
+          long.class,
+          float.class,
+          double.class,
+          Byte.class,
+          Short.class,
+          Integer.class,
+          Long.class,
+          Float.class,
+          Double.class);
 
   /** The names of all kinds, scalars and changes that were drawn. */
   final Set<String> drawn = new HashSet<>();

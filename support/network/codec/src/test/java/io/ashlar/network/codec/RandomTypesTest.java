@@ -1,39 +1,40 @@
 package io.ashlar.network.codec;
 
-import io.ashlar.testkit.random.Seeds;
-import java.nio.file.Files;
-import java.lang.reflect.Type;
-import java.util.HashSet;
-import java.net.URL;
-import java.util.Arrays;
-import io.ashlar.network.bytes.CodecException;
-import java.util.Collection;
-import java.util.stream.IntStream;
-import java.util.Optional;
-import java.util.LinkedHashMap;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Locale;
-import java.util.stream.Stream;
-import java.util.Collections;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.Set;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.HashMap;
-import java.util.Random;
-import java.net.URLClassLoader;
-import java.util.List;
-import java.util.function.Supplier;
 import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.codec.RandomType.Kind;
 import io.ashlar.network.codec.RandomType.Member;
+import io.ashlar.testkit.random.Seeds;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compiles random types of the closed set in two versions, and sends random values between them in
@@ -176,7 +177,8 @@ class RandomTypesTest {
       }
       default -> {
         List<Object> elements =
-            ((List<?>) value).stream().map(each -> convert(from.part(0), to.part(0), each)).toList();
+            ((List<?>) value)
+                .stream().map(each -> convert(from.part(0), to.part(0), each)).toList();
         requireDistinct(to.kind() == Kind.SET ? elements : List.of());
         yield elements;
       }
@@ -329,7 +331,9 @@ class RandomTypesTest {
       map.forEach((key, mapped) -> Collections.addAll(parts, key, mapped));
     } else if (value != null && value.getClass().isArray()) {
       IntStream.range(0, Array.getLength(value)).forEach(i -> parts.add(Array.get(value, i)));
-    } else if (value == null || value instanceof Enum || ShapeCompiler.isOfTheJdk(value.getClass())) {
+    } else if (value == null
+        || value instanceof Enum
+        || ShapeCompiler.isOfTheJdk(value.getClass())) {
       return value;
     } else {
       parts.add(value.getClass());
@@ -345,7 +349,10 @@ class RandomTypesTest {
   }
 
   private static String source(RandomType type) {
-    return type.reference() + " root = " + (type.isPrimitive() ? zero(type) : "null") + ";\n"
+    return type.reference()
+        + " root = "
+        + (type.isPrimitive() ? zero(type) : "null")
+        + ";\n"
         + type.declarations("");
   }
 

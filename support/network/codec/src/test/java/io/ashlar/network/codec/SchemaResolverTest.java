@@ -155,7 +155,8 @@ class SchemaResolverTest {
                 URI.create("a:b"),
                 Map.of(2L, new Id(3)),
                 "n"));
-    assertFails(new Narrow(null, 0, null, null, null, null), Wide.class, "Wide.number is null");
+    assertFails(
+        new Narrow(null, 0, null, null, null, Optional.empty()), Wide.class, "Wide.number is null");
     assertFails(
         new Wide(1, 0.5, null, null, null, null),
         Narrow.class,

@@ -1,12 +1,10 @@
 package io.ashlar.network.codec;
 
-import java.util.Optional;
-import java.lang.reflect.Method;
-import java.util.Collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.bytes.CodecException;
+import java.lang.reflect.Method;
 import java.net.URI;
 import java.time.Period;
 import java.time.Year;
@@ -14,6 +12,7 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Currency;
 import java.util.Date;
 import java.util.Deque;
@@ -21,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedSet;

@@ -1,5 +1,9 @@
-package io.ashlar.network;
+package io.ashlar.network.simulation;
 
+import io.ashlar.network.Connection;
+import io.ashlar.network.HandlerFactory;
+import io.ashlar.network.Listener;
+import io.ashlar.network.Transport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -16,8 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Connections within one process, without sockets: for tests, and for services that share a process
- * for now.
+ * Connections within one process, without sockets: for tests that run in real time.
  *
  * <p>Both sides use the same transport object, and addresses are no more than names in it. One
  * daemon thread serves all connections. Thread-safe.
@@ -32,8 +35,15 @@ public final class InProcessTransport implements Transport {
   private final AtomicInteger nextPort = new AtomicInteger(FIRST_FREE_PORT);
   private final AtomicBoolean closed = new AtomicBoolean();
 
+  private static final class LoopThread extends Thread {
+    LoopThread(Runnable task) {
+      super(task, "in-process");
+      setDaemon(true);
+    }
+  }
+
   private InProcessTransport() {
-    executor = new ScheduledThreadPoolExecutor(1, TransportThread.factory("in-process"));
+    executor = new ScheduledThreadPoolExecutor(1, LoopThread::new);
     executor.setRemoveOnCancelPolicy(true);
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
@@ -95,7 +105,7 @@ public final class InProcessTransport implements Transport {
 
   @Override
   public boolean isTransportThread() {
-    return TransportThread.isCurrent();
+    return Thread.currentThread() instanceof LoopThread;
   }
 
   @Override

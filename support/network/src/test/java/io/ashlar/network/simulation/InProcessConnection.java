@@ -1,5 +1,7 @@
-package io.ashlar.network;
+package io.ashlar.network.simulation;
 
+import io.ashlar.network.Connection;
+import io.ashlar.network.ConnectionHandler;
 import io.ashlar.network.buffer.UnreadBytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
