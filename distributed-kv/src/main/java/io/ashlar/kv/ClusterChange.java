@@ -1,10 +1,10 @@
 package io.ashlar.kv;
 
-import io.ashlar.network.name.Names;
 import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
+import io.ashlar.network.name.Names;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.ashlar.raft;
 
-import io.ashlar.network.name.Names;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
+import io.ashlar.network.name.Names;
 import io.ashlar.raft.wire.Change;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -74,8 +74,7 @@ public final class MembershipChange {
   }
 
   private static MembershipChange of(Change.Type type, String name) {
-    return new MembershipChange(
-        new Change(type, Names.require("name", name), "", "", 0, false));
+    return new MembershipChange(new Change(type, Names.require("name", name), "", "", 0, false));
   }
 
   byte[] encode() {

@@ -1,8 +1,8 @@
 package io.ashlar.raft;
 
-import io.ashlar.network.name.Names;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
+import io.ashlar.network.name.Names;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.engine.EngineObserver;
 import io.ashlar.raft.engine.NoState;
@@ -141,8 +141,8 @@ public final class RaftNodeBuilder {
    * files are then in a subdirectory of this name. Clients outside the group reach only the unnamed
    * group.
    *
-   * @param name the same on all members; 1 to 200 characters without spaces, {@code =},
-   *     {@code ,} or {@code #}
+   * @param name the same on all members; 1 to 200 characters without spaces, {@code =}, {@code ,}
+   *     or {@code #}
    * @return this builder
    * @throws IllegalStateException if the member has connections of its own, or if the group is
    *     already named

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.network.Connection;
 import io.ashlar.network.HandlerFactory;
-import io.ashlar.network.simulation.InProcessTransport;
 import io.ashlar.network.Listener;
 import io.ashlar.network.Transport;
+import io.ashlar.network.simulation.InProcessTransport;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;

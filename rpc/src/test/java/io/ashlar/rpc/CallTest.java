@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ashlar.conventions.NettyLeaks;
-import io.ashlar.network.simulation.InProcessTransport;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Transport;
 import io.ashlar.network.codec.JsonCodec;
+import io.ashlar.network.simulation.InProcessTransport;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;

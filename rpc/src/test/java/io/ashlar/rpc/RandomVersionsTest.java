@@ -2,11 +2,11 @@ package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.network.simulation.InProcessTransport;
 import io.ashlar.network.Transport;
 import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.network.codec.JsonCodec;
+import io.ashlar.network.simulation.InProcessTransport;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.Seeds;
 import java.io.File;

@@ -1,6 +1,5 @@
 package io.ashlar.kv.node;
 
-import io.ashlar.network.peer.PeerStatus;
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvException;
@@ -16,6 +15,7 @@ import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.kv.topology.TopologyBuilder;
 import io.ashlar.network.Cluster;
+import io.ashlar.network.peer.PeerStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.ashlar.kv.topology;
 
-import io.ashlar.network.name.Names;
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.placement.PartitionTable;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.network.Addresses;
+import io.ashlar.network.name.Names;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;

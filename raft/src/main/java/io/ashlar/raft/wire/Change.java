@@ -1,10 +1,10 @@
 package io.ashlar.raft.wire;
 
-import io.ashlar.network.name.Names;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.name.Names;
 
 /**
  * An operator's request to the leader. It is idempotent: the client repeats it until the committed
