@@ -80,11 +80,6 @@
     <Class name="~io\.ashlar\.network\.peer\.CertificateNames\b.*"/>
   </Match>
   <Match>
-    <!-- The URL comes from the configuration, never from a token, and must use HTTPS or the loopback interface. -->
-    <Bug pattern="URLCONNECTION_SSRF_FD"/>
-    <Class name="~io\.ashlar\.rpc\.auth\.Provider\b.*"/>
-  </Match>
-  <Match>
     <!-- The Ketama ring is defined by MD5. The hash only places keys. -->
     <Bug pattern="WEAK_MESSAGE_DIGEST_MD5"/>
     <Class name="~io\.ashlar\.loadbalancer\.hash\.Ketama\b.*"/>

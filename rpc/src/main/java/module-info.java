@@ -1,9 +1,8 @@
 /**
  * Remote calls of Java interfaces over a binary protocol.
  *
- * <p>Begin with {@link io.ashlar.rpc.RpcServer} and {@link io.ashlar.rpc.RpcClient}. Micrometer and
- * Nimbus are optional: only {@link io.ashlar.rpc.RpcMetrics}, {@link io.ashlar.rpc.RpcTracing} and
- * {@link io.ashlar.rpc.auth} need them.
+ * <p>Begin with {@link io.ashlar.rpc.RpcServer} and {@link io.ashlar.rpc.RpcClient}. Micrometer is
+ * optional: only {@link io.ashlar.rpc.RpcMetrics} and {@link io.ashlar.rpc.RpcTracing} need it.
  */
 module io.ashlar.rpc {
   requires transitive io.ashlar.loadbalancer;
@@ -11,13 +10,11 @@ module io.ashlar.rpc {
   requires transitive io.ashlar.resilience;
   requires org.jctools.core;
   requires org.slf4j;
-  requires static com.nimbusds.jose.jwt;
   requires static micrometer.core;
   requires static micrometer.observation;
   requires static org.jspecify;
 
   exports io.ashlar.rpc;
-  exports io.ashlar.rpc.auth;
   exports io.ashlar.rpc.call to
       io.ashlar.rpc.grpc;
   exports io.ashlar.rpc.server to

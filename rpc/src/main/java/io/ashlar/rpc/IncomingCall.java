@@ -1,6 +1,5 @@
 package io.ashlar.rpc;
 
-import io.ashlar.rpc.call.CallScope;
 import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
 import java.security.Principal;
@@ -9,15 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A call as its server sees it. Thread-safe. */
 public interface IncomingCall {
-  /**
-   * Returns the call that the current thread executes.
-   *
-   * @return the call, or null outside of a handler
-   */
-  static @Nullable IncomingCall current() {
-    return CallScope.current();
-  }
-
   /**
    * Returns the method.
    *
@@ -73,7 +63,10 @@ public interface IncomingCall {
    */
   void onCancel(Runnable action);
 
-  /** {@return the identity that the server's {@link Authenticator} has established, or null} */
+  /**
+   * {@return the identity that the server's {@link Authenticator} has established, or null if the
+   * server has none}
+   */
   @Nullable Principal principal();
 
   /**

@@ -2,8 +2,8 @@ package io.ashlar.rpc;
 
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.resilience.Call;
+import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.shedding.Criticality;
-import io.ashlar.rpc.call.MetadataScope;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -34,6 +34,7 @@ public final class Metadata {
   private static final String CRITICALITY = "criticality";
   private static final Criticality[] CLASSES = Criticality.values();
   private static final Metadata EMPTY = new Metadata(Map.of());
+  private static final ThreadLocal<@Nullable Metadata> CURRENT = new ThreadLocal<>();
 
   private final Map<String, String> entries;
 
@@ -176,7 +177,27 @@ public final class Metadata {
    * @throws X if it throws one
    */
   public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
-    return MetadataScope.call(this, call);
+    Metadata outer = CURRENT.get();
+    CURRENT.set(outer == null ? this : outer.withAll(this));
+    try {
+      return call.call();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CallAbandonedException("the caller was interrupted", e);
+    } finally {
+      CURRENT.set(outer);
+    }
+  }
+
+  /** {@return the metadata that enclosing calls of {@link #call} have attached to this thread} */
+  public static Metadata current() {
+    return Objects.requireNonNullElse(CURRENT.get(), EMPTY);
+  }
+
+  private Metadata withAll(Metadata added) {
+    Map<String, String> all = new LinkedHashMap<>(entries);
+    all.putAll(added.entries);
+    return of(all);
   }
 
   @Override

@@ -53,9 +53,7 @@ public final class RpcClient implements AutoCloseable {
    * <p>A method that returns a {@code CompletionStage} or a {@code CompletableFuture} is
    * asynchronous, and other unary methods block until the call ends. Default methods run locally.
    *
-   * <p>A {@link java.util.concurrent.Flow.Publisher} or a {@link CloseableIterator}, as the result
-   * or as one parameter, is a stream. A publisher that is returned makes a new call for each
-   * subscriber. If an argument is an iterator, it accepts only one subscriber.
+   * <p>A {@link CloseableIterator}, as the result or as one parameter, is a stream.
    *
    * <p>A caller that cancels the future of a call, or completes it in another way, also cancels the
    * call at the server. So {@code orTimeout} leaves no work behind.

@@ -1,9 +1,11 @@
 package io.ashlar.rpc;
 
+import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.server.ServerEngine;
 import io.ashlar.rpc.server.ServerSettings;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Offers services to other processes.
@@ -14,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p><b>Handlers</b> run in threads of their own and may block. Within a handler, the caller's
  * deadline is the {@linkplain io.ashlar.resilience.Deadline#current current} one, and {@link
- * IncomingCall#current} has the metadata. An exception other than an {@link RpcException} is logged
- * on the server, and the caller learns only that the method has failed.
+ * #currentCall} has the metadata. An exception other than an {@link RpcException} is logged on the
+ * server, and the caller learns only that the method has failed.
  *
  * <p><b>Lifecycle.</b> An open server keeps the JVM alive.
  *
@@ -40,6 +42,11 @@ public final class RpcServer implements AutoCloseable {
    */
   public static RpcServerBuilder builder() {
     return new RpcServerBuilder();
+  }
+
+  /** {@return the call whose handler the current thread runs, or null outside of a handler} */
+  public static @Nullable IncomingCall currentCall() {
+    return CallScope.current();
   }
 
   /** {@return the name given to the builder} */
@@ -70,9 +77,7 @@ public final class RpcServer implements AutoCloseable {
     return engine.describe();
   }
 
-  /** {@return the internals of this server} Only the gRPC adapter can use the returned type. */
-  @SuppressWarnings("exports")
-  public ServerEngine engine() {
+  ServerEngine engine() {
     return engine;
   }
 

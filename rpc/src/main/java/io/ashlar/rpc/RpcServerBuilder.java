@@ -9,7 +9,6 @@ import io.ashlar.network.codec.JsonCodec;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.call.DefaultMethods;
 import io.ashlar.rpc.call.MethodSignature;
-import io.ashlar.rpc.call.Permissions;
 import io.ashlar.rpc.server.ServedMethod;
 import io.ashlar.rpc.server.ServerSettings;
 import java.net.InetSocketAddress;
@@ -50,6 +49,7 @@ public final class RpcServerBuilder {
   private Duration requestTimeout = Duration.ofSeconds(30);
   private int maxMetadataBytes = 8 << 10;
   private long maxBufferedBytes = Runtime.getRuntime().maxMemory() / 8;
+  private int maxConnections = (int) Math.min(Runtime.getRuntime().maxMemory() >> 18, 1 << 20);
   private int maxCalls = 1_000;
   private Duration drainTime = Duration.ofSeconds(10);
 
@@ -145,7 +145,7 @@ public final class RpcServerBuilder {
    * Sets the authenticator that checks each caller's credentials. By default, all callers are
    * admitted.
    *
-   * @param authenticator for example a {@link io.ashlar.rpc.auth.JwtAuthentication}
+   * @param authenticator runs before each call is decoded
    * @return this builder
    * @throws IllegalStateException if one is set already, because replacing it would drop its checks
    */
@@ -236,6 +236,22 @@ public final class RpcServerBuilder {
   }
 
   /**
+   * Sets how many connections the server keeps open, on all of its ports together. Further ones are
+   * reset. Default: four for each MiB of the maximum heap.
+   *
+   * @param connections at least 1
+   * @return this builder
+   * @throws IllegalArgumentException if the value is out of range
+   */
+  public RpcServerBuilder maxConnections(int connections) {
+    if (connections < 1) {
+      throw new IllegalArgumentException("maxConnections=" + connections + ", must be >= 1");
+    }
+    this.maxConnections = connections;
+    return this;
+  }
+
+  /**
    * Sets how many calls of one connection may run at a time. Default: 1,000. Clients queue
    * additional calls. Calls with streams count against {@link #maxStreams} instead.
    *
@@ -282,9 +298,8 @@ public final class RpcServerBuilder {
    * Sets the memory budget for encoded requests, responses and stream messages, over all
    * connections. Default: an eighth of the maximum heap.
    *
-   * <p>When it is used up, the server ends the calls that hold the most memory and make the least
-   * progress. If there are none, it rejects the call that needs more. Both fail with {@link
-   * StatusCode#RESOURCE_EXHAUSTED}.
+   * <p>One connection may use half of it. A call that needs more memory than is left fails with
+   * {@link StatusCode#RESOURCE_EXHAUSTED}.
    *
    * @param bytes at least 1 MiB
    * @return this builder
@@ -315,8 +330,8 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets the time in which a request must be authenticated and arrive completely, whatever its
-   * caller's deadline. Default: 30 seconds.
+   * Sets the time in which a request must arrive completely, whatever its caller's deadline.
+   * Default: 30 seconds.
    *
    * @param timeout from a millisecond to a day
    * @return this builder
@@ -360,15 +375,7 @@ public final class RpcServerBuilder {
     Map<String, ServedMethod> methods = new LinkedHashMap<>();
     for (Service service : services) {
       for (MethodSignature signature : MethodSignature.of(service.type)) {
-        Permissions.requireUnambiguous(service.type, signature, service.handler.getClass());
         ServedMethod method = new ServedMethod(signature, service.handler, codecs);
-        if (method.needsPrincipal() && authenticator == null) {
-          throw new IllegalArgumentException(
-              method.name()
-                  + " has @Allow, but the server has no authenticator; add JwtAuthentication");
-        }
-        Permissions.requireEnforced(
-            signature, authenticator != null && authenticator.checksPermissions());
         if (methods.put(method.name(), method) != null) {
           throw new IllegalArgumentException(method.name() + " is offered by two services");
         }
@@ -411,6 +418,7 @@ public final class RpcServerBuilder {
             health,
             ticker,
             maxMessageBytes,
+            maxConnections,
             maxCalls,
             maxStreams,
             maxMetadataBytes,

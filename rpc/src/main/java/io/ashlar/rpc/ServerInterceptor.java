@@ -4,8 +4,9 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps each call that a server admits, for example for logging, tracing or setting thread-locals.
- * Check credentials in an {@link Authenticator} instead, so that rejected callers take no capacity.
+ * Wraps each call that the {@link Authenticator} has admitted, for example for authorization,
+ * logging, tracing or setting thread-locals. One that throws after the handler has returned an
+ * iterator must close that iterator.
  *
  * <pre>{@code
  * ServerInterceptor logging = (call, next) -> {

@@ -9,25 +9,16 @@ import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.network.codec.JsonCodec;
 import io.ashlar.network.codec.NamedType;
-import io.ashlar.resilience.shedding.Criticality;
 import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.wire.FrameLayout;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.Socket;
-import java.security.Principal;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.SubmissionPublisher;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntBinaryOperator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,13 +34,13 @@ class AdmissionTest {
   }
 
   interface Logs {
-    CompletableFuture<Void> ship(Flow.Publisher<String> lines);
+    CompletableFuture<Void> ship(CloseableIterator<String> lines);
   }
 
   @RegisterExtension final Resources resources = new Resources();
 
   private final Orders handler = order -> CompletableFuture.completedFuture(order.length);
-  private final CompletableFuture<Principal> verdict = new CompletableFuture<>();
+  private final CompletableFuture<Void> verdict = new CompletableFuture<>();
   private final Semaphore begun = new Semaphore(0);
   private RpcServer server;
 
@@ -57,13 +48,6 @@ class AdmissionTest {
     server =
         resources.closing(builder.service(Orders.class, handler).drainTime(Duration.ZERO).build());
     return resources.closing(clientOf(server).retry(retry -> retry.maxAttempts(1)).build());
-  }
-
-  private CompletionStage<Principal> delayUnlessKnown(IncomingCall call) {
-    begun.release();
-    return call.metadata().get("known") != null
-        ? CompletableFuture.completedFuture(() -> "ada")
-        : verdict;
   }
 
   private long usedBytes() {
@@ -77,67 +61,35 @@ class AdmissionTest {
     return socket;
   }
 
-  /** Forged tokens held all permits of the shedder while they waited for the issuer's keys. */
   @Test
-  void callsThatAreBeingAuthenticatedHoldNoPermitAndNoThread() throws InterruptedException {
-    ExecutorService oneThread = Executors.newSingleThreadExecutor();
-    resources.closing(oneThread::shutdown);
-    Orders orders =
-        start(
-                RpcServer.builder()
-                    .authenticator(this::delayUnlessKnown)
-                    .executor(oneThread)
-                    .shedder(LoadShedder.builder(1).build()))
-            .service(Orders.class);
-    IntStream.range(0, 30)
-        .forEach(
-            i -> Metadata.empty().with(Criticality.CRITICAL).call(() -> orders.place(new byte[1])));
-    begun.acquire(30);
+  void connectionsAboveTheLimitAreResetUntilOneEnds() throws IOException {
+    RpcClient first = start(RpcServer.builder().maxConnections(1));
+    assertThat(first.service(Orders.class).place(new byte[1]).join()).isEqualTo(1);
 
-    assertThat(Metadata.empty().with("known", "yes").call(() -> orders.place(new byte[7])).join())
-        .isEqualTo(7);
-  }
+    assertThatThrownBy(() -> send(new byte[0], 0).getInputStream().read())
+        .hasMessageContaining("reset");
 
-  @Test
-  void longBodyIsReadOnlyAfterItsCallerIsAuthenticated() throws InterruptedException {
-    CompletableFuture<Integer> call =
-        start(RpcServer.builder().authenticator(this::delayUnlessKnown))
-            .service(Orders.class)
-            .place(new byte[3 << 20]);
-    begun.acquire();
-    assertThat(usedBytes()).isLessThan(256 << 10);
-
-    verdict.complete(() -> "ada");
-
-    assertThat(call.join()).isEqualTo(3 << 20);
-    await().until(() -> usedBytes() == 0);
+    first.close();
+    Orders second = resources.closing(clientOf(server).build()).service(Orders.class);
+    assertThat(second.place(new byte[2]).join()).isEqualTo(2);
   }
 
   @Test
   void connectionSurvivesTheRejectionOfLongRequests() {
-    Orders orders =
-        start(RpcServer.builder().authenticator(this::delayUnlessKnown)).service(Orders.class);
-    verdict.completeExceptionally(new RpcException(StatusCode.UNAUTHENTICATED, "forged"));
+    Orders orders = start(RpcServer.builder().authenticator(call -> null)).service(Orders.class);
 
     for (CompletableFuture<Integer> call :
         Stream.generate(() -> orders.place(new byte[1 << 20])).limit(10).toList()) {
-      assertThatThrownBy(call::join).hasMessageContaining("forged");
+      assertThatThrownBy(call::join).hasMessageContaining("UNAUTHENTICATED");
     }
     await().until(() -> usedBytes() == 0);
   }
 
   @Test
-  void authenticationAndIncompleteFramesHaveATimeLimit() throws IOException {
-    Orders orders =
-        start(
-                RpcServer.builder()
-                    .authenticator(this::delayUnlessKnown)
-                    .requestTimeout(Duration.ofMillis(100)))
-            .service(Orders.class);
+  void incompleteFramesHaveATimeLimit() throws IOException {
+    start(RpcServer.builder().requestTimeout(Duration.ofMillis(100)));
     byte[] request = new Frames(Orders.class).request("place", "", new byte[20_000], 0).toBytes();
 
-    assertThatThrownBy(orders.place(new byte[1])::join)
-        .hasMessageContaining("was not authenticated within");
     assertThatThrownBy(send(request, request.length - 1).getInputStream()::readAllBytes)
         .hasMessageContaining("reset");
   }
@@ -170,12 +122,12 @@ class AdmissionTest {
                 .shedder(LoadShedder.builder(1).build())
                 .service(Logs.class, blocking));
     for (int i = 0; i < 2; i++) {
-      client.service(Logs.class).ship(new SubmissionPublisher<>());
+      client.service(Logs.class).ship(CloseableIterator.of(Stream.of()));
       begun.acquire();
     }
 
     assertThat(client.service(Orders.class).place(new byte[7]).join()).isEqualTo(7);
-    assertThatThrownBy(client.service(Logs.class).ship(new SubmissionPublisher<>())::join)
+    assertThatThrownBy(client.service(Logs.class).ship(CloseableIterator.of(Stream.of()))::join)
         .hasMessageContaining("maxStreams");
   }
 
@@ -191,7 +143,7 @@ class AdmissionTest {
     Reports reports =
         waits -> {
           CompletableFuture<Integer> result = new CompletableFuture<>();
-          IncomingCall.current()
+          RpcServer.currentCall()
               .onCancel(() -> result.completeExceptionally(new IllegalStateException("deadlock")));
           begun.release();
           return waits ? CompletableFuture.completedFuture(result.join()) : result;
@@ -242,85 +194,6 @@ class AdmissionTest {
 
   interface News {
     CompletableFuture<Void> poll(byte[] padding);
-  }
-
-  @Test
-  void anonymousLongPollsLeaveMemoryForValidCallers() {
-    verdict.complete(null);
-    CompletableFuture<Void> release = new CompletableFuture<>();
-    News news =
-        start(
-                RpcServer.builder()
-                    .maxBufferedBytes(4 << 20)
-                    .authenticator(this::delayUnlessKnown)
-                    .service(News.class, padding -> release.copy()))
-            .service(News.class);
-
-    List<CompletableFuture<Void>> polls =
-        Stream.generate(() -> news.poll(new byte[60_000])).limit(30).toList();
-
-    assertThatThrownBy(polls.get(29)::join).hasMessageContaining("maxBufferedBytes");
-    Orders valid = resources.closing(clientOf(server).build()).service(Orders.class);
-    assertThat(valid.place(new byte[60_000]).join()).as("another anonymous caller").isPositive();
-    assertThat(
-            Metadata.empty().with("known", "yes").call(() -> valid.place(new byte[2 << 20])).join())
-        .isPositive();
-    release.complete(null);
-    await().until(() -> usedBytes() == 0);
-    news.poll(new byte[60_000]).join();
-  }
-
-  @Test
-  void lostAuthenticationsAreLimitedAndLaterForgotten() {
-    AtomicLong nanos = new AtomicLong();
-    Orders orders =
-        start(
-                RpcServer.builder()
-                    .authenticator(this::delayUnlessKnown)
-                    .maxCalls(1)
-                    .maxStreams(1)
-                    .ticker(nanos::get)
-                    .requestTimeout(Duration.ofMillis(20)))
-            .service(Orders.class);
-
-    await()
-        .pollInterval(Duration.ofMillis(1))
-        .untilAsserted(() ->
-            assertThatThrownBy(orders.place(new byte[1])::join)
-                .hasMessageContaining("wait for the authenticator"));
-
-    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
-    assertThatThrownBy(orders.place(new byte[1])::join)
-        .hasMessageContaining("was not authenticated within");
-  }
-
-  @Test
-  void anonymousLongPollsLeavePermitsForValidCallers() {
-    verdict.complete(null);
-    CompletableFuture<Void> release = new CompletableFuture<>();
-    RpcClient client =
-        start(
-            RpcServer.builder()
-                .shedder(LoadShedder.builder(4).build())
-                .authenticator(this::delayUnlessKnown)
-                .service(News.class, padding -> release));
-    News news = client.service(News.class);
-    List<CompletableFuture<Void>> polls =
-        Stream.generate(() -> news.poll(new byte[1])).limit(4).toList();
-
-    assertThat(
-            Metadata.empty()
-                .with("known", "yes")
-                .call(() -> client.service(Orders.class).place(new byte[7]))
-                .join())
-        .isEqualTo(7);
-    assertThatThrownBy(polls.get(3)::join).hasMessageContaining("anonymous calls");
-    Orders alsoAnonymous = resources.closing(clientOf(server).build()).service(Orders.class);
-    assertThat(alsoAnonymous.place(new byte[7]).join()).isEqualTo(7);
-    release.complete(null);
-    await()
-        .untilAsserted(
-            () -> assertThat(news.poll(new byte[1])).succeedsWithin(Duration.ofMinutes(1)));
   }
 
   /** Each cancelled call stayed reachable from the future, outside of all limits. */
@@ -412,7 +285,7 @@ class AdmissionTest {
     CompletableFuture<WeakReference<IncomingCall>> served = new CompletableFuture<>();
     News handler =
         padding -> {
-          served.complete(new WeakReference<>(IncomingCall.current()));
+          served.complete(new WeakReference<>(RpcServer.currentCall()));
           return unfinished;
         };
     CompletableFuture<Void> call =

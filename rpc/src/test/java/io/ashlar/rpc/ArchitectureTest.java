@@ -1,7 +1,5 @@
 package io.ashlar.rpc;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-
 import io.ashlar.conventions.ModuleArchitecture;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -12,7 +10,6 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.rpc",
         "org.slf4j..",
         "io.micrometer..",
-        "com.nimbusds..",
         "org.jctools..",
         "io.ashlar.loadbalancer..",
         "io.ashlar.network",
@@ -30,16 +27,5 @@ class ArchitectureTest extends ModuleArchitecture {
   @Test
   void hasNoCycleOfMoreThanFiveFiles() {
     assertCyclesHaveAtMost(5);
-  }
-
-  @Test
-  void nimbusStaysInItsPackage() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackage("io.ashlar.rpc.auth")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("com.nimbusds..")
-        .check(mainClasses());
   }
 }

@@ -52,9 +52,9 @@ class DeadlineTest {
     public CompletableFuture<String> begin(String name) {
       leftNanos.add(Deadline.current().leftNanos());
       CompletableFuture<String> result = new CompletableFuture<>();
-      IncomingCall.current().onCancel(() -> result.cancel(true));
+      RpcServer.currentCall().onCancel(() -> result.cancel(true));
       results.add(result);
-      calls.add(IncomingCall.current());
+      calls.add(RpcServer.currentCall());
       return result;
     }
 
@@ -254,7 +254,7 @@ class DeadlineTest {
             for (int i = 0; i < 1_000; i++) {
               behind.begin("x").join();
             }
-            remembered.set(((ServedCall) IncomingCall.current()).childCount());
+            remembered.set(((ServedCall) RpcServer.currentCall()).childCount());
           }
         };
 

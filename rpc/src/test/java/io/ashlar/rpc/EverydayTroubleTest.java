@@ -33,7 +33,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -87,7 +86,7 @@ class EverydayTroubleTest {
     List<IncomingCall> calls = new CopyOnWriteArrayList<>();
     Work handler =
         payload -> {
-          calls.add(IncomingCall.current());
+          calls.add(RpcServer.currentCall());
           return shared;
         };
     RpcServer server = serve(RpcServer.builder().service(Work.class, handler));
@@ -109,7 +108,7 @@ class EverydayTroubleTest {
     CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
     Work handler =
         payload -> {
-          IncomingCall.current().onCancel(() -> cancelled.complete(true));
+          RpcServer.currentCall().onCancel(() -> cancelled.complete(true));
           begun.complete(true);
           return new CompletableFuture<>();
         };
@@ -294,7 +293,7 @@ class EverydayTroubleTest {
     AtomicInteger calls = new AtomicInteger();
     RpcServer server =
         serve(() -> {
-          IncomingCall call = IncomingCall.current();
+          IncomingCall call = RpcServer.currentCall();
           call.setResponseMetadata(call.metadata().with("served", call.javaMethod().getName()));
           if (calls.incrementAndGet() == 1) {
             throw new RpcException(StatusCode.UNAVAILABLE, "not yet");
@@ -394,7 +393,7 @@ class EverydayTroubleTest {
     CompletableFuture<String> stalled = new CompletableFuture<>();
     RpcServer server =
         serve(
-            RpcServer.builder().maxBufferedBytes(1 << 20).service(Work.class, payload -> stalled));
+            RpcServer.builder().maxBufferedBytes(2 << 20).service(Work.class, payload -> stalled));
     Work work = connect(server, patient().retry(retry -> retry.maxAttempts(1))).service(Work.class);
 
     List<CompletableFuture<String>> calls =
@@ -431,7 +430,7 @@ class EverydayTroubleTest {
         serve(
             RpcServer.builder()
                 .transport(transport)
-                .service(Task.class, () -> IncomingCall.current().peer().getName()));
+                .service(Task.class, () -> RpcServer.currentCall().peer().getName()));
 
     try (Socket probe = new Socket("localhost", server.port())) {
       probe.getOutputStream().write("GET /health HTTP/1.1\r\n\r\n".getBytes(UTF_8));
@@ -458,24 +457,6 @@ class EverydayTroubleTest {
   void futureWithoutATypeArgumentIsRejected() {
     assertThatThrownBy(() -> RpcServer.builder().service(Untyped.class, () -> null))
         .hasMessageContaining("needs a type argument");
-  }
-
-  interface Importer {
-    Flow.Publisher<String> load(CloseableIterator<String> rows);
-  }
-
-  /** The second call sent the rest of the iterator as if it were the whole stream. */
-  @Test
-  void iteratorIsSentForOnlyOneSubscriber() {
-    RpcServer server = serve(RpcServer.builder().service(Importer.class, rows -> subscriber -> {}));
-    Flow.Publisher<String> results =
-        connect(server, patient())
-            .service(Importer.class)
-            .load(CloseableIterator.of(Stream.of("row")));
-    Collector<String> first = Collector.of(results, 1);
-
-    assertThatThrownBy(Collector.all(results)::join).hasMessageContaining("earlier subscriber");
-    assertThat(first.end).isNotDone();
   }
 
   /** The call used to wait until the next heartbeat, although the connection was free. */

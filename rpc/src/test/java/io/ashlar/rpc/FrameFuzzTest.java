@@ -11,8 +11,7 @@ import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +20,7 @@ public class FrameFuzzTest {
   interface Service {
     byte[] echo(byte[] bytes);
 
-    Flow.Publisher<String> chat(Flow.Publisher<String> lines);
+    CloseableIterator<String> chat(CloseableIterator<String> lines);
   }
 
   private static final Simulation SIMULATION =
@@ -38,7 +37,7 @@ public class FrameFuzzTest {
             if (!"Bearer a".equals(call.metadata().get("authorization"))) {
               throw new RpcException(StatusCode.UNAUTHENTICATED, "wrong token");
             }
-            return CompletableFuture.completedFuture(() -> "ada");
+            return () -> "ada";
           })
           .service(
               Service.class,
@@ -49,11 +48,21 @@ public class FrameFuzzTest {
                 }
 
                 @Override
-                public Flow.Publisher<String> chat(Flow.Publisher<String> lines) {
-                  return lines;
+                public CloseableIterator<String> chat(CloseableIterator<String> lines) {
+                  return CloseableIterator.of(
+                      Stream.generate(() -> nextIfPresent(lines)).limit(100));
                 }
               })
           .build();
+
+  /** The server has no thread in which a handler could wait for a message. */
+  private static String nextIfPresent(CloseableIterator<String> lines) {
+    try {
+      return lines.hasNext() ? lines.next() : "";
+    } catch (IllegalStateException wouldBlock) {
+      return "x".repeat(10_000);
+    }
+  }
 
   @Seeds(1)
   void mutatedInputsAreHandled(SeededRandom random) {

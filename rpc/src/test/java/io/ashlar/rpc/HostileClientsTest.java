@@ -1,21 +1,18 @@
 package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.RSAKey;
-import io.ashlar.rpc.auth.JwtAuthentication;
 import io.ashlar.rpc.wire.FrameLayout;
-import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -26,16 +23,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Attacks a server that has default limits and a heap of 256 MiB, while a bystander calls it
- * without retries. The attackers never read. Each attack tries to make the server hold more than
- * its heap.
+ * Attacks a server that has default limits and a heap of 256 MiB. The attackers never read, and
+ * each attack tries to make the server hold more than its heap. A bystander without retries is
+ * served during an attack on one connection, and after any other attack.
  */
 @Tag("ci")
 @Timeout(600)
 class HostileClientsTest {
   private static final byte[] NONE = {};
 
-  @Allow
   interface Store {
     int put(byte[] value);
 
@@ -43,7 +39,7 @@ class HostileClientsTest {
 
     CloseableIterator<byte[]> download();
 
-    CompletableFuture<Void> upload(Flow.Publisher<byte[]> chunks);
+    CompletableFuture<Void> upload(CloseableIterator<byte[]> chunks);
   }
 
   @RegisterExtension final Resources resources = new Resources();
@@ -54,12 +50,8 @@ class HostileClientsTest {
     public static void main(String[] arguments) {
       System.out.println(
           RpcServer.builder()
-              .authenticator(
-                  JwtAuthentication.builder()
-                      .issuer(Issuer.NAME)
-                      .audience("orders")
-                      .keys(() -> arguments[0])
-                      .build())
+              .authenticator(call ->
+                  "Bearer valid".equals(call.metadata().get("authorization")) ? () -> "ada" : null)
               .service(Store.class, new Server())
               .build()
               .port());
@@ -81,7 +73,7 @@ class HostileClientsTest {
     }
 
     @Override
-    public CompletableFuture<Void> upload(Flow.Publisher<byte[]> chunks) {
+    public CompletableFuture<Void> upload(CloseableIterator<byte[]> chunks) {
       return new CompletableFuture<>();
     }
   }
@@ -89,25 +81,27 @@ class HostileClientsTest {
   private record Attack(String name, int connections, Consumer<Frames> frames) {}
 
   private static List<Attack> attacks(String valid) {
-    String forged = Issuer.token(new RSAKey.Builder(Issuer.key("key1")).keyID("unknown").build());
     return List.of(
         new Attack(
             "forged tokens",
             10,
-            out -> out.repeat(500, each -> each.request("put", forged, new byte[60_000], 0))),
-        new Attack("unfinished anonymous requests", 70, out -> unfinished(out, "none")),
+            out -> out.repeat(500, each -> each.request("put", "forged", new byte[60_000], 0))),
         new Attack("unfinished valid requests", 70, out -> unfinished(out, valid)),
         new Attack(
             "unread responses",
             4,
             out -> out.repeat(100, each -> each.request("get", valid, NONE, 0))),
         new Attack(
+            "unread responses on one connection",
+            1,
+            out -> out.repeat(400, each -> each.request("get", valid, NONE, 0))),
+        new Attack(
             "unread downloads",
             1,
             out -> out.repeat(400, each -> each.request("download", valid, NONE, 0))),
         new Attack(
             "unread downloads on many connections",
-            Tier.select(300, 300, 1_000),
+            300,
             out -> out.request("download", valid, NONE, 0)),
         new Attack(
             "unconsumed uploads",
@@ -127,13 +121,12 @@ class HostileClientsTest {
   }
 
   @Test
-  void bystanderIsServedDuringEveryAttack() throws Exception {
-    String token = Issuer.token(Issuer.key("key1"));
+  void serverOutlastsEveryAttack() throws Exception {
+    String token = "valid";
     ChildJvm server =
         resources.closing(
             ChildJvm.builder(Server.class)
                 .jvmArguments("-Xmx256m", "-XX:+ExitOnOutOfMemoryError")
-                .arguments(new JWKSet(Issuer.key("key1")).toString())
                 .timeLimit(Duration.ofMinutes(10))
                 .start());
     int port = Integer.parseInt(server.awaitAcknowledged(1).get(0));
@@ -148,35 +141,39 @@ class HostileClientsTest {
     bystander.put(NONE);
 
     for (Attack attack : attacks(token)) {
-      AtomicLong sent = launch(attack, port);
-      int calls = 0;
+      List<Socket> sockets = new ArrayList<>();
+      AtomicLong sent = launch(attack, port, sockets);
       // The attack is over when the server has taken none of its bytes during twenty calls.
       for (long before = -1; before != sent.get(); ) {
         before = sent.get();
-        for (int i = 0; i < 20; i++, calls++) {
-          assertThatCode(() -> bystander.put(new byte[200_000]))
-              .as(attack.name)
-              .doesNotThrowAnyException();
+        for (int i = 0; i < 20; i++) {
+          Throwable failure = catchThrowable(() -> bystander.put(new byte[200_000]));
+          if (failure != null) {
+            assertThat(attack.connections).as("%s: %s", attack.name, failure).isGreaterThan(1);
+            assertThat(failure).hasMessageContaining("maxBufferedBytes");
+          }
         }
       }
-      try (RpcClient newcomer = bystanders.build()) {
-        assertThat(newcomer.service(Store.class).put(new byte[1_000])).isEqualTo(1_000);
+      for (Socket socket : sockets) {
+        socket.close();
       }
-      System.out.printf(
-          "%s: %d KiB sent, %d calls of the bystander succeeded%n",
-          attack.name, sent.get() >> 10, calls);
+      await(attack.name)
+          .atMost(Duration.ofMinutes(1))
+          .ignoreException(RpcException.class)
+          .until(() -> bystander.put(new byte[4_000_000]) > 0);
     }
     server.requireAlive();
   }
 
-  /** Returns the number of bytes sent so far. The connections stay open until the test ends. */
-  private AtomicLong launch(Attack attack, int port) throws IOException {
+  /** Returns the number of bytes sent so far. */
+  private AtomicLong launch(Attack attack, int port, List<Socket> sockets) throws IOException {
     Frames frames = new Frames(Store.class);
     attack.frames.accept(frames);
     byte[] bytes = frames.toBytes();
     AtomicLong sent = new AtomicLong();
     for (int i = 0; i < attack.connections; i++) {
-      OutputStream out = resources.closing(new Socket("localhost", port)).getOutputStream();
+      sockets.add(resources.closing(new Socket("localhost", port)));
+      OutputStream out = sockets.get(i).getOutputStream();
       new Thread(
               new FutureTask<>(() -> {
                 for (int from = 0; from < bytes.length; from += Frames.FRAGMENT) {

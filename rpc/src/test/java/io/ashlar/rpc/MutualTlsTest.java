@@ -43,7 +43,7 @@ class MutualTlsTest {
         RpcServer server =
             RpcServer.builder()
                 .transport(transport)
-                .service(Identity.class, () -> IncomingCall.current().peer().getName())
+                .service(Identity.class, () -> RpcServer.currentCall().peer().getName())
                 .build();
         RpcClient client =
             RpcClient.builder().transport(transport).address("localhost", server.port()).build()) {

@@ -152,7 +152,7 @@ class RetryTest {
         new Handler() {
           @Override
           public CompletableFuture<String> writeLater() {
-            IncomingCall.current().onCancel(() -> result.cancel(true));
+            RpcServer.currentCall().onCancel(() -> result.cancel(true));
             executions.incrementAndGet();
             return result;
           }

@@ -9,6 +9,7 @@ import io.ashlar.resilience.shedding.Criticality;
 import io.ashlar.resilience.shedding.LoadShedder;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
@@ -58,7 +59,7 @@ class RpcExampleTest {
                     Slow.class,
                     question -> {
                       CompletableFuture<Void> cancelled = new CompletableFuture<>();
-                      IncomingCall.current().onCancel(() -> cancelled.complete(null));
+                      RpcServer.currentCall().onCancel(() -> cancelled.complete(null));
                       cancelled.join();
                       return "late";
                     })
@@ -84,16 +85,44 @@ class RpcExampleTest {
   }
 
   @Test
+  void interceptorDeniesWhatItDoesNotList() {
+    // snippet: authorization
+    Map<String, Set<String>> callersByMethod = Map.of("take", Set.of("checkout"));
+    ServerInterceptor authorization =
+        (call, next) -> {
+          Set<String> callers = callersByMethod.getOrDefault(call.javaMethod().getName(), Set.of());
+          if (!callers.contains(call.principal().getName())) {
+            throw new RpcException(StatusCode.PERMISSION_DENIED, "not allowed: " + call.method());
+          }
+          return next.call();
+        };
+    // end
+
+    try (RpcServer server =
+            RpcServer.builder()
+                .service(Stock.class, new Warehouse())
+                .service(Slow.class, question -> "secret")
+                .authenticator(call -> () -> "checkout")
+                .interceptor(authorization)
+                .build();
+        RpcClient client = RpcClient.builder().address("localhost", server.port()).build()) {
+      assertThat(client.service(Stock.class).take("nut", 2).left()).isEqualTo(7);
+      assertThatThrownBy(() -> client.service(Slow.class).respond(""))
+          .hasMessageStartingWith("PERMISSION_DENIED");
+    }
+  }
+
+  @Test
   void handlerAndInterceptorsSeeTheMetadata() {
     try (RpcServer server =
         RpcServer.builder()
-            .service(Slow.class, question -> IncomingCall.current().metadata().get("user") + "?")
+            .service(Slow.class, question -> RpcServer.currentCall().metadata().get("user") + "?")
             // snippet: authentication
             .authenticator(call -> {
               if (!"secret".equals(call.metadata().get("token"))) {
                 throw new RpcException(StatusCode.UNAUTHENTICATED, "the token is missing or wrong");
               }
-              return CompletableFuture.completedFuture(() -> "checkout");
+              return () -> "checkout";
             })
             // end
             .build()) {
@@ -124,7 +153,7 @@ class RpcExampleTest {
             RpcServer.builder()
                 .service(
                     Slow.class,
-                    question -> IncomingCall.current().metadata().criticality().toString())
+                    question -> RpcServer.currentCall().metadata().criticality().toString())
                 // snippet: shedder
                 .shedder(LoadShedder.builder(50).build())
                 // end

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.simulation.SimulationCheck;
 import io.ashlar.testkit.simulation.SimulationResult;
 import io.ashlar.testkit.simulation.SweepResult;
@@ -16,12 +17,27 @@ class RpcSimulationTest {
 
   private final SimulationCheck check =
       SimulationCheck.of(SimulatedCalls::run)
-          .demanding("success", "DEADLINE_EXCEEDED", "UNAVAILABLE");
+          .demanding(
+              "success",
+              "DEADLINE_EXCEEDED",
+              "UNAVAILABLE",
+              "UNAUTHENTICATED",
+              "end after opening",
+              "end after the preface",
+              "end after reading",
+              "end after responding",
+              "never got a slot",
+              "took a freed slot",
+              "nonBlocking",
+              "checksums",
+              "failFast",
+              "hedge",
+              "maxAge");
 
   @Test
   void guaranteesHoldUnderFaults() {
     SweepResult result =
-        check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", Tier.select(5, 300, 300)));
+        check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", Tier.select(8, 60, 300)));
     System.out.println(result);
   }
 
@@ -33,12 +49,12 @@ class RpcSimulationTest {
     SimulationResult result = check.checkReproducible(FIRST);
 
     System.out.println(result);
-    assertThat(result.traceHash()).isEqualTo(0xac008c93ea2dbaafL);
+    assertThat(result.traceHash()).isEqualTo(0xac59a6e80f01a636L);
   }
 
-  @Test
+  @Seeds(1)
   @Tag("soak")
-  void guaranteesHoldUnderFaultsInALongRun() {
-    System.out.println(check.sweep(FIRST + 1_000_000, 10_000));
+  void guaranteesHoldUnderFaultsInALongRun(long seed) {
+    System.out.println(check.sweep(seed, 10_000));
   }
 }

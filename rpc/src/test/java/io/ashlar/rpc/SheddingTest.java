@@ -41,7 +41,7 @@ class SheddingTest {
                 Kitchen.class,
                 name -> {
                   CompletableFuture<String> done = new CompletableFuture<>();
-                  stove.add(new Dish(name, IncomingCall.current().metadata().criticality(), done));
+                  stove.add(new Dish(name, RpcServer.currentCall().metadata().criticality(), done));
                   return done;
                 });
     return resources.closing((nonBlocking ? options.nonBlocking() : options).build());

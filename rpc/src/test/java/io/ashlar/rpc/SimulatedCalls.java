@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.policy.Policies;
+import io.ashlar.network.Connection;
+import io.ashlar.network.Transport;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.rpc.client.DeadlineWheel;
@@ -21,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -30,14 +34,17 @@ import java.util.function.LongSupplier;
  * Three servers and a client in a world of faults.
  *
  * <p>It is the code of production over another transport: connections, deadlines, cancellation,
- * back-off and GOAWAY. After each run these must hold:
+ * back-off and GOAWAY. Each run draws the options of both sides, and connections also end between
+ * the steps of their handlers. After each run these must hold:
  *
  * <ul>
  *   <li>each call has ended, not later than its deadline plus two ticks;
  *   <li>a call that is not idempotent was executed at most once, at least once if it succeeded, and
  *       not at all if its failure says so;
- *   <li>no call is left in any table;
- *   <li>once the faults have ended, calls succeed.
+ *   <li>a call without valid credentials was never executed;
+ *   <li>no call is left in any table, and no byte in a memory budget;
+ *   <li>once the faults have ended, each server has a connection, calls succeed, and a call that
+ *       waits for a slot takes the one that a timeout frees.
  * </ul>
  */
 final class SimulatedCalls {
@@ -58,6 +65,9 @@ final class SimulatedCalls {
   private static final List<String> SERVERS = List.of("a", "b", "c");
   private static final int PORT = 7000;
 
+  /** The id of calls that get no response. */
+  private static final int HANGING = -1;
+
   interface Ledger {
     CompletableFuture<Integer> add(int id, byte[] ballast);
 
@@ -69,6 +79,7 @@ final class SimulatedCalls {
   private static final class Record {
     final boolean idempotent;
     final long latestEnd;
+    boolean isForged;
     boolean ended;
     boolean succeeded;
     boolean maybeExecuted = true;
@@ -84,6 +95,14 @@ final class SimulatedCalls {
   private final Map<Integer, Integer> executions = new HashMap<>();
   private final List<Record> calls = new ArrayList<>();
   private final Map<String, RpcServer> servers = new HashMap<>();
+
+  /** A future would swallow a failed assertion in its callback. */
+  private final List<String> violations = new ArrayList<>();
+
+  private final int maxCalls;
+  private final int fragility;
+  private final boolean authenticates;
+  private final boolean isNonBlocking;
   private RpcClient client;
   private Ledger ledger;
   private boolean calling = true;
@@ -91,6 +110,34 @@ final class SimulatedCalls {
   private SimulatedCalls(Simulation simulation) {
     this.simulation = simulation;
     this.random = simulation.random("calls");
+    this.maxCalls = List.of(1, 3, 1_000).get(random.nextInt(3));
+    this.fragility = random.nextInt(3);
+    this.authenticates = draws("authenticator");
+    this.isNonBlocking = draws("nonBlocking");
+  }
+
+  private boolean draws(String option) {
+    boolean isSet = random.nextBoolean();
+    if (isSet) {
+      simulation.reached(option);
+    }
+    return isSet;
+  }
+
+  private Transport transportOf(SimulatedNode node) {
+    return new FragileTransport(SimulatedTransport.of(node), this::afterStep);
+  }
+
+  /** Ends many connections during their first steps, and a few at any later one. */
+  private void afterStep(Connection connection, String step, int number) {
+    if (calling && connection.isOpen() && random.nextInt(number < 6 ? 30 : 200) < fragility) {
+      simulation.reached("end after " + step);
+      if (random.nextBoolean()) {
+        connection.reset();
+      } else {
+        connection.close();
+      }
+    }
   }
 
   /** Runs one seed. */
@@ -114,19 +161,28 @@ final class SimulatedCalls {
 
     checkRecords();
     assertThat(client.describe()).doesNotContainPattern("[1-9][0-9]* calls in flight");
+    servers.forEach((name, server) -> {
+      assertThat(server.engine().handlers().budget().usedBytes()).as("bytes of " + name).isZero();
+      assertThat(server.engine().connections()).as("connections of " + name).isNotEmpty();
+    });
     checkProgress();
+    checkThatAWaitingCallTakesAFreedSlot();
   }
 
   private void startServer(SimulatedNode node) {
-    servers.put(
-        node.name(),
+    RpcServerBuilder builder =
         RpcServer.builder()
-            .transport(SimulatedTransport.of(node))
+            .transport(transportOf(node))
             .listenAddress(InetSocketAddress.createUnresolved(node.name(), PORT))
             .ticker(node.clock().ticker())
             .executor(node.executor())
-            .service(Ledger.class, new Handler(node))
-            .build());
+            .maxCalls(maxCalls)
+            .maxBufferedBytes(1 << 20)
+            .service(Ledger.class, new Handler(node));
+    if (authenticates) {
+      builder.authenticator(call -> call.metadata().get("forged") == null ? () -> "ada" : null);
+    }
+    servers.put(node.name(), (isNonBlocking ? builder.nonBlocking() : builder).build());
   }
 
   /** Executes calls, some immediately and some after a while. */
@@ -139,14 +195,17 @@ final class SimulatedCalls {
 
     @Override
     public CompletableFuture<Integer> add(int id, byte[] ballast) {
-      executions.merge(id, 1, Integer::sum);
       return read(id, ballast);
     }
 
     @Override
     public CompletableFuture<Integer> read(int id, byte[] ballast) {
+      executions.merge(id, 1, Integer::sum);
       CompletableFuture<Integer> result = new CompletableFuture<>();
-      int wait = node.random().nextInt(10) < 7 ? 0 : node.random().nextInt(3_000);
+      if (id == HANGING) {
+        return result;
+      }
+      int wait = !calling || node.random().nextInt(10) < 7 ? 0 : node.random().nextInt(3_000);
       if (wait == 0) {
         result.complete(id);
       } else {
@@ -157,16 +216,29 @@ final class SimulatedCalls {
   }
 
   private void startClient(SimulatedNode node) {
-    client =
+    RpcClientBuilder builder =
         RpcClient.builder()
-            .transport(SimulatedTransport.of(node))
+            .transport(transportOf(node))
+            .balancing(balancer -> balancer.policy(Policies.roundRobin()))
             .source(
                 EndpointSource.fixed(
                     SERVERS.stream().map(name -> Endpoint.of(name, name, PORT)).toList()))
             .ticker(node.clock().ticker())
             .random(node.random())
-            .executor(node.executor())
-            .build();
+            .executor(node.executor());
+    if (draws("checksums")) {
+      builder.checksums();
+    }
+    if (draws("failFast")) {
+      builder.failFast();
+    }
+    if (draws("hedge")) {
+      builder.hedge(hedge -> hedge.after(Duration.ofMillis(50)));
+    }
+    if (draws("maxAge")) {
+      builder.maxAge(Duration.ofSeconds(10));
+    }
+    client = (isNonBlocking ? builder.nonBlocking() : builder).build();
     ledger = client.service(Ledger.class);
     callLater(node);
   }
@@ -191,10 +263,14 @@ final class SimulatedCalls {
     byte[] ballast = new byte[random.nextInt(40) == 0 ? random.nextInt(300_000) : 20];
     Record record =
         new Record(idempotent, ticker.getAsLong() + timeout + 2 * DeadlineWheel.TICK_NANOS);
+    record.isForged = authenticates && random.nextInt(10) == 0;
+    Metadata metadata = record.isForged ? Metadata.empty().with("forged", "yes") : Metadata.empty();
     calls.add(record);
     CompletableFuture<Integer> future =
         Deadline.after(Duration.ofNanos(timeout), ticker)
-            .call(() -> idempotent ? ledger.read(id, ballast) : ledger.add(id, ballast));
+            .call(() ->
+                metadata.call(
+                    () -> idempotent ? ledger.read(id, ballast) : ledger.add(id, ballast)));
     future.whenComplete((result, failure) -> end(id, result, failure, ticker.getAsLong()));
     if (random.nextInt(20) == 0) {
       simulation
@@ -206,17 +282,24 @@ final class SimulatedCalls {
 
   private void end(int id, Integer result, Throwable thrown, long now) {
     Record record = calls.get(id);
-    assertThat(record.ended).as("call %s has ended before", id).isFalse();
+    if (record.ended || now > record.latestEnd || (thrown == null && result != id)) {
+      violations.add(
+          "call %d ended %d ns after its limit, with %s, %s"
+              .formatted(id, now - record.latestEnd, result, thrown));
+    }
     record.ended = true;
-    assertThat(now).as("end of call %s", id).isLessThanOrEqualTo(record.latestEnd);
     Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
     if (failure == null) {
-      assertThat(result).isEqualTo(id);
       record.succeeded = true;
       simulation.reached("success");
     } else if (failure instanceof RpcException exception) {
       record.maybeExecuted = exception.maybeExecuted();
       simulation.reached(exception.code().name());
+      if (exception.reason().contains("no capacity")) {
+        simulation.reached("never got a slot");
+      }
+    } else if (!(failure instanceof CancellationException)) {
+      violations.add("call " + id + " failed with " + failure);
     }
   }
 
@@ -238,10 +321,12 @@ final class SimulatedCalls {
   }
 
   private void checkRecords() {
+    assertThat(violations).isEmpty();
     for (int id = 0; id < calls.size(); id++) {
       Record record = calls.get(id);
       int count = executions.getOrDefault(id, 0);
       assertThat(record.ended).as("call %s has ended", id).isTrue();
+      assertThat(count == 0 || !record.isForged).as("forged call %s was rejected", id).isTrue();
       if (!record.idempotent) {
         assertThat(count).as("executions of call %s", id).isLessThanOrEqualTo(1);
         assertThat(count >= 1 || !record.succeeded).as("call %s was executed", id).isTrue();
@@ -266,5 +351,27 @@ final class SimulatedCalls {
                 Duration.ofSeconds(30)))
         .isTrue();
     assertThat(last).allSatisfy(call -> assertThat(call).isCompleted());
+  }
+
+  private void checkThatAWaitingCallTakesAFreedSlot() {
+    if (maxCalls > 10) {
+      return;
+    }
+    SimulatedNode node = simulation.node("client");
+    List<CompletableFuture<Integer>> waiting = new ArrayList<>();
+    node.executor()
+        .execute(() -> {
+          for (int i = 0; i < maxCalls * SERVERS.size(); i++) {
+            Deadline.after(Duration.ofMillis(200), node.clock().ticker())
+                .call(() -> ledger.add(HANGING, new byte[0]));
+          }
+          waiting.add(
+              Deadline.after(Duration.ofMillis(700), node.clock().ticker())
+                  .call(() -> ledger.add(0, new byte[0])));
+        });
+    simulation.runFor(Duration.ofSeconds(1));
+
+    assertThat(waiting.get(0)).as("the call that waited for a slot").isCompleted();
+    simulation.reached("took a freed slot");
   }
 }

@@ -1,15 +1,10 @@
 package io.ashlar.rpc;
 
-import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Flow;
-import java.util.concurrent.SubmissionPublisher;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +20,7 @@ class StreamExampleTest {
 
     long upload(String name, CloseableIterator<byte[]> chunks);
 
-    Flow.Publisher<String> chat(Flow.Publisher<String> messages);
+    CloseableIterator<String> chat(CloseableIterator<String> messages);
   }
 
   // end
@@ -49,7 +44,7 @@ class StreamExampleTest {
     }
 
     @Override
-    public Flow.Publisher<String> chat(Flow.Publisher<String> messages) {
+    public CloseableIterator<String> chat(CloseableIterator<String> messages) {
       return messages;
     }
   }
@@ -91,41 +86,10 @@ class StreamExampleTest {
 
   @Test
   void bothSidesStreamAtTheSameTime() {
-    SubmissionPublisher<String> mine = new SubmissionPublisher<>();
-    Transcript theirs = new Transcript();
-    reports.chat(mine).subscribe(theirs);
-
-    mine.submit("hello");
-    eventually(() -> assertThat(theirs.messages).contains("hello"));
-    mine.submit("bye");
-    mine.close();
-
-    assertThat(theirs.end.join()).containsExactly("hello", "bye");
-  }
-
-  /** Collects the messages of a stream. */
-  private static final class Transcript implements Flow.Subscriber<String> {
-    final List<String> messages = new CopyOnWriteArrayList<>();
-    final CompletableFuture<List<String>> end = new CompletableFuture<>();
-
-    @Override
-    public void onSubscribe(Flow.Subscription subscription) {
-      subscription.request(Long.MAX_VALUE);
-    }
-
-    @Override
-    public void onNext(String message) {
-      messages.add(message);
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      end.completeExceptionally(failure);
-    }
-
-    @Override
-    public void onComplete() {
-      end.complete(messages);
+    try (CloseableIterator<String> replies =
+        reports.chat(CloseableIterator.of(Stream.iterate(1, i -> i + 1).map(i -> "ping " + i)))) {
+      assertThat(replies.next()).isEqualTo("ping 1");
+      assertThat(replies.next()).isEqualTo("ping 2");
     }
   }
 }

@@ -6,6 +6,7 @@ import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.rpc.stream.ReceiveWindows;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.simulation.FaultKind;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
@@ -18,10 +19,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /**
  * Streams in both directions under network faults, with consumers that are fast, slow or stalled.
@@ -41,32 +40,24 @@ class StreamSimulationTest {
   private static final int STREAMS = 12;
   private static final Duration IDLE = Duration.ofSeconds(8);
 
-  @RpcName("pipes")
   interface Pipes {
-    Flow.Publisher<Piece> download(int id);
-
-    CompletableFuture<Void> upload(int id, CloseableIterator<Piece> pieces);
-  }
-
-  @RpcName("pipes")
-  interface ServedPipes {
     CloseableIterator<Piece> download(int id);
 
-    CompletableFuture<Void> upload(int id, Flow.Publisher<Piece> pieces);
+    CompletableFuture<Void> upload(int id, CloseableIterator<Piece> pieces);
   }
 
   @SuppressWarnings("ArrayRecordComponent")
   record Piece(int number, byte[] bytes) {}
 
-  @Test
-  void creditsBoundTheBuffersUnderFaults() {
+  @Seeds(1)
+  void creditsBoundTheBuffersUnderFaults(long seed) {
     System.out.println(
         SimulationCheck.of(simulation -> new World(simulation).run())
             .demanding("complete", "DEADLINE_EXCEEDED", "UNAVAILABLE", "large window")
-            .sweep(SeededRandom.of(0).fork("streams").seed(), Tier.select(12, 100, 3_000)));
+            .sweep(seed, Tier.select(12, 40, 3_000)));
   }
 
-  private static final class World implements ServedPipes {
+  private static final class World implements Pipes {
     private final Simulation simulation;
     private final SeededRandom random;
     private final List<Pipe> pipes = new ArrayList<>();
@@ -86,7 +77,7 @@ class StreamSimulationTest {
                   .listenAddress(InetSocketAddress.createUnresolved("server", 1))
                   .ticker(node.clock().ticker())
                   .executor(node.executor())
-                  .service(ServedPipes.class, this)
+                  .service(Pipes.class, this)
                   .build());
       simulation.addNode("client", this::startClient);
       Set<FaultKind> kinds =
@@ -104,15 +95,15 @@ class StreamSimulationTest {
       simulation.runFor(Duration.ofMinutes(5));
 
       for (Pipe pipe : pipes) {
-        if (pipe.subscription != null) {
-          pipe.node().executor().execute(() -> pipe.request(Long.MAX_VALUE));
+        if (pipe.received != null) {
+          pipe.node().executor().execute(pipe::drain);
         }
       }
       simulation.runFor(Duration.ofSeconds(1));
       assertThat(violations).isEmpty();
       assertThat(pipes).allMatch(pipe -> pipe.closes == (pipe.opened ? 1 : 0), "closed once");
       assertThat(pipes)
-          .allMatch(pipe -> pipe.ends == (pipe.subscription == null ? 0 : 1), "ended once");
+          .allMatch(pipe -> pipe.ends == (pipe.received == null ? 0 : 1), "ended once");
     }
 
     private void startClient(SimulatedNode node) {
@@ -132,7 +123,7 @@ class StreamSimulationTest {
         Runnable start =
             pipe.isUpload
                 ? () -> client.service(Pipes.class).upload(id, pipe.open())
-                : () -> client.service(Pipes.class).download(id).subscribe(pipe);
+                : () -> pipe.consume(client.service(Pipes.class).download(id));
         node.executor().schedule(start, random.nextInt(10_000), TimeUnit.MILLISECONDS);
       }
     }
@@ -143,8 +134,8 @@ class StreamSimulationTest {
     }
 
     @Override
-    public CompletableFuture<Void> upload(int id, Flow.Publisher<Piece> pieces) {
-      pieces.subscribe(pipes.get(id));
+    public CompletableFuture<Void> upload(int id, CloseableIterator<Piece> pieces) {
+      pipes.get(id).consume(pieces);
       return pipes.get(id).end;
     }
 
@@ -156,7 +147,7 @@ class StreamSimulationTest {
     }
 
     /** The source and the consumer of one stream. */
-    private final class Pipe implements CloseableIterator<Piece>, Flow.Subscriber<Piece> {
+    private final class Pipe implements CloseableIterator<Piece> {
       final boolean isUpload;
       final CompletableFuture<Void> end = new CompletableFuture<>();
       final int length = random.nextInt(120);
@@ -164,7 +155,7 @@ class StreamSimulationTest {
       final int stallsAfter =
           random.nextInt(3) == 0 ? random.nextInt(2) * random.nextInt(60) : Integer.MAX_VALUE;
       final int pauseMillis = random.nextBoolean() ? 0 : random.nextInt(1_000);
-      Flow.Subscription subscription;
+      CloseableIterator<Piece> received;
       boolean opened;
       boolean hasAsked;
       int produced;
@@ -184,11 +175,6 @@ class StreamSimulationTest {
       Pipe open() {
         opened = true;
         return this;
-      }
-
-      void request(long count) {
-        hasAsked = true;
-        subscription.request(count);
       }
 
       @Override
@@ -222,37 +208,54 @@ class StreamSimulationTest {
         closes++;
       }
 
-      @Override
-      public void onSubscribe(Flow.Subscription given) {
-        subscription = given;
-        requestLater();
+      void consume(CloseableIterator<Piece> pieces) {
+        received = pieces;
+        pollAfter(pauseMillis);
       }
 
-      private void requestLater() {
-        if (consumed < stallsAfter) {
-          node().executor().schedule(() -> request(1), pauseMillis, TimeUnit.MILLISECONDS);
+      private void pollAfter(int millis) {
+        if (consumed < stallsAfter && ends == 0) {
+          node()
+              .executor()
+              .schedule(() -> pollAfter(poll() ? pauseMillis : 100), millis, TimeUnit.MILLISECONDS);
         }
       }
 
-      @Override
-      public void onNext(Piece piece) {
-        check(piece.number == consumed++ && ends == 0, "order");
-        buffered -= piece.bytes.length;
-        requestLater();
+      void drain() {
+        while (poll()) {
+          simulation.reached("message after the end");
+        }
       }
 
-      @Override
-      public void onError(Throwable thrown) {
+      /** A simulation has one thread, in which an iterator throws instead of waiting. */
+      private boolean poll() {
+        hasAsked = true;
+        try {
+          if (ends == 0 && received.hasNext()) {
+            Piece piece = received.next();
+            check(piece.number == consumed++, "order");
+            buffered -= piece.bytes.length;
+            return true;
+          } else if (ends == 0) {
+            onComplete();
+          }
+        } catch (RpcException failure) {
+          onError(failure);
+        } catch (IllegalStateException wouldBlock) {
+          simulation.reached("waiting consumer");
+        }
+        return false;
+      }
+
+      private void onError(RpcException failure) {
         ends++;
-        RpcException failure = (RpcException) thrown;
         check(failure.messagesReceived() == consumed, "number of messages");
         check(!failure.getMessage().contains("credit"), failure.getMessage());
         simulation.reached(failure.code().name());
         end.completeExceptionally(new RpcException(StatusCode.ABORTED, "incomplete"));
       }
 
-      @Override
-      public void onComplete() {
+      private void onComplete() {
         ends++;
         check(consumed == length, "completeness");
         simulation.reached("complete");

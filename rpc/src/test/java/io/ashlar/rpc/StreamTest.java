@@ -13,15 +13,13 @@ import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.stream.ReceiveWindows;
 import io.micrometer.context.ContextRegistry;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Iterator;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Flow;
-import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,11 +33,6 @@ class StreamTest {
   @RpcName("feed")
   interface Feed {
     CloseableIterator<byte[]> open() throws Gone;
-  }
-
-  @RpcName("feed")
-  interface FlowFeed {
-    Flow.Publisher<byte[]> open() throws Gone;
   }
 
   @RpcName("feed")
@@ -75,6 +68,13 @@ class StreamTest {
 
   private CloseableIterator<byte[]> endless() {
     return source(i -> new byte[1_000]);
+  }
+
+  /** Blocks until its call is cancelled. */
+  private CloseableIterator<byte[]> silent() {
+    CompletableFuture<byte[]> cancelled = new CompletableFuture<>();
+    RpcServer.currentCall().onCancel(() -> cancelled.complete(new byte[0]));
+    return source(i -> cancelled.join());
   }
 
   private RpcClientBuilder serve(RpcServerBuilder builder) {
@@ -146,29 +146,13 @@ class StreamTest {
   }
 
   @Test
-  void declaredExceptionArrivesInBothForms() {
+  void declaredExceptionArrivesAsItself() {
     RpcClient client =
         client(() -> {
           throw new Gone();
         });
 
     assertThatThrownBy(client.service(Feed.class).open()::hasNext).isInstanceOf(Gone.class);
-    assertThatThrownBy(Collector.all(client.service(FlowFeed.class).open())::join)
-        .hasCauseInstanceOf(Gone.class);
-  }
-
-  @Test
-  void publisherMakesACallForEachSubscriberAndCancellationReachesTheSource() {
-    Flow.Publisher<byte[]> publisher = client(this::endless).service(FlowFeed.class).open();
-    assertThat(server.describe()).contains("0 calls");
-
-    for (int i = 1; i <= 2; i++) {
-      Collector<byte[]> collector = Collector.of(publisher, 3);
-      await().until(() -> collector.messages.size() == 3);
-      collector.subscription.join().cancel();
-      int calls = i;
-      await().until(() -> closed.get() == calls);
-    }
   }
 
   @Test
@@ -196,8 +180,7 @@ class StreamTest {
   @Test
   void waitingIteratorObeysTheDeadlineTheInterruptAndAClosedClient() {
     RpcClient client =
-        resources.closing(
-            serve(RpcServer.builder().service(FlowFeed.class, SubmissionPublisher::new)).build());
+        resources.closing(serve(RpcServer.builder().service(Feed.class, this::silent)).build());
     Feed feed = client.service(Feed.class);
 
     assertThat(Deadline.after(Duration.ofMillis(20)).call(() -> failureOf(feed.open())))
@@ -209,8 +192,6 @@ class StreamTest {
     CloseableIterator<byte[]> open = feed.open();
     client.close();
     assertThat(failureOf(open).code()).isEqualTo(StatusCode.CANCELLED);
-    assertThatThrownBy(Collector.all(client.service(FlowFeed.class).open())::join)
-        .hasCauseInstanceOf(RpcException.class);
   }
 
   @Test
@@ -239,31 +220,14 @@ class StreamTest {
 
   @Test
   void sourcesThatBreakTheRulesFailTheirCall() {
-    Queue<Flow.Publisher<byte[]>> sources = new ConcurrentLinkedQueue<>();
-    sources.add(subscriber -> {
-      throw new AssertionError("in subscribe");
-    });
-    sources.add(subscriber -> subscriber.onNext(null));
-    CompletableFuture<Void> flood = new CompletableFuture<>();
-    sources.add(subscriber -> {
-      Stream.generate(() -> new byte[1_000]).limit(5_000).forEach(subscriber::onNext);
-      flood.complete(null);
-    });
-    Feed feed =
-        resources
-            .closing(serve(RpcServer.builder().service(FlowFeed.class, sources::poll)).build())
-            .service(Feed.class);
+    Iterator<CloseableIterator<byte[]>> sources = Arrays.asList(source(i -> null), null).iterator();
+    Feed feed = client(sources::next).service(Feed.class);
     Sink sink = sink(RpcServer.builder());
 
     try (LogCapture log = new LogCapture()) {
       assertThat(failureOf(feed.open()).code()).isEqualTo(StatusCode.UNKNOWN);
       assertThat(failureOf(feed.open()).code()).isEqualTo(StatusCode.UNKNOWN);
-      CloseableIterator<byte[]> flooded = feed.open();
-      // A reader that keeps up would hide the flood, because only unsent bytes are limited.
-      await().until(flood::isDone);
-      assertThat(failureOf(feed.open()).code()).as("null").isEqualTo(StatusCode.UNKNOWN);
-      assertThat(failureOf(flooded).code()).isEqualTo(StatusCode.UNKNOWN);
-      assertThat(log.text()).contains("in subscribe", "is null");
+      assertThat(log.text()).contains("a message of a stream is null", "the stream is null");
     }
     assertThatThrownBy(sink.take(null, 1)::join).hasMessageContaining("the stream is null");
   }
@@ -367,8 +331,6 @@ class StreamTest {
 
     assertThatThrownBy(client.service(Sink.class).take(endless(), 1)::join)
         .hasMessageContaining("no token");
-    assertThatThrownBy(Collector.all(client.service(FlowFeed.class).open())::join)
-        .hasMessageContaining("no token");
     assertThat(closed).hasValue(1);
   }
 
@@ -379,14 +341,13 @@ class StreamTest {
             .service(Feed.class, this::endless)
             .nonBlocking()
             .shedder(LoadShedder.builder(1).build());
-    FlowFeed feed =
-        resources.closing(serve(builder).nonBlocking().checksums().build()).service(FlowFeed.class);
+    Feed feed =
+        resources.closing(serve(builder).nonBlocking().checksums().build()).service(Feed.class);
 
-    Collector<byte[]> first = Collector.of(feed.open(), 2_000);
-    await().until(() -> first.messages.size() == 2_000);
-    Collector<byte[]> second = Collector.of(feed.open(), 1);
+    CloseableIterator<byte[]> first = resources.closing(feed.open());
+    IntStream.range(0, 2_000).forEach(i -> first.next());
 
-    await().until(() -> second.messages.size() == 1);
+    assertThat(resources.closing(feed.open()).next()).hasSize(1_000);
   }
 
   @Test
@@ -401,7 +362,7 @@ class StreamTest {
                 Feed.class,
                 () ->
                     source(i ->
-                        (MDC.get("user") + " " + IncomingCall.current().method()).getBytes(UTF_8)))
+                        (MDC.get("user") + " " + RpcServer.currentCall().method()).getBytes(UTF_8)))
             .service(
                 CallThreadsTest.BlockingRace.class, () -> attached.thenApply(none -> "go").join())
             .interceptor((call, next) -> {
@@ -429,7 +390,7 @@ class StreamTest {
   }
 
   interface TwoStreams {
-    void merge(Flow.Publisher<String> a, Flow.Publisher<String> b);
+    void merge(CloseableIterator<String> a, CloseableIterator<String> b);
   }
 
   interface JavaStream {

@@ -3,23 +3,12 @@ package io.ashlar.rpc.call;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
-import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.network.codec.Format;
-import io.ashlar.resilience.CallAbandonedException;
-import io.ashlar.resilience.CallRejectedException;
-import io.ashlar.resilience.DeadlineExceededException;
-import io.ashlar.resilience.FailureKind;
-import io.ashlar.resilience.Outcome;
-import io.ashlar.resilience.ResilienceException;
-import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.wire.StatusCodes;
-import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Describes why a call failed, in the form that is sent to the other side.
@@ -39,8 +28,6 @@ public record Failure(
     @Nullable String detailType,
     byte @Nullable [] detail,
     @Nullable Throwable cause) {
-  private static final Logger LOG = LoggerFactory.getLogger(Failure.class);
-  private static final int MAX_CAUSES = 16;
   private static final int MAX_MESSAGE = 4_096;
 
   /** With its message and metadata, a failure fits into one frame. */
@@ -100,71 +87,13 @@ public record Failure(
     return new Failure(StatusCode.UNAVAILABLE, message, maybeExecuted, null, null, cause);
   }
 
-  /**
-   * Returns what the caller learns about an exception of a handler. Only the exceptions that are
-   * made for the caller are shown to it: names of classes and stack traces help attackers.
-   *
-   * @param thrown the exception
-   * @param method the method, for the message
-   */
-  public static Failure of(Throwable thrown, String method) {
-    Throwable cause = thrown;
-    for (int i = 0; i < MAX_CAUSES && cause != null; i++) {
-      if (cause instanceof RpcException exception) {
-        return exception.attempts() > 0 ? nested(exception, method) : ofHandler(exception, cause);
-      }
-      if (cause instanceof CallAbandonedException || cause instanceof InterruptedException) {
-        return of(StatusCode.CANCELLED, method + " was interrupted", thrown);
-      }
-      if (cause instanceof DeadlineExceededException) {
-        return of(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown);
-      }
-      if (cause instanceof ResilienceException) {
-        break;
-      }
-      cause = cause.getCause();
-    }
-    FailureKind kind = FailureKind.of(thrown);
-    if (kind.outcome() == Outcome.TIMEOUT) {
-      return of(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown);
-    }
-    // Other exceptions of Ashlar have the same kind if the request itself was wrong.
-    boolean isLackOfCapacity = cause == null || cause instanceof CallRejectedException;
-    if (kind.equals(FailureKind.REJECTED) && isLackOfCapacity) {
-      return of(StatusCode.RESOURCE_EXHAUSTED, method + " rejected the call", thrown);
-    }
-    return kind.equals(FailureKind.UNAVAILABLE)
-        ? of(StatusCode.UNAVAILABLE, method + " is unavailable; try again later", thrown)
-        : of(StatusCode.UNKNOWN, method + " failed; the server's log has the cause", thrown);
-  }
-
   /** The handler may have run. */
   public static Failure of(StatusCode code, String message, @Nullable Throwable cause) {
     return new Failure(code, message, true, null, null, cause);
   }
 
-  private static Failure ofHandler(RpcException exception, Throwable cause) {
-    Object detail = exception.detail(Object.class).orElse(null);
-    byte[] encoded = detail == null ? null : encoded(detail);
-    String type = detail == null || encoded == null ? null : detail.getClass().getSimpleName();
-    return new Failure(exception.code(), exception.reason(), true, type, encoded, cause);
-  }
-
-  /** The caller needs the code and the reason more than a detail that cannot be sent. */
-  private static byte @Nullable [] encoded(Object detail) {
-    try {
-      return describedValue(CompactCodec.ofDefaults().format((Type) detail.getClass()), detail);
-    } catch (RuntimeException e) {
-      LOG.atError()
-          .addKeyValue("type", detail.getClass())
-          .setCause(e)
-          .log("the detail of an RpcException cannot be sent: {}", detail.getClass());
-      return null;
-    }
-  }
-
   /** Details are rare, so each has its description with it. */
-  static <T> byte[] describedValue(Format<T> format, T value) {
+  public static <T> byte[] describedValue(Format<T> format, T value) {
     ByteOutput out = new ByteOutput(128);
     out.writeArray(format.description());
     format.write(value, out);
@@ -180,19 +109,6 @@ public record Failure(
     return format.decoderOf(Objects.requireNonNullElse(in.readArray(), new byte[0])).read(in);
   }
 
-  /**
-   * The handler has called another service, which failed. Its own caller must not take the failure
-   * for one of this service, and must not retry what was retried here already.
-   */
-  private static Failure nested(RpcException exception, String method) {
-    StatusCode code =
-        switch (exception.code()) {
-          case CANCELLED, DEADLINE_EXCEEDED -> exception.code();
-          default -> StatusCode.INTERNAL;
-        };
-    return of(code, method + " failed, because a call that it made failed", exception);
-  }
-
   /** Returns what the caller learns instead if the request was never sent. */
   public Failure neverSent() {
     return code == StatusCode.DEADLINE_EXCEEDED ? NEVER_SENT : notExecuted();
@@ -205,11 +121,6 @@ public record Failure(
 
   public boolean isUnexpected() {
     return cause != null && (code == StatusCode.UNKNOWN || code == StatusCode.INTERNAL);
-  }
-
-  /** Returns whether the caller gets only a code, so that the server's log must have the rest. */
-  public boolean hidesItsCause() {
-    return cause != null && !(cause instanceof RpcException own && own.attempts() == 0);
   }
 
   public void write(ByteOutput out) {

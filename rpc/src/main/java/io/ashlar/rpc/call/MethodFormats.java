@@ -105,8 +105,8 @@ public final class MethodFormats {
     return Arrays.equals(description, resultDescription) ? result : result.decoderOf(description);
   }
 
-  /** Returns what the caller learns about an exception of the handler. */
-  public Failure failureOf(Throwable thrown, String method) {
+  /** Returns the failure for an exception that the method declares, or null for any other. */
+  public @Nullable Failure declaredFailureOf(Throwable thrown, String method) {
     Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
     for (DeclaredException declared : exceptions) {
       if (cause != null && declared.type.isInstance(cause)) {
@@ -121,7 +121,7 @@ public final class MethodFormats {
         }
       }
     }
-    return Failure.of(thrown, method);
+    return null;
   }
 
   /**

@@ -10,20 +10,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parameter or a result that is a stream. Both Java forms are the same on the wire.
+ * A parameter or a result that is a stream.
  *
- * @param isIterator whether it is a {@link CloseableIterator}, as opposed to a publisher
  * @param element the type of the messages
  * @param index the position among the parameters, or -1 for the result
  */
-public record StreamType(boolean isIterator, Type element, int index) {
+public record StreamType(Type element, int index) {
   /** Returns the stream that a declared type stands for, or null if it is a plain value. */
   static @Nullable StreamType of(String method, Class<?> raw, Type type, int index) {
-    if (raw == Flow.Publisher.class || raw == CloseableIterator.class) {
+    if (raw == CloseableIterator.class) {
       if (type instanceof ParameterizedType generic
           && generic.getActualTypeArguments()[0] != Void.class) {
-        return new StreamType(
-            raw == CloseableIterator.class, generic.getActualTypeArguments()[0], index);
+        return new StreamType(generic.getActualTypeArguments()[0], index);
       }
     } else if (Stream.<Class<?>>of(Flow.Publisher.class, Iterator.class, BaseStream.class)
         .noneMatch(similar -> similar.isAssignableFrom(raw))) {
@@ -33,6 +31,6 @@ public record StreamType(boolean isIterator, Type element, int index) {
         method
             + " cannot be remote: declare "
             + raw.getName()
-            + " as a Flow.Publisher<...> or a CloseableIterator<...> of values");
+            + " as a CloseableIterator<...> of values");
   }
 }

@@ -19,10 +19,8 @@ import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.CallStats;
-import io.ashlar.rpc.call.MetadataScope;
 import io.ashlar.rpc.call.MethodSignature;
 import io.ashlar.rpc.call.StreamType;
-import io.ashlar.rpc.stream.FailedPublisher;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,8 +33,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Flow;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -161,8 +157,7 @@ public final class ClientEngine {
   private @Nullable Object call(RemoteMethod method, @Nullable Object @Nullable [] arguments)
       throws Throwable {
     CallScope parent = CallScope.current();
-    Metadata metadata =
-        parent == null ? MetadataScope.current() : parent.inherit(MetadataScope.current());
+    Metadata metadata = parent == null ? Metadata.current() : parent.inherit(Metadata.current());
     if (method.idleNanos() > 0) {
       return stream(method, arguments == null ? new Object[0] : arguments, metadata, parent);
     }
@@ -218,7 +213,7 @@ public final class ClientEngine {
     return call.future();
   }
 
-  /** Makes a call with streams, or returns a publisher that makes one for each subscriber. */
+  /** Makes a call with streams. */
   @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns it to the caller
   private @Nullable Object stream(
       RemoteMethod method,
@@ -229,30 +224,24 @@ public final class ClientEngine {
     StreamType parameter = method.signature().parameterStream();
     StreamType result = method.signature().resultStream();
     List<@Nullable Object> values = new ArrayList<>(Arrays.asList(arguments));
-    Object source = parameter == null ? null : values.remove(parameter.index());
-    boolean isPublisher = result != null && !result.isIterator();
-    StreamCall.Invocation invocation;
+    CloseableIterator<?> source =
+        parameter == null ? null : (CloseableIterator<?>) values.remove(parameter.index());
     StreamCall call;
     try {
       if (result == null && !method.isAsync()) {
         requireBlockingThread(method);
       }
-      invocation =
-          new StreamCall.Invocation(
-              method,
-              method.encode(values.toArray()),
-              source,
-              metadata,
-              parent,
-              ThreadContext.captureIfPresent());
-      if (isPublisher) {
-        return publisherOf(invocation);
-      }
-      call = intercepted(invocation);
+      call =
+          intercepted(
+              new StreamCall.Invocation(
+                  method,
+                  method.encode(values.toArray()),
+                  metadata,
+                  parent,
+                  ThreadContext.captureIfPresent()));
     } catch (Exception e) {
-      release(source);
-      if (isPublisher) {
-        return new FailedPublisher(e);
+      if (source != null) {
+        source.close();
       }
       throw e;
     }
@@ -260,37 +249,6 @@ public final class ClientEngine {
     call.startSource(source);
     dispatcher.begin(call);
     return result != null ? iterator : method.isAsync() ? call.future() : call.await();
-  }
-
-  private Flow.Publisher<Object> publisherOf(StreamCall.Invocation invocation) {
-    AtomicBoolean isTaken = new AtomicBoolean();
-    return subscriber -> {
-      Objects.requireNonNull(subscriber, "subscriber");
-      if (invocation.source() instanceof CloseableIterator && isTaken.getAndSet(true)) {
-        String problem =
-            "the iterator was sent for an earlier subscriber; call "
-                + invocation.method().name()
-                + " again with a new one";
-        new FailedPublisher(new IllegalStateException(problem)).subscribe(subscriber);
-      } else {
-        invocation.context().run(() -> subscribe(invocation, subscriber));
-      }
-    };
-  }
-
-  private void subscribe(
-      StreamCall.Invocation invocation, Flow.Subscriber<? super Object> subscriber) {
-    StreamCall call;
-    try {
-      call = intercepted(invocation);
-    } catch (Exception e) {
-      release(invocation.source());
-      new FailedPublisher(e).subscribe(subscriber);
-      return;
-    }
-    call.startSource(invocation.source());
-    call.subscribe(subscriber);
-    dispatcher.begin(call);
   }
 
   private StreamCall intercepted(StreamCall.Invocation invocation) {
@@ -307,13 +265,6 @@ public final class ClientEngine {
             deadlineOf(invocation.method(), start));
     call.intercept(interceptors);
     return call;
-  }
-
-  /** Closes the iterator of a call that is not made. */
-  private static void release(@Nullable Object source) {
-    if (source instanceof CloseableIterator<?> iterator) {
-      iterator.close();
-    }
   }
 
   /** Returns the load balancer. */

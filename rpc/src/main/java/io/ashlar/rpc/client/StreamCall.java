@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -43,15 +42,13 @@ final class StreamCall extends ClientCall implements Inbound.Receiver {
   private final CallFuture future = new CallFuture(this);
 
   /**
-   * An invocation of a proxy. Each subscriber of a result makes a call of its own from it.
+   * An invocation of a proxy.
    *
    * @param message the arguments without the stream
-   * @param source the argument that is a stream, or null
    */
   record Invocation(
       RemoteMethod method,
       ByteOutput message,
-      @Nullable Object source,
       Metadata metadata,
       @Nullable CallScope parent,
       ThreadContext context) {}
@@ -92,8 +89,8 @@ final class StreamCall extends ClientCall implements Inbound.Receiver {
     return duplex;
   }
 
-  /** Subscribes to the argument that is a stream, if there is one. */
-  void startSource(@Nullable Object argument) {
+  /** Begins to send the argument that is a stream, if there is one. */
+  void startSource(@Nullable CloseableIterator<?> argument) {
     if (source != null) {
       source.start(argument);
     }
@@ -107,10 +104,6 @@ final class StreamCall extends ClientCall implements Inbound.Receiver {
           Failure.of(
               StatusCode.CANCELLED, "the stream of the caller has failed: " + failure, failure));
     }
-  }
-
-  void subscribe(Flow.Subscriber<? super Object> subscriber) {
-    Objects.requireNonNull(results).subscribe(subscriber, tasks);
   }
 
   CloseableIterator<Object> iterator() {
@@ -197,10 +190,9 @@ final class StreamCall extends ClientCall implements Inbound.Receiver {
   /** An iterator cannot throw a checked exception, even if the method declares it. */
   @Override
   public Throwable exceptionOf(Failure failure, long messages) {
-    boolean isIterator = Objects.requireNonNull(method().signature().resultStream()).isIterator();
-    RpcException general = exception(failure, isIterator, messages);
+    RpcException general = exception(failure, true, messages);
     Throwable declared = method().formats().exceptionOf(failure, general);
-    return isIterator && !(declared instanceof RuntimeException) ? general : declared;
+    return declared instanceof RuntimeException ? declared : general;
   }
 
   @Override

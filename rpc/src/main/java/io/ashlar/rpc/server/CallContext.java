@@ -97,10 +97,6 @@ public abstract class CallContext extends CallScope implements Traced {
     principal = Objects.requireNonNull(newPrincipal, "principal");
   }
 
-  final boolean needsPrincipal() {
-    return method.needsPrincipal();
-  }
-
   @Override
   public final void setSpan(Executor span, boolean maybeSampled) {
     this.span = span;
@@ -232,7 +228,7 @@ public abstract class CallContext extends CallScope implements Traced {
   private void writeLog(Failure reason, Throwable thrown) {
     if (reason.isUnexpected() && !(isAbandoned() && followsFromCancellation(thrown))) {
       LOG.atError().addKeyValue("method", method()).setCause(thrown).log("{} failed", method());
-    } else if (reason.hidesItsCause() && !isCancelled()) {
+    } else if (HandlerExceptions.hidesItsCause(reason) && !isCancelled()) {
       // Under overload, these come in large numbers.
       long count = method.stats().count(reason.code()) + 1;
       if (count <= ALWAYS_LOGGED || Long.bitCount(count) == 1) {
@@ -256,7 +252,7 @@ public abstract class CallContext extends CallScope implements Traced {
         future.whenComplete((value, thrown) -> {
           if (thrown != null
               && !followsFromCancellation(thrown)
-              && formats.failureOf(thrown, method).isUnexpected()) {
+              && HandlerExceptions.classify(thrown, formats, method).isUnexpected()) {
             LOG.atError()
                 .addKeyValue("method", method)
                 .setCause(thrown)

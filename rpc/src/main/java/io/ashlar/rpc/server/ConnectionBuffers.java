@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
 final class ConnectionBuffers {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionBuffers.class);
 
+  /** Smaller buffers are bounded by the number of connections alone. */
+  private static final int SMALL_BYTES = 16 << 10;
+
   private final Connection connection;
   private final LongSupplier ticker;
   private final long frameTimeoutNanos;
@@ -35,7 +38,7 @@ final class ConnectionBuffers {
     this.connection = connection;
     this.ticker = settings.ticker();
     this.frameTimeoutNanos = settings.requestTimeout().toNanos();
-    this.reservation = admission.newReservation(() -> reset(Failure.OVER_BUDGET.message()));
+    this.reservation = admission.newReservation();
   }
 
   /** Counts memory that the connection keeps until it ends. */
@@ -46,9 +49,6 @@ final class ConnectionBuffers {
 
   void onFrame(long now) {
     frameStartNanos = now;
-    if (reservedBytes > 0 && connection.isWritable()) {
-      reservation.recordProgress(MemoryBudget.SMALL_BYTES);
-    }
   }
 
   void setUnreadBytes(int bytes, long now) {
@@ -81,22 +81,15 @@ final class ConnectionBuffers {
     }
   }
 
-  /**
-   * Adjusts the reservation. A connection with small buffers needs none, and so is never evicted.
-   */
+  /** Adjusts the reservation. */
   void update() {
     long total = retainedBytes + unreadBytes + connection.unsentBytes();
-    long wanted = total > MemoryBudget.SMALL_BYTES ? total : 0;
+    long wanted = total > SMALL_BYTES ? total : 0;
     long delta = wanted - reservedBytes;
     reservedBytes = wanted;
     if (delta < 0) {
       reservation.release(-delta);
-      if (wanted == 0) {
-        boolean unused = reservation.endWaiting();
-      }
-    } else if (delta > 0 && reservation.tryOverdraw(delta)) {
-      reservation.beginWaiting();
-    } else if (delta > 0) {
+    } else if (delta > 0 && !reservation.tryOverdraw(delta)) {
       reset(Failure.OVER_BUDGET.message());
     }
   }

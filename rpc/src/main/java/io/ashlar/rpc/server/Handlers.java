@@ -36,9 +36,6 @@ public final class Handlers {
   /** The tasks that have a thread of the executor, or wait for one. */
   private final AtomicInteger tasks = new AtomicInteger();
 
-  /** The calls without a principal that have a permit of the shedder, or wait for one. */
-  private final AnonymousShare anonymousPermits = new AnonymousShare();
-
   /**
    * Creates the handlers of a server.
    *
@@ -55,7 +52,7 @@ public final class Handlers {
             : Objects.requireNonNullElseGet(
                 settings.executor(), () -> ElasticExecutor.create("rpc-handler"));
     this.handOff = executor == null ? null : new HandOff(executor);
-    this.budget = new MemoryBudget(settings.maxBufferedBytes(), settings.ticker());
+    this.budget = new MemoryBudget(settings.maxBufferedBytes());
     this.meter = new LoadMeter(settings.ticker());
   }
 
@@ -90,10 +87,6 @@ public final class Handlers {
 
   @Nullable LoadShedder shedder() {
     return settings.shedder();
-  }
-
-  AnonymousShare anonymousPermits() {
-    return anonymousPermits;
   }
 
   /** Returns where the code of the application runs for the calls of a connection. */

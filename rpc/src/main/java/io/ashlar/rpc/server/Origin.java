@@ -15,14 +15,11 @@ public interface Origin {
   /** Returns whether the current thread serves connections, so that it must not block. */
   boolean isIoThread();
 
-  /** Continues to read the body of a call that was admitted. Called by the connection's thread. */
-  void readBody(ServedCall call);
-
   /** Discards the body of a call that was rejected. Called by the connection's thread. */
   default void dropBody(ServedCall call) {}
 
   /** Returns a reservation within the connection's share of the memory. */
-  MemoryBudget.Reservation newReservation(ServedCall call);
+  MemoryBudget.Reservation newReservation();
 
   /**
    * Drops what is unsent of a call, and tells its caller why. The handler may still be running.

@@ -8,7 +8,9 @@ import io.ashlar.network.codec.Format;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.rpc.Authenticator;
 import io.ashlar.rpc.Metadata;
+import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.Failure;
@@ -24,7 +26,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that a server executes: from its request to its response.
+ * A call that a server executes: it authenticates the caller, runs the interceptors, decodes the
+ * arguments, invokes the handler and queues the response.
  *
  * <p>The thread that ends the handler writes the response into this object and adds the object to
  * the connection's queue. This happens exactly once, whatever the handler, its types and its future
@@ -67,7 +70,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   /** What the request adds to the server's count of bytes. */
   private int heldBytes;
 
-  private volatile MemoryBudget.@Nullable Reservation memory;
+  private final MemoryBudget.Reservation memory;
 
   /** Confined to the connection's thread. */
   private boolean closed;
@@ -105,21 +108,16 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     this.handlers = handlers;
     this.target = target;
     this.stream = stream;
+    this.memory = origin.newReservation();
   }
 
-  /** Returns the call's reservation. Small unary calls never need one. */
-  public final synchronized MemoryBudget.Reservation memory() {
-    MemoryBudget.Reservation current = memory;
-    if (current == null) {
-      current = origin.newReservation(this);
-      memory = current;
-    }
-    return current;
+  public final MemoryBudget.Reservation memory() {
+    return memory;
   }
 
   /** Reserves memory that is released with the request. */
   final boolean tryReserveRequest(int bytes) {
-    boolean fits = bytes == 0 || memory().tryReserve(bytes);
+    boolean fits = bytes == 0 || memory.tryReserve(bytes);
     heldBytes += fits ? bytes : 0;
     return fits;
   }
@@ -132,10 +130,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     closed = true;
     response = NOTHING;
     detach();
-    MemoryBudget.Reservation reservation = memory;
-    if (reservation != null) {
-      reservation.close();
-    }
+    memory.close();
     return true;
   }
 
@@ -144,7 +139,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     request = null;
     arguments = null;
     if (heldBytes > 0) {
-      memory().release(heldBytes);
+      memory.release(heldBytes);
       heldBytes = 0;
     }
   }
@@ -182,11 +177,6 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
    * a thread and keeps its permit until the handler has ended.
    */
   private void runIn(Executor executor, LoadShedder shedder) {
-    boolean isAnonymous = handlers.settings().authenticator() != null && principal() == null;
-    if (isAnonymous && !handlers.anonymousPermits().tryAcquire(origin, 1, shedder.limit() / 2)) {
-      rejectOverload("anonymous calls have used up their share of the load shedder's limit");
-      return;
-    }
     CompletableFuture<@Nullable Void> ending = new CompletableFuture<>();
     permit = ending;
     Guard guard = shedder.forCriticality(metadata().criticality());
@@ -199,9 +189,6 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
         deadline()
             .callAsync(() -> guard.callAsync(admitted))
             .whenComplete((nothing, rejection) -> {
-              if (isAnonymous) {
-                handlers.anonymousPermits().release(origin, 1);
-              }
               if (rejection != null) {
                 rejectOverload(String.valueOf(rejection.getMessage()));
               }
@@ -253,15 +240,26 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     }
   }
 
-  /** Runs the interceptors and the handler, within the call's deadline. */
+  /** Runs the authenticator, the interceptors and the handler, within the call's deadline. */
   @Override
   @SuppressWarnings("NullAway") // the result may be null, as the type argument says
   public @Nullable Object call() throws Exception {
+    authenticate();
     return handlers.hasInterceptors() ? handlers.intercept(this, this::execute) : execute();
   }
 
-  private @Nullable Object execute() throws Exception {
+  private void authenticate() throws Exception {
+    Authenticator authenticator = handlers.settings().authenticator();
+    if (authenticator != null) {
+      Principal caller = authenticator.authenticate(this);
+      if (caller == null) {
+        throw new RpcException(StatusCode.UNAUTHENTICATED, "the credentials are missing or wrong");
+      }
+      setPrincipal(caller);
+    }
+  }
 
+  private @Nullable Object execute() throws Exception {
     invoked = true;
     if (hasEnded()) {
       throw new IllegalStateException("an interceptor has continued a call that has ended");
@@ -361,7 +359,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   private boolean tryKeep(ByteOutput encoded) {
     releaseRequest();
     int bytes = encoded.array().length;
-    if (bytes > Admission.CALL_BYTES && !memory().tryReserve(bytes)) {
+    if (bytes > Admission.CALL_BYTES && !memory.tryReserve(bytes)) {
       return false;
     }
     response = encoded;
@@ -384,7 +382,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     Failure reason =
         isAbandoned() && thrown instanceof CancellationException
             ? cancellation()
-            : target.formats.failureOf(thrown, method());
+            : HandlerExceptions.classify(thrown, target.formats, method());
     log(reason, thrown);
     markEnded(reason); // From now on, no interceptor can invoke the handler in another thread.
     end(invoked ? reason : reason.notExecuted());
@@ -409,10 +407,6 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     releaseRequest();
     notifyListeners();
     if (!responded) {
-      MemoryBudget.Reservation reservation = memory;
-      if (reservation != null) {
-        reservation.beginWaiting();
-      }
       origin.enqueue(this);
     }
   }

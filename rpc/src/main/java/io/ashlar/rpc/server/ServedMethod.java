@@ -1,11 +1,9 @@
 package io.ashlar.rpc.server;
 
 import io.ashlar.network.codec.Codec;
-import io.ashlar.rpc.Allow;
 import io.ashlar.rpc.call.CallStats;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.call.MethodSignature;
-import io.ashlar.rpc.call.Permissions;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -24,7 +22,6 @@ public final class ServedMethod {
   private final boolean isAsync;
   private final Method method;
   private final Object handler;
-  private final boolean needsPrincipal;
 
   /** The calls with streams that are open. */
   final AtomicInteger openStreams = new AtomicInteger();
@@ -46,8 +43,6 @@ public final class ServedMethod {
     this.isAsync = signature.isAsync();
     this.method = signature.method();
     this.handler = handler;
-    Allow allow = Permissions.of(method);
-    this.needsPrincipal = allow != null && !allow.anonymous();
 
     int maxId = codecs.stream().mapToInt(Codec::id).max().orElse(0);
     this.formats = new @Nullable MethodFormats[maxId + 1];
@@ -68,11 +63,6 @@ public final class ServedMethod {
       throw new IllegalArgumentException(
           name + " cannot be called; its module must open " + owner + " to io.ashlar.rpc", e);
     }
-  }
-
-  /** Returns whether the method runs only for a caller that has been authenticated. */
-  public boolean needsPrincipal() {
-    return needsPrincipal;
   }
 
   public String name() {

@@ -3,13 +3,13 @@ package io.ashlar.rpc.server;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.codec.Decoder;
 import io.ashlar.resilience.concurrent.ThreadContext;
+import io.ashlar.rpc.CloseableIterator;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.MethodSignature;
 import io.ashlar.rpc.call.StreamType;
 import io.ashlar.rpc.stream.Duplex;
-import io.ashlar.rpc.stream.FailedPublisher;
 import io.ashlar.rpc.stream.Inbound;
 import io.ashlar.rpc.stream.Outbound;
 import io.ashlar.rpc.wire.FrameLayout;
@@ -19,9 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -115,7 +113,7 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
     }
   }
 
-  /** Runs code of a publisher, a subscriber or an iterator, as a part of the handler. */
+  /** Runs code of the iterator that the handler has returned, as a part of the handler. */
   private void execute(Runnable task) {
     handlers.beginTask();
     try {
@@ -140,24 +138,8 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
     }
     releasePermit();
     List<@Nullable Object> all = new ArrayList<>(Arrays.asList(values));
-    all.add(
-        parameter.index(), parameter.isIterator() ? requests.asIterator() : publisherOf(requests));
+    all.add(parameter.index(), requests.asIterator());
     return super.invoke(all.toArray());
-  }
-
-  private Flow.Publisher<Object> publisherOf(Inbound inbound) {
-    AtomicBoolean taken = new AtomicBoolean();
-    return subscriber -> {
-      Objects.requireNonNull(subscriber, "subscriber");
-      if (taken.getAndSet(true)) {
-        new FailedPublisher(
-                new IllegalStateException(
-                    "the stream of " + method() + " has a subscriber already"))
-            .subscribe(subscriber);
-      } else {
-        inbound.subscribe(subscriber, this::execute);
-      }
-    };
   }
 
   @Override
@@ -167,7 +149,7 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
       super.onReturn(result);
     } else {
       releaseRequest();
-      context.run(() -> results.start(result));
+      results.start((CloseableIterator<?>) result);
     }
   }
 

@@ -37,10 +37,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It turns frames into calls, passes them to its {@link Admission}, and writes their responses.
  *
- * <p>The server stops reading frames while the client is not reading its responses, or while the
- * sender of a large request is being authenticated. If responses stay unread for a minute, the
- * server resets the connection. Otherwise a suspended or malicious client could keep up to a
- * thousand large responses in memory.
+ * <p>The server stops reading frames while the client is not reading its responses. If responses
+ * stay unread for a minute, the server resets the connection. Otherwise a suspended or malicious
+ * client could keep up to a thousand large responses in memory.
  */
 final class ServerConnection extends FramedConnection<ServedCall> implements Origin, Drainable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
@@ -51,9 +50,6 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   private static final int MAX_FOREIGN_BYTES = 1 << 20;
 
   private static final int METHOD_BYTES = 64;
-
-  /** A request of up to two frames is read while its caller is being authenticated. */
-  private static final int MAX_UNVERIFIED_BYTES = 2 * FrameLayout.FRAGMENT;
 
   /** So much of an unknown name is kept for the response to its calls. */
   private static final int MAX_NAME = 256;
@@ -97,11 +93,6 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   private final MetadataFormat responseMetadataFormat = new MetadataFormat();
   private int lastStream;
 
-  /** The call whose long body is not read before its caller is authenticated, or null. */
-  private @Nullable ServedCall unverified;
-
-  private boolean isReadingPaused;
-
   /** The size of the descriptions that differ from those of this server. */
   private int foreignBytes;
 
@@ -125,6 +116,10 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
 
   @Override
   public void onOpen() {
+    if (!server.connectionLimit().tryAdd(this)) {
+      connection.reset();
+      return;
+    }
     thread = Thread.currentThread();
     server.add(this);
     principal = connection.peer();
@@ -154,8 +149,8 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   }
 
   @Override
-  public MemoryBudget.Reservation newReservation(ServedCall call) {
-    return admission.newReservation(call);
+  public MemoryBudget.Reservation newReservation() {
+    return admission.newReservation();
   }
 
   @Override
@@ -170,11 +165,6 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     }
     super.onRead(bytes);
     buffers.setUnreadBytes(bytes.remaining() + incompleteFrameBytes(), now);
-  }
-
-  @Override
-  public boolean isReading() {
-    return unverified == null && super.isReading();
   }
 
   @Override
@@ -317,45 +307,16 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     if (partial == null) {
       admission.open(call, metadataBytes, admission.runsInline() ? body : keep(body), now);
     } else {
-      openLong(call, metadataBytes, partial.size());
+      boolean unused = admission.openIncomplete(call, metadataBytes, partial.size());
     }
     if (!call.hasResponded()) {
       calls.put(stream, call);
     }
   }
 
-  private void openLong(ServedCall call, int metadataBytes, int size) {
-    int buffered = Math.min(size, MAX_UNVERIFIED_BYTES);
-    admission.openIncomplete(call, metadataBytes, buffered, size - buffered);
-    if (size > buffered && admission.isAuthenticating(call)) {
-      unverified = call;
-      updateReading();
-    }
-  }
-
-  @Override
-  public void readBody(ServedCall call) {
-    if (call.equals(unverified)) {
-      unverified = null;
-      updateReading();
-    }
-  }
-
   @Override
   public void dropBody(ServedCall call) {
     dropPartial(call.stream);
-    readBody(call);
-  }
-
-  private void updateReading() {
-    boolean pause = backedUp || unverified != null;
-    if (pause && !isReadingPaused) {
-      connection.pauseReading();
-    } else if (!pause && isReadingPaused) {
-      connection.resumeReading();
-    }
-    isReadingPaused = pause;
-    buffers.setPaused(pause);
   }
 
   /** Returns why a call of a known method is not accepted, or null. */
@@ -407,7 +368,6 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
       requireBegun(stream);
       return; // rejected or cancelled meanwhile
     }
-    call.memory().recordProgress(body.remaining());
     partial.append(body);
     if ((flags & FrameLayout.MORE) == 0) {
       partials.remove(stream);
@@ -495,10 +455,13 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     boolean full = isBackedUp();
     if (full != backedUp) {
       backedUp = full;
-      updateReading();
+      buffers.setPaused(full);
       if (full) {
+        connection.pauseReading();
         pausedSince = now;
         watchPause(MAX_PAUSE);
+      } else {
+        connection.resumeReading();
       }
     }
     buffers.update();
@@ -553,10 +516,8 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
 
   @Override
   protected void afterFragment(int stream, int unsentBytes) {
-    ServedCall call = Objects.requireNonNull(calls.get(stream));
-    call.memory().recordProgress(FrameLayout.FRAGMENT);
     if (unsentBytes == 0) {
-      close(call);
+      close(Objects.requireNonNull(calls.get(stream)));
     }
   }
 
@@ -653,6 +614,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
       close(call);
     }
     buffers.close();
+    server.connectionLimit().remove(this);
     server.remove(this); // last, because it may end the threads that cancel the streams
   }
 

@@ -45,6 +45,7 @@ public final class ServerEngine {
   private final boolean ownsTransport;
   private final ServerSettings settings;
   private final Handlers handlers;
+  private final ConnectionLimit connectionLimit;
   private final Map<String, ServedMethod> methods;
   private final Preface preface;
   private final long drainNanos;
@@ -71,6 +72,7 @@ public final class ServerEngine {
     Optional.ofNullable(settings.tls()).ifPresent(own::tls);
     this.transport = Objects.requireNonNullElseGet(settings.transport(), own::build);
     this.handlers = new Handlers(settings, transport, this::endIfDrained);
+    this.connectionLimit = new ConnectionLimit(settings.maxConnections());
     this.preface = Preface.of(settings.maxMessageBytes(), settings.maxCalls());
     this.drainNanos = settings.drainTime().toNanos();
     try {
@@ -160,6 +162,10 @@ public final class ServerEngine {
 
   public Handlers handlers() {
     return handlers;
+  }
+
+  public ConnectionLimit connectionLimit() {
+    return connectionLimit;
   }
 
   Preface preface() {

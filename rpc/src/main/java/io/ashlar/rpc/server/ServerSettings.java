@@ -37,6 +37,7 @@ public record ServerSettings(
     BooleanSupplier health,
     LongSupplier ticker,
     int maxMessageBytes,
+    int maxConnections,
     int maxCalls,
     int maxStreams,
     int maxMetadataBytes,

@@ -12,9 +12,6 @@ public interface BufferQuota {
 
         @Override
         public void release(long bytes) {}
-
-        @Override
-        public void recordProgress(int bytes) {}
       };
 
   /** Counts a buffer. Returns false if there is no memory for it, so that the call must fail. */
@@ -22,7 +19,4 @@ public interface BufferQuota {
 
   /** Stops counting a buffer. */
   void release(long bytes);
-
-  /** Records that some bytes were sent or consumed, which shows that the call is not stalled. */
-  void recordProgress(int bytes);
 }

@@ -9,8 +9,6 @@ import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.wire.ProtocolException;
 import java.util.ArrayDeque;
 import java.util.Objects;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -106,11 +104,6 @@ public final class Inbound {
   /** Returns the stream as an iterator. */
   public CloseableIterator<Object> asIterator() {
     return new InboundIterator(this);
-  }
-
-  /** Delivers the stream to its only subscriber, in tasks of an executor. */
-  public void subscribe(Flow.Subscriber<? super Object> subscriber, Executor executor) {
-    new InboundSubscription(this, subscriber, executor).start();
   }
 
   void requireCredit(int bytes) throws ProtocolException {
@@ -228,7 +221,7 @@ public final class Inbound {
   }
 
   /** Returns the credit for everything that was taken so far. */
-  void release() {
+  private void release() {
     consumed.lazySet(position);
     if (position - reported >= window / 4) {
       reported = position;
@@ -240,7 +233,6 @@ public final class Inbound {
     ByteInput next = chunks.poll();
     if (chunkBytes > 0) {
       quota.release(chunkBytes);
-      quota.recordProgress(chunkBytes);
     }
     chunkBytes = next == null ? 0 : next.remaining();
     if (next == null) {

@@ -7,7 +7,7 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A received stream for blocking code. The iterating thread decodes the messages itself. */
+/** A received stream. The iterating thread decodes the messages itself. */
 final class InboundIterator implements CloseableIterator<Object> {
   private final Inbound inbound;
 
@@ -60,7 +60,7 @@ final class InboundIterator implements CloseableIterator<Object> {
   private void park() {
     if (!inbound.mayBlock()) {
       throw new IllegalStateException(
-          "an iterator would block a transport's thread; use a Flow.Publisher");
+          "an iterator would block a transport's thread; read it in another thread");
     }
     Deadline deadline = Deadline.current();
     long left = deadline == null ? Long.MAX_VALUE : deadline.leftNanos();

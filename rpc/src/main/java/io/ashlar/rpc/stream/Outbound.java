@@ -10,7 +10,6 @@ import io.ashlar.rpc.wire.FrameLayout;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
@@ -19,22 +18,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sending end of a stream: subscribes to the application's source, and buffers its encoded
+ * The sending end of a stream: advances the application's iterator, and buffers its encoded
  * messages for the connection's thread.
  *
- * <p>Credit counts bytes and demand counts messages, whose sizes are unknown in advance. So the
- * source is asked for one message at a time, and only while credit is left: a stalled receiver
- * costs the sender at most one message. The requests are made in a loop, never from within a
- * synchronous {@code onNext}, so the stack stays flat with any publisher. Thread-safe.
+ * <p>The iterator is advanced only while credit is left, so a stalled receiver costs the sender at
+ * most one message and no thread. The task that has set {@code pumping} owns the iterator, and
+ * closes it at the end or after a cancellation. It is therefore closed exactly once, and never
+ * while it is being advanced. Thread-safe.
  */
-public final class Outbound implements Flow.Subscriber<Object> {
+public final class Outbound {
   private static final Logger LOG = LoggerFactory.getLogger(Outbound.class);
 
   /** Two frames: one is filled while the connection's thread writes the other. */
   private static final int MAX_UNSENT = 2 * FrameLayout.FRAGMENT;
-
-  /** A publisher that ignores demand is tolerated up to this size. */
-  private static final int MAX_UNREQUESTED = 1 << 20;
 
   /** After so many messages, a task lets others use its thread. */
   private static final int MESSAGES_PER_TASK = 1_024;
@@ -50,10 +46,9 @@ public final class Outbound implements Flow.Subscriber<Object> {
   private final Runnable wake;
   private final Consumer<@Nullable Throwable> onEnd;
 
-  /** Confined to {@code onNext}, whose calls do not overlap. */
+  // Confined to the owner of the iterator.
+  private @Nullable CloseableIterator<?> source;
   private @Nullable ByteOutput scratch;
-
-  /** The size of the last message. Confined likewise. */
   private int lastSize;
 
   // Guarded by this object. The three counters are positions in the stream's bytes.
@@ -63,17 +58,13 @@ public final class Outbound implements Flow.Subscriber<Object> {
   private @Nullable ByteOutput filling;
   private @Nullable ByteInput sending;
   private int lastBatchSize;
-  private Flow.@Nullable Subscription subscription;
-  private boolean subscribed;
-  private boolean requested;
-  private boolean pumping;
+
+  /** Initially set on behalf of {@link #start}. */
+  private boolean pumping = true;
+
   private boolean terminated;
   private @Nullable Throwable failure;
   private boolean cancelled;
-
-  /** The calls of {@code subscribe} and {@code cancel} that have not returned. */
-  private int busy = 1;
-
   private boolean reported;
 
   /**
@@ -98,48 +89,31 @@ public final class Outbound implements Flow.Subscriber<Object> {
     this.onEnd = onEnd;
   }
 
-  /** Subscribes to a publisher or an iterator, also if the stream is cancelled already. */
-  public void start(@Nullable Object source) {
-    try {
-      if (source instanceof CloseableIterator<?> iterator) {
-        onSubscribe(new IteratorSubscription(iterator, this));
-      } else if (source instanceof Flow.Publisher<?> publisher) {
-        publisher.subscribe(this);
-      } else {
-        onError(new IllegalArgumentException("the stream is " + source));
-      }
-    } catch (Throwable e) {
-      stop(e);
+  /**
+   * Takes over an iterator, even if the stream is cancelled already. The stream fails if it is
+   * null.
+   */
+  public void start(@Nullable CloseableIterator<?> iterator) {
+    if (iterator == null) {
+      finish(new IllegalArgumentException("the stream is null"));
+      return;
     }
-    leave();
-  }
-
-  @Override
-  public void onSubscribe(Flow.Subscription offered) {
-    Objects.requireNonNull(offered, "subscription");
-    boolean accepted;
+    source = iterator;
     synchronized (this) {
-      accepted = !subscribed && !cancelled && !terminated;
-      subscribed = true;
-      if (accepted) {
-        subscription = offered;
-      }
+      pumping = false;
     }
-    if (accepted) {
-      resume();
-    } else {
-      offered.cancel();
-    }
+    resume();
   }
 
-  private boolean wantsMore() {
-    return subscription != null && !requested && encoded < granted && encoded - sent < MAX_UNSENT;
+  /** Returns whether the iterator must be advanced or closed. */
+  private boolean hasWork() {
+    return cancelled || (encoded < granted && encoded - sent < MAX_UNSENT);
   }
 
-  /** Starts a task that requests messages, unless one is running or there is no capacity. */
+  /** Starts a task for the iterator, unless one is running or there is nothing to do. */
   private void resume() {
     synchronized (this) {
-      if (pumping || !wantsMore()) {
+      if (pumping || !hasWork()) {
         return;
       }
       pumping = true;
@@ -151,46 +125,34 @@ public final class Outbound implements Flow.Subscriber<Object> {
     try {
       executor.execute(this::pump);
     } catch (RejectedExecutionException e) {
-      stop(e);
-      pump();
+      finish(e); // An iterator that is never closed is worse than the wrong thread.
     }
   }
 
   private void pump() {
+    CloseableIterator<?> iterator = Objects.requireNonNull(source);
     for (int i = 0; i < MESSAGES_PER_TASK; i++) {
-      Flow.Subscription source;
+      boolean isWanted;
       synchronized (this) {
-        source = wantsMore() ? subscription : null;
-        pumping = source != null;
-        requested |= pumping;
+        if (!hasWork()) {
+          pumping = false;
+          return;
+        }
+        isWanted = !cancelled;
       }
-      if (source == null) {
-        reportCancellation();
-        return;
-      }
+      Throwable thrown = null;
       try {
-        source.request(1);
+        if (isWanted && iterator.hasNext()) {
+          append(encode(Objects.requireNonNull(iterator.next(), "a message of a stream is null")));
+          continue;
+        }
       } catch (Throwable e) {
-        stop(e);
+        thrown = e;
       }
+      finish(thrown);
+      return;
     }
     schedulePump();
-  }
-
-  @Override
-  public void onNext(Object message) {
-    if (message == null) {
-      NullPointerException problem = new NullPointerException("a message of a stream is null");
-      stop(problem);
-      throw problem; // as rule 2.13 demands
-    }
-    try {
-      if (append(encode(message))) {
-        pump();
-      }
-    } catch (Throwable e) {
-      stop(e);
-    }
   }
 
   private ByteOutput encode(Object message) {
@@ -223,17 +185,11 @@ public final class Outbound implements Flow.Subscriber<Object> {
     return batch;
   }
 
-  /** Buffers a message. Returns whether this thread must request the next one. */
-  private boolean append(ByteOutput message) {
+  private void append(ByteOutput message) {
     boolean wasEmpty;
-    boolean pumps;
     synchronized (this) {
-      if (terminated || cancelled) {
-        return false;
-      }
-      if (!requested && encoded - sent > MAX_UNREQUESTED) {
-        throw new IllegalStateException(
-            "the publisher sends more messages than were requested (Reactive Streams, rule 1.1)");
+      if (cancelled) {
+        return;
       }
       wasEmpty = filling == null;
       ByteOutput batch = batchWithCapacity(message.size() + MAX_LENGTH_BYTES);
@@ -242,94 +198,47 @@ public final class Outbound implements Flow.Subscriber<Object> {
       batch.writeVarint(message.size());
       batch.writeBytes(message.array(), 0, message.size());
       encoded += batch.size() - before;
-      requested = false;
-      pumps = !pumping && wantsMore();
-      pumping |= pumps;
     }
-
     if (wasEmpty) {
       wake.run();
     }
-    return pumps;
   }
 
-  @Override
-  public void onError(Throwable thrown) {
-    Flow.Subscription unused = terminate(Objects.requireNonNull(thrown, "throwable"));
-  }
-
-  @Override
-  public void onComplete() {
-    Flow.Subscription unused = terminate(null);
-  }
-
-  /** Fails the stream although its source has not ended. */
-  private void stop(Throwable thrown) {
-    cancelQuietly(terminate(thrown));
-  }
-
-  /** Ends the stream after the buffered messages, and returns the subscription that it had. */
-  private Flow.@Nullable Subscription terminate(@Nullable Throwable thrown) {
-    Flow.Subscription source;
-    synchronized (this) {
-      if (terminated) {
-        return null;
+  /**
+   * Closes the iterator, and ends the stream after the buffered messages. It leaves {@code pumping}
+   * set, so that no further task starts.
+   */
+  private void finish(@Nullable Throwable thrown) {
+    try {
+      if (source != null) {
+        source.close();
       }
+    } catch (Throwable e) {
+      LOG.error("cannot close the iterator of a stream", e);
+    }
+    source = null;
+    synchronized (this) {
       terminated = true;
       failure = thrown;
-      source = subscription;
-      subscription = null;
     }
     wake.run();
-    return source;
+    reportCancellation();
   }
 
-  /** Drops the buffered messages and cancels the source. Called by any thread. */
+  /** Drops the buffered messages and closes the iterator. Called by any thread. */
   public void cancel() {
-    Flow.Subscription source;
     synchronized (this) {
-      if (cancelled) {
-        return;
-      }
       cancelled = true;
       filling = null;
       sending = null;
-      source = subscription;
-      subscription = null;
-      busy++;
     }
-    Runnable task =
-        () -> {
-          cancelQuietly(source);
-          leave();
-        };
-    try {
-      (source == null ? (Executor) Runnable::run : executor).execute(task);
-    } catch (RejectedExecutionException e) {
-      task.run(); // A source that is never released is worse than the wrong thread.
-    }
-  }
-
-  private static void cancelQuietly(Flow.@Nullable Subscription source) {
-    try {
-      if (source != null) {
-        source.cancel();
-      }
-    } catch (Throwable e) {
-      LOG.error("cannot cancel the publisher of a stream", e);
-    }
-  }
-
-  private void leave() {
-    synchronized (this) {
-      busy--;
-    }
+    resume();
     reportCancellation();
   }
 
   private void reportCancellation() {
     synchronized (this) {
-      if (!cancelled || pumping || busy > 0 || reported) {
+      if (!cancelled || !terminated || reported) {
         return;
       }
       reported = true;
@@ -377,7 +286,6 @@ public final class Outbound implements Flow.Subscriber<Object> {
       batch.skip(length);
       sent += length;
       sending = batch.remaining() > 0 ? batch : null;
-      quota.recordProgress(length);
       if (sending == null) {
         quota.release(batch.array().length);
       }

@@ -54,7 +54,6 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
   private long requestCredit = ReceiveWindows.MIN;
 
   // The parts of the call's reservation that stand for gRPC's buffers.
-  private int windowBytes;
   private long arrivingBytes;
   private long unsentBytes;
   private long unsentOverheadBytes;
@@ -82,19 +81,13 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
 
   void open(int metadataBytes) {
     stream.onReceived(this::onReceived);
-    admission.openIncomplete(call, metadataBytes, 0, 0);
-    // While no message is requested, the client can fill the stream's window unnoticed.
-    if ((admission.isAuthenticating(call) || signature.parameterStream() != null)
-        && tryReserve(Http2Stream.WINDOW_BYTES)) {
-      windowBytes = Http2Stream.WINDOW_BYTES;
+    if (!admission.openIncomplete(call, metadataBytes, 0)) {
+      return;
     }
-  }
-
-  void readBody() {
     if (signature.parameterStream() == null) {
-      call.memory().release(windowBytes);
       grpc.request(2); // A second message is an error, and must not wait in the window.
-    } else {
+    } else if (tryReserve(Http2Stream.WINDOW_BYTES)) {
+      // While no message is requested, the client can fill that window unnoticed.
       if (signature.parameters().isEmpty()) {
         start(new ByteInput(new byte[0], 0, 0));
       }
@@ -106,7 +99,6 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
     long more = total - arrivingBytes;
     if (more > 0 && tryReserve(more)) {
       arrivingBytes = total;
-      call.memory().recordProgress((int) more);
     }
   }
 

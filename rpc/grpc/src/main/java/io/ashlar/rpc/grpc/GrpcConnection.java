@@ -57,10 +57,6 @@ final class GrpcConnection implements Origin {
     return Objects.requireNonNull(call.getAttributes().get(KEY));
   }
 
-  Admission admission() {
-    return admission;
-  }
-
   /** Passes a call to the admission as soon as its headers have arrived. */
   ServerCall.Listener<ByteInput> start(
       ServerCall<ByteInput, ByteInput> grpc,
@@ -104,11 +100,6 @@ final class GrpcConnection implements Origin {
   }
 
   @Override
-  public void readBody(ServedCall call) {
-    callOf(call).readBody();
-  }
-
-  @Override
   public void enqueue(ServedCall call) {
     try {
       loop.execute(() -> callOf(call).respond());
@@ -127,8 +118,8 @@ final class GrpcConnection implements Origin {
   }
 
   @Override
-  public MemoryBudget.Reservation newReservation(ServedCall call) {
-    return admission.newReservation(call);
+  public MemoryBudget.Reservation newReservation() {
+    return admission.newReservation();
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.ashlar.rpc.grpc;
 
 import io.ashlar.network.Addresses;
 import io.ashlar.resilience.concurrent.Threads;
-import io.ashlar.rpc.IncomingCall;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.rpc.server.Drainable;
 import io.ashlar.rpc.server.ServerEngine;
@@ -31,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the services of an {@link RpcServer} to gRPC clients, on a second port. The Protobuf
@@ -114,11 +114,21 @@ public final class GrpcServer implements AutoCloseable {
             new ServerTransportFilter() {
               @Override
               public Attributes transportReady(Attributes transport) {
-                return transport.toBuilder()
-                    .set(
-                        GrpcConnection.KEY,
-                        new GrpcConnection(engine, currentLoop().orElseThrow(), transport))
-                    .build();
+                GrpcConnection connection =
+                    new GrpcConnection(engine, currentLoop().orElseThrow(), transport);
+                if (!engine.connectionLimit().tryAdd(connection)) {
+                  // gRPC offers no other way to end a connection.
+                  throw new IllegalStateException("the server has reached maxConnections");
+                }
+                return transport.toBuilder().set(GrpcConnection.KEY, connection).build();
+              }
+
+              @Override
+              public void transportTerminated(@Nullable Attributes transport) {
+                if (transport != null) {
+                  Optional.ofNullable(transport.get(GrpcConnection.KEY))
+                      .ifPresent(engine.connectionLimit()::remove);
+                }
               }
             })
         .addStreamTracerFactory(
@@ -179,7 +189,7 @@ public final class GrpcServer implements AutoCloseable {
             .copy()
             .completeOnTimeout(false, engine.settings().drainTime().toNanos(), TimeUnit.NANOSECONDS)
             .thenRun(server::shutdownNow);
-    if (IncomingCall.current() == null && currentLoop().isEmpty()) {
+    if (RpcServer.currentCall() == null && currentLoop().isEmpty()) {
       ended.join();
     }
   }

@@ -1,6 +1,7 @@
 package io.ashlar.rpc.grpc;
 
 import io.ashlar.rpc.RpcServer;
+import io.ashlar.rpc.server.Engines;
 import io.ashlar.rpc.server.ServerEngine;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
@@ -22,7 +23,7 @@ public final class GrpcServerBuilder {
   GrpcServerBuilder(RpcServer server) {
     this.server = server;
     this.address = new InetSocketAddress(server.address().getAddress(), 0);
-    this.reflection = server.engine().settings().authenticator() == null;
+    this.reflection = Engines.of(server).settings().authenticator() == null;
   }
 
   /**
@@ -92,7 +93,7 @@ public final class GrpcServerBuilder {
    * @throws java.io.UncheckedIOException if the address cannot be used
    */
   public GrpcServer build() {
-    ServerEngine engine = server.engine();
+    ServerEngine engine = Engines.of(server);
     if (engine.isClosed()) {
       throw new IllegalStateException(server + " is closed");
     }

@@ -17,14 +17,12 @@ final class StandardCallLimit implements io.grpc.ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     Http2Stream stream = Http2Stream.current();
-    MemoryBudget.Reservation memory =
-        GrpcConnection.of(call).admission().newReservation(stream::reset);
+    MemoryBudget.Reservation memory = GrpcConnection.of(call).newReservation();
     stream.onClosed(memory::close);
     if (!memory.tryReserve(Http2Stream.WINDOW_BYTES + 2 * MAX_REQUEST_BYTES)) {
       call.close(GrpcHeaders.statusOf(Failure.OVER_BUDGET), new Metadata());
       return new ServerCall.Listener<>() {};
     }
-    memory.beginWaiting();
     stream.onReceived(total -> {
       if (total > MAX_REQUEST_BYTES) {
         stream.reset();

@@ -9,16 +9,19 @@ import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnknownFieldSet;
 import io.ashlar.network.Tls;
 import io.ashlar.rpc.CloseableIterator;
-import io.ashlar.rpc.IncomingCall;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.RpcName;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.rpc.RpcServerBuilder;
 import io.ashlar.rpc.StatusCode;
+import io.ashlar.rpc.server.Engines;
 import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.ServerCredentials;
+import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -77,7 +80,7 @@ class GrpcServerTest {
   }
 
   private long usedBytes() {
-    return server.engine().handlers().budget().usedBytes();
+    return Engines.of(server).handlers().budget().usedBytes();
   }
 
   @AfterEach
@@ -172,7 +175,7 @@ class GrpcServerTest {
   @ValueSource(booleans = {false, true})
   void allKindsOfStreamsWork(boolean authenticates) throws Exception {
     if (authenticates) {
-      builder.authenticator(call -> CompletableFuture.completedFuture(() -> "ada"));
+      builder.authenticator(call -> () -> "ada");
     }
     start();
     String large = "content: \"" + "a".repeat(100_000) + "\"";
@@ -203,16 +206,17 @@ class GrpcServerTest {
   }
 
   @Test
-  void unreadResponsesAreResetWhenOthersNeedTheirMemory() throws Exception {
+  void unreadResponsesOfOneClientLeaveMemoryForOthers() throws Exception {
     builder
         .maxBufferedBytes(16 << 20)
         .service(Probe.class, () -> CompletableFuture.completedFuture("a".repeat(3 << 20)));
     start();
-    for (int i = 1; i <= 4; i++) {
+    for (int i = 1; i <= 2; i++) {
       client.start("Probe/ask", "");
       long held = i * (3L << 20);
       await().until(() -> usedBytes() > held);
     }
+    assertThat(client.call("Probe/ask", "")).startsWith("RESOURCE_EXHAUSTED");
 
     try (ReflectiveClient bystander = new ReflectiveClient(grpc.port(), credentials)) {
       assertThat(bystander.start("Probe/ask", "").results()).hasSize(1);
@@ -227,7 +231,7 @@ class GrpcServerTest {
           if (call.metadata().get("authorization") == null) {
             throw new RpcException(StatusCode.UNAUTHENTICATED, "no token");
           }
-          return CompletableFuture.completedFuture(() -> "ada");
+          return () -> "ada";
         })
         .interceptor((call, next) -> {
           call.setResponseMetadata(call.metadata());
@@ -237,7 +241,7 @@ class GrpcServerTest {
             Probe.class,
             () ->
                 CompletableFuture.completedFuture(
-                    IncomingCall.current().principal().getName()
+                    RpcServer.currentCall().principal().getName()
                         + " "
                         + TimeUnit.NANOSECONDS.toHours(
                             io.ashlar.resilience.Deadline.current().leftNanos())));
@@ -310,7 +314,7 @@ class GrpcServerTest {
         .tls(Tls.ofIdentity(chain.toPath(), key.toPath()))
         .service(
             Probe.class,
-            () -> CompletableFuture.completedFuture(IncomingCall.current().peer().getName()));
+            () -> CompletableFuture.completedFuture(RpcServer.currentCall().peer().getName()));
     credentials =
         TlsChannelCredentials.newBuilder().keyManager(chain, key).trustManager(chain).build();
     ServerCredentials mutual =
@@ -324,6 +328,27 @@ class GrpcServerTest {
     assertThat(client.call("Probe/ask", "")).contains("CN=ada");
     assertThatThrownBy(GrpcServer.builder(server)::build)
         .hasMessageContaining("set the credentials");
+  }
+
+  @Test
+  void connectionsAboveTheLimitAreEndedUntilOneCloses() {
+    builder.maxConnections(1);
+    start();
+    HealthCheckRequest request = HealthCheckRequest.getDefaultInstance();
+    HealthGrpc.newBlockingStub(client.channel).check(request);
+    ManagedChannel second =
+        Grpc.newChannelBuilderForAddress("localhost", grpc.port(), credentials).build();
+    try {
+      assertThatThrownBy(() -> HealthGrpc.newBlockingStub(second).check(request))
+          .isInstanceOf(StatusRuntimeException.class);
+
+      client.close();
+      await()
+          .ignoreExceptions()
+          .until(() -> HealthGrpc.newBlockingStub(second).check(request) != null);
+    } finally {
+      second.shutdownNow();
+    }
   }
 
   interface Colliding {

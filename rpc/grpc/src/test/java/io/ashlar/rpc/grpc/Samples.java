@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -142,7 +141,7 @@ final class Samples {
 
     String join(String separator, CloseableIterator<String> words);
 
-    Flow.Publisher<Box<byte[]>> echo(Flow.Publisher<Box<byte[]>> boxes);
+    CloseableIterator<Box<byte[]>> echo(CloseableIterator<Box<byte[]>> boxes);
   }
 
   static final class Handler implements Types {
@@ -189,7 +188,7 @@ final class Samples {
     }
 
     @Override
-    public Flow.Publisher<Box<byte[]>> echo(Flow.Publisher<Box<byte[]>> boxes) {
+    public CloseableIterator<Box<byte[]>> echo(CloseableIterator<Box<byte[]>> boxes) {
       return boxes;
     }
   }

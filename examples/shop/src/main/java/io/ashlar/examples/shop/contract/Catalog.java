@@ -1,11 +1,9 @@
 package io.ashlar.examples.shop.contract;
 
-import io.ashlar.rpc.Allow;
 import io.ashlar.rpc.Idempotent;
 import java.util.Optional;
 
 /** Prices and stock, for the part that takes orders. */
-@Allow("stock")
 public interface Catalog {
   /** The current name and unit price of a product. */
   record Offer(String name, long priceCents) {}

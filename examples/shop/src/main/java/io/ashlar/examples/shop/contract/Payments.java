@@ -1,10 +1,8 @@
 package io.ashlar.examples.shop.contract;
 
-import io.ashlar.rpc.Allow;
 import io.ashlar.rpc.Idempotent;
 
 /** Collects and refunds the money for orders. */
-@Allow("payments")
 public interface Payments {
   /** The ways to pay. A card is charged immediately; a transfer is reported by a webhook. */
   enum Method {

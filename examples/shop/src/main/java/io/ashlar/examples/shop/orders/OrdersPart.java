@@ -2,8 +2,6 @@ package io.ashlar.examples.shop.orders;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.rpc.RpcClientBuilder;
-import io.ashlar.rpc.auth.BearerTokens;
-import io.ashlar.rpc.auth.ClientCredentials;
 import io.ashlar.sharding.metrics.ShardingMetrics;
 import io.ashlar.sharding.replica.ReplicatedDataSource;
 import io.ashlar.sharding.replica.ReplicatedDataSourceBuilder;
@@ -69,14 +67,8 @@ public class OrdersPart {
   @Bean
   @Profile("split")
   RpcCustomizer sendRpcTokens(@Value("${shop.accounts.url}") URI accounts, Settings settings) {
-    BearerTokens tokens =
-        BearerTokens.of(
-            new ClientCredentials(
-                accounts.resolve("/oauth2/token"),
-                "orders",
-                settings.clientSecret(),
-                "stock",
-                "payments"));
+    ServiceTokens tokens =
+        new ServiceTokens(accounts.resolve("/oauth2/token"), settings.clientSecret());
     return new RpcCustomizer() {
       @Override
       public void customize(String name, RpcClientBuilder client) {

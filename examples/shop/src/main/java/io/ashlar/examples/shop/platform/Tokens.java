@@ -5,7 +5,6 @@ import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import io.ashlar.rpc.RpcServerBuilder;
-import io.ashlar.rpc.auth.JwtAuthentication;
 import io.ashlar.spring.rpc.RpcCustomizer;
 import java.net.MalformedURLException;
 import java.net.URI;
@@ -62,17 +61,11 @@ public class Tokens {
 
   @Bean
   @Profile("split & (catalog | payments)")
-  RpcCustomizer checkRpcTokens(@Value("${shop.accounts.url}") URI accounts, ShopProperties shop) {
+  RpcCustomizer checkRpcTokens(JwtDecoder decoder) {
     return new RpcCustomizer() {
       @Override
       public void customize(RpcServerBuilder server) {
-        server.authenticator(
-            JwtAuthentication.builder()
-                .issuer(shop.url().toString())
-                .audience(AUDIENCE)
-                .keys(accounts.resolve("/oauth2/jwks"))
-                .clockSkew(Duration.ZERO)
-                .build());
+        server.authenticator(new RpcAuthenticator(decoder));
       }
     };
   }

@@ -1,0 +1,40 @@
+package io.ashlar.rpc.server;
+
+import java.util.HashSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Limits the connections of a server, in both protocols together. Thread-safe. */
+public final class ConnectionLimit {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
+
+  private final int limit;
+
+  // Guarded by this object.
+  private final Set<Origin> open = new HashSet<>();
+  private long rejected;
+
+  ConnectionLimit(int limit) {
+    this.limit = limit;
+  }
+
+  /** Counts a connection. Returns false if the caller must end it instead. */
+  public synchronized boolean tryAdd(Origin connection) {
+    if (open.size() < limit) {
+      return open.add(connection);
+    }
+    if (Long.bitCount(++rejected) == 1) {
+      LOG.atWarn()
+          .addKeyValue("peer", connection.remoteAddress())
+          .addKeyValue("count", rejected)
+          .log("rejects a connection because maxConnections={}, {} times so far", limit, rejected);
+    }
+    return false;
+  }
+
+  /** Stops counting a connection, if it was counted. */
+  public synchronized void remove(Origin connection) {
+    open.remove(connection);
+  }
+}
