@@ -28,6 +28,7 @@
     <module>support/testkit</module>
     <module>cache</module>
     <module>cache/jcache</module>
+    <module>cache/redis</module>
     <module>resilience</module>
     <module>loadbalancer</module>
     <module>loadbalancer/proxy</module>
@@ -731,7 +732,7 @@
                 <additionalOption>--add-reads=io.ashlar.coordination=ALL-UNNAMED</additionalOption>
               </additionalOptions>
               <!-- Exported to other modules of Ashlar alone. -->
-              <excludePackageNames>io.ashlar.cache.task,io.ashlar.messaging.engine,io.ashlar.messaging.format,io.ashlar.resilience.call,io.ashlar.resilience.concurrent,io.ashlar.resilience.meter,io.ashlar.rpc.call,io.ashlar.rpc.server,io.ashlar.rpc.stream,io.ashlar.rpc.wire,io.ashlar.sharding.jdbc,io.ashlar.sharding.plan,io.ashlar.sharding.sql,io.ashlar.storage.log.file,io.ashlar.storage.log.record,io.ashlar.storage.lsm.entry,io.ashlar.storage.lsm.table,io.ashlar.storage.lsm.version</excludePackageNames>
+              <excludePackageNames>io.ashlar.messaging.engine,io.ashlar.messaging.format,io.ashlar.resilience.call,io.ashlar.resilience.concurrent,io.ashlar.resilience.meter,io.ashlar.rpc.call,io.ashlar.rpc.server,io.ashlar.rpc.stream,io.ashlar.rpc.wire,io.ashlar.sharding.jdbc,io.ashlar.sharding.plan,io.ashlar.sharding.sql,io.ashlar.storage.log.file,io.ashlar.storage.log.record,io.ashlar.storage.lsm.entry,io.ashlar.storage.lsm.table,io.ashlar.storage.lsm.version</excludePackageNames>
             </configuration>
           </execution>
         </executions>

@@ -55,6 +55,12 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-cache-redis</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-capacity</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -14,10 +14,6 @@
   <name>Ashlar cache</name>
   <description>A bounded, thread-safe cache with loading.</description>
 
-  <properties>
-    <ashlar.coverage.server>io.ashlar.cache.tier</ashlar.coverage.server>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -26,12 +22,6 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- The remote level on Redis. -->
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

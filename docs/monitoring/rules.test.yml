@@ -9,7 +9,6 @@ tests:
       - {series: 'ashlar_logging_lost_total', values: 0x59 1x600}
       - {series: 'cache_load_total{result="failure"}', values: 0+0x59 0+50x119 6000+0x480}
       - {series: 'cache_load_total{result="success"}', values: 0+50x59 3000+0x119 3000+50x480}
-      - {series: 'cache_write_given_up_total', values: 0x59 1x600}
       - {series: 'ashlar_resilience_circuitbreaker_state{state="open"}', values: 0x59 1x119 0x480}
       - {series: 'ashlar_resilience_shedder_shed_total', values: 0+0x59 0+50x119 6000+0x480}
       - {series: 'ashlar_loadbalancer_calls_total{outcome="failure"}', values: 0+0x59 0+50x119 6000+0x480}
@@ -61,7 +60,6 @@ tests:
           - {labels: '{alertname="TargetDown"}', value: 1}
           - {labels: '{alertname="LogLinesLost"}', value: 1}
           - {labels: '{alertname="CacheLoadsFail"}', value: 1}
-          - {labels: '{alertname="CacheWritesLost"}', value: 1}
           - {labels: '{alertname="CircuitOpen"}', value: 1}
           - {labels: '{alertname="RequestsShed"}', value: 1}
           - {labels: '{alertname="BalancedCallsFail"}', value: 1}

@@ -31,7 +31,7 @@
          hash seed. -->
     <Bug pattern="PREDICTABLE_RANDOM"/>
     <Or>
-      <Class name="~io\.ashlar\.cache\.(Cache|protection\.GuardedCache|tier\.TieredCache|update\.WriteBehindCache)Builder\b.*"/>
+      <Class name="~io\.ashlar\.cache\.(Cache|protection\.GuardedCache|redis\.TieredCache)Builder\b.*"/>
       <Class name="~io\.ashlar\.capacity\.scalability\.BootstrapSampler\b.*"/>
       <Class name="~io\.ashlar\.coordination\.(consul\.SessionLocks|engine\.WorkerLease|engine\.Workers|redis\.ExpiringKeys)\b.*"/>
       <Class name="~io\.ashlar\.loadbalancer\.proxy\.(listener\.Engine|relay\.RequestContext|relay\.Router)\b.*"/>
@@ -123,7 +123,7 @@
     <!-- These fields are guarded by a lock that a calling method holds, which the detector cannot see. -->
     <Bug pattern="AT_NONATOMIC_64BIT_PRIMITIVE,AT_NONATOMIC_OPERATIONS_ON_SHARED_VARIABLE,AT_STALE_THREAD_WRITE_OF_PRIMITIVE"/>
     <Or>
-      <Class name="~io\.ashlar\.cache\.(clock\.TinyLfuClocks|load\.LoadRegistry|store\.EntryStore|table\.HashTable)\b.*"/>
+      <Class name="~io\.ashlar\.cache\.(tinylfu\.TinyLfuClocks|load\.LoadCoordinator|store\.EntryStore|table\.HashTable)\b.*"/>
       <Class name="~io\.ashlar\.coordination\.engine\.LockQueue\b.*"/>
       <Class name="~io\.ashlar\.loadbalancer\.Cluster\b.*"/>
       <Class name="~io\.ashlar\.resilience\.(adaptive\.SampleStripes|limiter\.WaitQueue)\b.*"/>
@@ -161,11 +161,6 @@
     <!-- The monitor of this private collection makes compound steps atomic. -->
     <Bug pattern="JLM_JSR166_UTILCONCURRENT_MONITORENTER"/>
     <Class name="~io\.ashlar\.raft\.engine\.LeaderListeners\b.*"/>
-  </Match>
-  <Match>
-    <!-- The calling method loops and checks the condition again. -->
-    <Bug pattern="WA_AWAIT_NOT_IN_LOOP,RV_RETURN_VALUE_IGNORED"/>
-    <Class name="~io\.ashlar\.cache\.(load\.InFlightLoad|update\.WriteBehindCache)\b.*"/>
   </Match>
   <Match>
     <!-- It releases its caller's lock while it waits, and takes it back in a finally block. -->
@@ -262,7 +257,7 @@
   <Match>
     <!-- The byte array is one Redis key. -->
     <Bug pattern="VA_PRIMITIVE_ARRAY_PASSED_TO_OBJECT_VARARG"/>
-    <Class name="~io\.ashlar\.cache\.tier\.RedisStore\b.*"/>
+    <Class name="~io\.ashlar\.cache\.redis\.RedisStore\b.*"/>
   </Match>
   <Match>
     <!-- Picocli replaces the empty array with exactly three paths. -->

@@ -62,6 +62,12 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-cache-redis</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-coordination</artifactId>
       <version>${project.version}</version>
       <optional>true</optional>

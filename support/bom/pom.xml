@@ -35,6 +35,11 @@
       </dependency>
       <dependency>
         <groupId>io.ashlar</groupId>
+        <artifactId>ashlar-cache-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ashlar</groupId>
         <artifactId>ashlar-capacity</artifactId>
         <version>${project.version}</version>
       </dependency>

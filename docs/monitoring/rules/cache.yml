@@ -14,13 +14,3 @@ groups:
         annotations:
           summary: "Loads of the cache {{ $labels.cache }} fail"
           runbook_url: docs/monitoring/runbooks.md#cacheloadsfail
-
-      - alert: CacheWritesLost
-        expr: |
-          sum by (job, cache) (increase(cache_write_given_up_total[10m])) > 0
-          or # a loss before the first scrape
-          sum by (job, cache) (cache_write_given_up_total unless last_over_time(cache_write_given_up_total[1d] offset 10m)) > 0
-        labels: {severity: page}
-        annotations:
-          summary: "The cache {{ $labels.cache }} has given up changes"
-          runbook_url: docs/monitoring/runbooks.md#cachewriteslost

@@ -6,12 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.CacheMetrics;
 import io.ashlar.cache.LoadInterruptedException;
-import io.ashlar.cache.LoadTimeoutException;
 import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.update.StoreWriter;
-import io.ashlar.cache.update.WriteBehindCache;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.LoadBalancer;
@@ -134,11 +130,6 @@ class ConventionsTest {
     return closing(RpcClient.builder().timeout(LONG).address("localhost", server.port()).build());
   }
 
-  private WriteBehindCache<String, String> writeBehind(StoreWriter<String, String> writer) {
-    LocalCache<String, String> local = Cache.builder().maximumSize(10).build();
-    return closing(WriteBehindCache.builder(local, key -> null, writer).closeTimeout(LONG).build());
-  }
-
   private static LoadBalancer balancer() {
     return LoadBalancer.builder()
         .source(EndpointSource.fixed(Endpoint.of("a", "localhost", 1)))
@@ -185,8 +176,7 @@ class ConventionsTest {
     LogReader reader =
         closing(closing(WriteAheadLog.open(folder, LogOptions.synced(), (b, o, l) -> {})).read(0));
 
-    assertThatThrownBy(() -> cache.get("key", key -> "", Duration.ofMillis(1)))
-        .isInstanceOf(LoadTimeoutException.class);
+    
     assertThat(reader.next(Duration.ofMillis(1))).isFalse();
 
     Thread.currentThread().interrupt();
@@ -262,14 +252,6 @@ class ConventionsTest {
     assertThat(call.join()).isEqualTo("late");
   }
 
-  @Test
-  void writeBehindCacheWaitsForItsWriter() throws Exception {
-    WriteBehindCache<String, String> cache = writeBehind(changes -> userCode());
-    cache.put("key", "value");
-
-    assertCloseWaitsForUserCode(cache);
-  }
-
   private static <T extends AutoCloseable> Meterable meterable(
       Callable<T> factory, BiFunction<T, Iterable<Tag>, MeterBinder> binder) {
     return tags -> {
@@ -282,7 +264,6 @@ class ConventionsTest {
   Stream<DynamicTest> instancesHaveSeparateMetersAndCloseRemovesThem() {
     return each(
         Map.<String, Meterable>of(
-            "cache", meterable(() -> writeBehind(changes -> {}), CacheMetrics::new),
             "loadbalancer", meterable(ConventionsTest::balancer, LoadBalancerMetrics::new),
             "rpc server", meterable(this::server, RpcMetrics::new),
             "rpc client",

@@ -9,13 +9,8 @@ import ch.qos.logback.classic.Logger;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.LoadInterruptedException;
-import io.ashlar.cache.LoadTimeoutException;
 import io.ashlar.cache.RecursiveLoadException;
-import io.ashlar.cache.SnapshotException;
-import io.ashlar.cache.tier.RemoteStoreException;
-import io.ashlar.cache.update.DirtyLimitException;
-import io.ashlar.cache.update.StoreWriteException;
-import io.ashlar.cache.update.UnwrittenChangesException;
+import io.ashlar.cache.redis.RemoteStoreException;
 import io.ashlar.capacity.InputFileException;
 import io.ashlar.capacity.expression.ExpressionException;
 import io.ashlar.conventions.MarkdownSnippets;
@@ -101,7 +96,6 @@ class FailureTableTest {
           ConstraintViolationException.class,
           CorruptionException.class,
           DeadlineExceededException.class,
-          DirtyLimitException.class,
           ExpressionException.class,
           IdUnavailableException.class,
           InputFileException.class,
@@ -113,7 +107,6 @@ class FailureTableTest {
           LoadBalancerException.class,
           LoadInterruptedException.class,
           LoadShedException.class,
-          LoadTimeoutException.class,
           NoEndpointException.class,
           LeaseExpiredException.class,
           NoLeaderException.class,
@@ -124,15 +117,12 @@ class FailureTableTest {
           RecursiveLoadException.class,
           RemoteStoreException.class,
           SessionExpiredException.class,
-          SnapshotException.class,
           StaleTokenException.class,
           StorageException.class,
-          StoreWriteException.class,
           TimeLimitExceededException.class,
           UnknownOutcomeException.class,
           UnknownUpdateOutcomeException.class,
           UnknownWriteOutcomeException.class,
-          UnwrittenChangesException.class,
           WatchLaggedException.class,
           WriteStallException.class);
 

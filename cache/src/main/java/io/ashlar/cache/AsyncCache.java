@@ -23,14 +23,11 @@ import org.jspecify.annotations.Nullable;
  * stale value is returned immediately and refreshed with the loader of the caller that found it
  * stale.
  *
- * <p><b>Cycles.</b> A value that the loader of a single key requests from this view before it
- * returns its stage counts as a dependency of the load. A cycle of such dependencies fails with a
- * {@link RecursiveLoadException} that names the keys. Requests that a loader makes later, from
- * other threads, cannot be attributed to it, so cycles among them are not detected. Use a time
- * limit there: {@link CompletableFuture#orTimeout}.
+ * <p><b>Cycles</b> of asynchronous loads that need each other are not detected. Give the loader a
+ * time limit, for example with {@link CompletableFuture#orTimeout}.
  *
  * <p>Each future belongs to its caller alone: cancelling it or giving it a time limit does not
- * affect the load or other callers. Dependent stages may run in the thread that completed the load.
+ * affect the load or other callers. Dependent stages may run in the thread that completed the load, so attach a stage that blocks with an {@code Async} method.
  * Thread-safe.
  *
  * @param <K> type of the keys

@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This is the type to depend on in code that reads and changes values. It does not matter to
  * that code whether the cache only keeps values ({@link LocalCache}), protects the store behind it
- * from overload ({@link io.ashlar.cache.protection.GuardedCache}), has a second level that several
- * processes share ({@link io.ashlar.cache.tier.TieredCache}), or also writes to the store ({@link
- * io.ashlar.cache.update.WriteThroughCache}, {@link io.ashlar.cache.update.WriteBehindCache}).
+ * from overload ({@link io.ashlar.cache.protection.GuardedCache}), or has a second level that several processes share ({@code TieredCache} in {@code ashlar-cache-redis}).
  *
  * <pre>{@code
  * Cache<Long, User> users = Cache.builder().maximumSize(10_000).build(repository::find);
@@ -43,11 +41,11 @@ public interface Cache<K, V> {
   @Nullable V get(K key);
 
   /**
-   * Sets the value of a key. If this cache writes to a store, the store gets the value, too.
+   * Sets the value of a key. The source of the values is not changed.
    *
    * @param key the key
    * @param value the value
-   * @throws CacheException if the store fails
+   * @throws CacheException if a remote level fails
    */
   void put(K key, V value);
 
@@ -59,17 +57,6 @@ public interface Cache<K, V> {
    * @param key the key
    */
   void invalidate(K key);
-
-  /**
-   * Deletes a key. If this cache writes to a store, the key is deleted there, too. Otherwise this
-   * is the same as {@link #invalidate}.
-   *
-   * @param key the key
-   * @throws CacheException if the store fails
-   */
-  default void delete(K key) {
-    invalidate(key);
-  }
 
   /**
    * Returns the values of several keys, as {@link #get(Object)} does for each of them.

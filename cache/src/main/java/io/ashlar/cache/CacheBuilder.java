@@ -8,7 +8,6 @@ import io.ashlar.cache.store.ExpirationPolicy;
 import io.ashlar.cache.store.RemovalDispatcher;
 import io.ashlar.cache.store.RemovalRecorder;
 import io.ashlar.cache.store.StoreOptions;
-import io.ashlar.cache.task.DefaultExecutor;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
@@ -39,14 +38,12 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   String name = "cache";
   private long maximumSize = UNSET;
   private long maximumWeight = UNSET;
-  @Nullable Weigher<? super K, ? super @NonNull V> weigher;
+  private @Nullable Weigher<? super K, ? super @NonNull V> weigher;
   private @Nullable RemovalListener<? super K, ? super @NonNull V> removalListener;
   LongSupplier ticker = System::nanoTime;
   private @Nullable RemovalListener<? super K, ? super @NonNull V> evictionListener;
   private @Nullable ScheduledExecutorService scheduler;
-  private @Nullable Tagger<? super K, ? super @NonNull V> tagger;
   private @Nullable PolicyFactory policy;
-  private @Nullable Duration expireAfterCreate;
   private @Nullable Duration expireAfterWrite;
   private @Nullable Duration expireAfterAccess;
   private @Nullable Duration refreshAfterWrite;
@@ -152,7 +149,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * after it returns.
    *
    * <p>Threads that evict wait for each other here. The listener must be fast, and it must not wait
-   * for another thread that uses the same cache: that thread may be waiting for the listener.
+   * for another thread that uses the same cache: that thread may be waiting for the listener. So it must not write a key that a remapping function may own.
    * Exceptions thrown by the listener are logged and otherwise ignored.
    *
    * @param evictionListener the function
@@ -168,26 +165,8 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   }
 
   /**
-   * Sets the function that assigns tags to values, so that they can be invalidated together ({@link
-   * LocalCache#invalidateTag}). Default: no tags. In a cache with tags, every put creates a new
-   * entry.
-   *
-   * @param tagger the function
-   * @param <K1> the key type of the returned builder
-   * @param <V1> the value type of the returned builder
-   * @return this builder
-   */
-  public <K1 extends K, V1 extends V> CacheBuilder<K1, V1> tags(
-      Tagger<? super K1, ? super @NonNull V1> tagger) {
-    CacheBuilder<K1, V1> self = narrowed();
-    self.tagger = Objects.requireNonNull(tagger, "tagger");
-    return self;
-  }
-
-  /**
    * Sets the eviction policy, for example {@code PolicyFactory.LRU}. Default: a clock with
-   * frequency-based admission and an adaptive window ({@link
-   * io.ashlar.cache.policy.PolicyFactory#ADAPTIVE_TINY_LFU}). Hits take no lock with the default
+   * frequency-based admission and an adaptive window (TinyLFU). Hits take no lock with the default
    * policy, but they do with any policy set here.
    *
    * @param policy creates a policy for each cache that is built
@@ -212,23 +191,8 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   }
 
   /**
-   * Expires each entry this long after its key was first put or loaded. Later values of the key do
-   * not extend the entry's lifetime. Default: entries do not expire. Together with {@link
-   * #expireAfterAccess}, the earlier expiration time applies.
-   *
-   * @param duration a positive duration; more than 292 years means never
-   * @return this builder
-   * @throws IllegalArgumentException if the duration is not positive
-   */
-  public CacheBuilder<K, V> expireAfterCreate(Duration duration) {
-    expireAfterCreate = requirePositive("expireAfterCreate", duration);
-    return this;
-  }
-
-  /**
    * Randomizes the time to live of each value, so that values that were loaded together do not
-   * expire together and cause a load spike at the store. Applies to {@link #expireAfterWrite},
-   * {@link #expireAfterCreate} and {@link #timeToLive}. Default: 0.
+   * expire together and cause a load spike at the store. Applies to {@link #expireAfterWrite} and {@link #timeToLive}. Default: 0.
    *
    * @param share the maximum deviation in either direction, as a fraction of the duration, from 0
    *     to less than 1
@@ -242,15 +206,12 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /**
    * Reloads values in the background once they reach the given age. A {@link LocalCache#get(Object,
-   * CacheLoader)} that finds such a stale value returns it immediately, and starts a refresh with
-   * the loader passed to that call. {@link LocalCache#getAll} reloads all values of this age with
+   * CacheLoader)} that finds such a stale value returns it immediately, and starts a refresh with {@link CacheLoader#reload} of that call's loader. {@link LocalCache#getAll} reloads all values of this age with
    * one call. Other callers also get the old value until the new one is stored.
    *
    * <p>At most one refresh per key is in flight. If it fails, the failure is logged, the old value
    * stays and the next such {@code get} tries again. If it returns null, the entry is removed. A
-   * change of the key made meanwhile takes precedence. If the old value expires first, callers wait
-   * for the refresh, but no longer than ten seconds after its start: then one of them loads the
-   * value itself. Default: values are not refreshed.
+   * change of the key made meanwhile takes precedence. A miss never waits for a refresh, but loads the value itself. Give the loader a timeout: a refresh that hangs keeps the old value until that expires. Default: values are not refreshed.
    *
    * @param duration a positive duration, less than {@link #expireAfterWrite} if that is set
    * @return this builder
@@ -302,8 +263,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   /**
    * Sets the executor that refreshes values, and that reports removals if the {@link
    * RemovalListener} falls behind. Default: daemon threads that all caches share, one per processor
-   * but at least 16, with the caller's context class loader. If it drops a task, later operations
-   * notice that after ten seconds. The cache never shuts the executor down.
+   * but at least 16, with the caller's context class loader. It must run each task or reject it with an exception. The cache never shuts the executor down.
    *
    * @param executor runs these tasks; may run them in the calling thread
    * @return this builder
@@ -362,9 +322,9 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /**
    * Sets the time source used to time loads and to expire entries. Default: {@link
-   * System#nanoTime}. If entries expire, it is read in every operation; otherwise only to time
-   * loads and tasks of the {@link #executor}, and never on a hit. It is never read while the cache
-   * is locked. A {@link CoarseTicker} is cheaper to read.
+   * System#nanoTime}. If entries expire, it is read once for each hit and twice for each load; otherwise only to time
+   * loads, and never on a hit. It is never read while the cache
+   * is locked. 
    *
    * @param ticker monotonic nanoseconds from any origin
    * @return this builder
@@ -398,12 +358,12 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * @throws IllegalStateException as for {@link #build()}
    */
   public <K1 extends K, V1 extends V> LocalCache<K1, V1> build(
-      CacheLoader<? super K1, ? extends V1> loader) {
+      CacheLoader<? super K1, V1> loader) {
     return buildWith(Objects.requireNonNull(loader, "loader"));
   }
 
   private <K1 extends K, V1 extends V> LocalCache<K1, V1> buildWith(
-      @Nullable CacheLoader<? super K1, ? extends V1> loader) {
+      @Nullable CacheLoader<? super K1, V1> loader) {
     if (maximumSize == UNSET && maximumWeight == UNSET) {
       throw new IllegalStateException(
           "no bound: set maximumSize or maximumWeight (Long.MAX_VALUE if you mean it)");
@@ -428,13 +388,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
       throw new IllegalStateException(
           "expireAfterWrite=" + expireAfterWrite + " contradicts timeToLive");
     }
-    if (expireAfterCreate != null && (expireAfterWrite != null || timeToLive != null)) {
-      throw new IllegalStateException(
-          "expireAfterCreate=%s contradicts %s"
-              .formatted(
-                  expireAfterCreate,
-                  timeToLive != null ? "timeToLive" : "expireAfterWrite=" + expireAfterWrite));
-    }
+    
     if (refreshAfterWrite == null) {
       return;
     }
@@ -451,29 +405,22 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /** Returns the options of a new cache's entries. */
   StoreOptions<K, @NonNull V> storeOptions() {
-    boolean weighted = weigher != null;
-    return new StoreOptions<>(
-        name,
-        weighted ? maximumWeight : maximumSize,
-        weighted,
-        weakKeys,
+    return new StoreOptions<>(name, weigher == null ? maximumSize : maximumWeight, weigher, weakKeys,
         seed != null ? seed : SEED_SECRET ^ ThreadLocalRandom.current().nextLong(),
         policy,
         lifetimes(),
         scheduler,
-        tagger,
         new RemovalRecorder<>(
             removalListener == null
                 ? null
-                : new RemovalDispatcher<>(name, removalListener, executor, ticker),
+                : new RemovalDispatcher<>(name, removalListener, executor),
             evictionListener == null ? null : new EvictionDispatcher<>(name, evictionListener),
             weakKeys));
   }
 
   /** Returns the expiration rules, or null if entries do not expire. Reads the ticker. */
   @Nullable ExpirationPolicy<K, @NonNull V> lifetimes() {
-    boolean fromCreation = expireAfterCreate != null;
-    Duration fixed = fromCreation ? expireAfterCreate : expireAfterWrite;
+    Duration fixed = expireAfterWrite;
     if (fixed == null
         && expireAfterAccess == null
         && refreshAfterWrite == null
@@ -486,19 +433,19 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
     long idle = nanos(expireAfterAccess);
     Duration refresh = refreshAfterWrite;
     if (refresh == null) {
-      return new ExpirationPolicy<>(ticker, rule, lifetime, idle, timeToRefresh, 0, fromCreation);
+      return new ExpirationPolicy<>(ticker, rule, lifetime, idle, timeToRefresh, 0);
     }
-    if (rule != null || fromCreation) {
-      // The write time can be derived from the end only if it counts from the write and all entries
-      // have the same time to live. Otherwise each entry has to store when it becomes stale.
+    if (rule != null) {
+      // The write time can be derived from the end only if all entries have the same time to live.
+      // Otherwise each entry has to store when it becomes stale.
       return new ExpirationPolicy<>(
-          ticker, rule, lifetime, idle, (key, value) -> refresh, 0, fromCreation);
+          ticker, rule, lifetime, idle, (key, value) -> refresh, 0);
     }
     // Caps the time to live so that "end minus time to live" is the write time even if entries do
     // not expire.
     long countable = Math.min(ExpirationPolicy.MAX_LIFETIME, lifetime);
     return new ExpirationPolicy<>(
-        ticker, null, countable, idle, null, Durations.saturatedNanos(refresh), false);
+        ticker, null, countable, idle, null, Durations.saturatedNanos(refresh));
   }
 
   /** Returns the rule for the time to live of each value, or null if it is the same for all. */

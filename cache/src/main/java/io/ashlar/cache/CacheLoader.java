@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,4 +22,18 @@ public interface CacheLoader<K, V extends @Nullable Object> {
    *     value
    */
   V load(K key) throws Exception;
+
+  /**
+   * Loads the value again for a refresh of a key that is present. Override this method to reuse the
+   * old value, for example in a conditional request. By default, it calls {@link #load}. Bulk and
+   * asynchronous loaders do not get the old value.
+   *
+   * @param key the key
+   * @param oldValue the value that the key had when the refresh was requested
+   * @return the new value, which may be the old one; null removes the key
+   * @throws Exception if the load fails, in which case the old value stays
+   */
+  default V reload(K key, @NonNull V oldValue) throws Exception {
+    return load(key);
+  }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.cache;
 
-import io.ashlar.cache.load.LoadRegistry.ConflictAction;
+import io.ashlar.cache.load.WriteCoordinator;
 import io.ashlar.cache.table.HashTable;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -19,29 +19,28 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The map view of a cache; see {@link LocalCache#asMap} for its contract.
  *
- * <p>Comparisons and user functions run without the lock. A change that depends on the present
- * value is a compare-and-set loop: the cache replaces the value only if it is still exactly the
- * object that was read. That is not enough for functions, which may change the value in place. They
- * run one after another for each key ({@link BoundedCache#update}).
+ * <p>Every change that depends on user code, be it a function or a value's {@code equals}, runs
+ * while it owns its key ({@link WriteCoordinator#update}). Comparing first and swapping afterwards
+ * would not do, because a function may change the value in place.
  *
- * <p>The views override every bulk operation of the inherited classes, because those consider only
- * the entries that are present, not the loads in flight, and some assume that nothing changes while
- * they run.
+ * <p>The views override every bulk operation of the inherited classes, because some of those assume
+ * that nothing changes while they run.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
  */
 final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
   private final BoundedCache<K, V> cache;
+  private final WriteCoordinator<K, V> writes;
 
-  CacheMap(BoundedCache<K, V> cache) {
+  CacheMap(BoundedCache<K, V> cache, WriteCoordinator<K, V> writes) {
     this.cache = cache;
+    this.writes = writes;
   }
 
   @Override
@@ -72,94 +71,95 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   @Override
   public @Nullable V put(K key, V value) {
-    return cache.exchange(key, value, ConflictAction.REPEATS);
+    return writes.put(Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, "value"));
   }
 
   @Override
   public @Nullable V putIfAbsent(K key, V value) {
     Objects.requireNonNull(value, "value");
-    while (true) {
-      V seen = cache.use(key);
-      if (seen != null || cache.replaceExactly(key, null, value)) {
-        return seen;
-      }
-    }
+    V present = cache.use(key);
+    return present != null ? present : writes.putIfAbsent(key, value);
   }
 
   @Override
   public @Nullable V remove(Object key) {
-    return cache.remove(unchecked(key), ConflictAction.REPEATS);
+    return writes.put(unchecked(key), null);
   }
 
   @Override
   public boolean remove(Object key, @Nullable Object value) {
-    while (true) {
-      V seen = peek(key);
-      if (seen == null || !seen.equals(value)) {
-        return false;
-      }
-      if (cache.replaceExactly(unchecked(key), seen, null)) {
-        return true;
-      }
-    }
+    return replaceIf(unchecked(key), present -> present.equals(value), null) != null;
   }
 
   @Override
   public @Nullable V replace(K key, V value) {
-    Objects.requireNonNull(value, "value");
-    while (true) {
-      V seen = peek(key);
-      if (seen == null || cache.replaceExactly(key, seen, value)) {
-        return seen;
-      }
-    }
+    return replaceIf(key, present -> true, Objects.requireNonNull(value, "value"));
   }
 
   @Override
   public boolean replace(K key, V oldValue, V newValue) {
     Objects.requireNonNull(oldValue, "oldValue");
     Objects.requireNonNull(newValue, "newValue");
-    while (true) {
-      V seen = peek(key);
-      if (seen == null || !seen.equals(oldValue)) {
-        return false;
-      }
-      if (cache.replaceExactly(key, seen, newValue)) {
-        return true;
-      }
+    return replaceIf(key, oldValue::equals, newValue) != null;
+  }
+
+  /**
+   * Replaces a value that is present and matches.
+   *
+   * @param next the new value, or null to remove the key
+   * @return the replaced value, or null if nothing has changed
+   */
+  private @Nullable V replaceIf(K key, Predicate<V> condition, @Nullable V next) {
+    if (!containsKey(key)) {
+      return null;
     }
+    return writes.<@Nullable V>update(
+        key,
+        entry -> {
+          V present = entry.value();
+          if (present == null || !condition.test(present)) {
+            return null;
+          }
+          entry.set(next);
+          return present;
+        });
   }
 
   @Override
   public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends @Nullable V> function) {
     Objects.requireNonNull(function, "function");
-    return unwrapping(() -> cache.getOrCompute(key, function::apply));
-  }
-
-  /** Rethrows the exception of a user function without the wrapper. */
-  private static <T extends @Nullable Object> T unwrapping(Supplier<T> load) {
-    try {
-      return load.get();
-    } catch (CacheLoadException e) {
-      if (e.getCause() instanceof RuntimeException failure) {
-        throw failure;
-      }
-      throw e;
+    V present = cache.getIfPresent(key);
+    if (present != null) {
+      return present;
     }
+    return writes.<@Nullable V>update(
+        key,
+        entry -> {
+          if (entry.value() != null) {
+            return entry.value();
+          }
+          V computed = function.apply(key);
+          return computed == null ? null : entry.set(computed);
+        });
   }
 
   @Override
   public @Nullable V computeIfPresent(
       K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
     Objects.requireNonNull(function, "function");
-    return update(key, seen -> function.apply(key, Objects.requireNonNull(seen)), true);
+    if (!containsKey(key)) {
+      return null;
+    }
+    return writes.<@Nullable V>update(
+        key, entry -> entry.value() == null ? null : entry.set(function.apply(key, entry.value())));
   }
 
   @Override
   public @Nullable V compute(
       K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
+    Objects.requireNonNull(key, "key");
     Objects.requireNonNull(function, "function");
-    return update(key, seen -> function.apply(key, seen), false);
+    return writes.<@Nullable V>update(key, entry -> entry.set(function.apply(key, entry.value())));
   }
 
   @Override
@@ -167,7 +167,7 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
     Objects.requireNonNull(value, "value");
     Objects.requireNonNull(function, "function");
-    return update(key, seen -> seen == null ? value : function.apply(seen, value), false);
+    return compute(key, (same, present) -> present == null ? value : function.apply(present, value));
   }
 
   @Override
@@ -178,13 +178,6 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
           key,
           (k, seen) -> Objects.requireNonNull(function.apply(k, seen), "the function's result"));
     }
-  }
-
-  @SuppressWarnings("NullAway") // a null result removes the entry
-  private @Nullable V update(
-      K key, Function<? super @Nullable V, ? extends @Nullable V> function, boolean ifPresent) {
-    Objects.requireNonNull(key, "key");
-    return unwrapping(() -> cache.update(key, function, ifPresent));
   }
 
   @Override
@@ -207,10 +200,9 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     return new Entries();
   }
 
-  /** Removes the entries that match, and discards all loads, whose values are not known yet. */
+  /** Removes the entries that match, unless their values have changed since they were tested. */
   private boolean removeEntriesIf(Predicate<? super Map.Entry<K, V>> predicate) {
     Objects.requireNonNull(predicate, "predicate");
-    cache.overtakeLoads();
     boolean removed = false;
     for (Map.Entry<K, V> entry : entrySet()) {
       removed |= predicate.test(entry) && remove(entry.getKey(), entry.getValue());
@@ -383,7 +375,6 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
     @Override
     public boolean removeAll(Collection<?> entries) {
-      cache.overtakeLoads();
       boolean removed = false;
       for (Object entry : entries) {
         removed |= remove(entry);
@@ -430,10 +421,7 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
         io.ashlar.cache.table.Entry<K, V> entry = fetched.poll();
         if (entry != null) {
           K key = keys.remove();
-          V value = cache.liveValue(entry);
-          if (value == null) {
-            value = peek(key); // another entry may have replaced this one
-          }
+          V value = cache.peek(key, entry);
           upcoming = value == null ? null : new WriteThroughEntry(key, value);
         } else if (position == HashTable.END) {
           return false;
@@ -460,7 +448,7 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
         throw new IllegalStateException("no entry to remove: call next first");
       }
       // Removes only the value that was returned, not one that has replaced it.
-      cache.replaceExactly(current.getKey(), current.getValue(), null);
+      CacheMap.this.remove(current.getKey(), current.getValue());
       current = null;
     }
   }

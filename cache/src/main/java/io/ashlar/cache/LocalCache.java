@@ -1,6 +1,5 @@
 package io.ashlar.cache;
 
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Bound.</b> The number of entries (or their total weight) never exceeds the maximum, not
  * even briefly: eviction happens before a new entry becomes visible. The policy chooses the entries
  * to evict ({@link CacheBuilder#policy}). The default one weighs how often a key was requested
- * lately against how recently ({@link io.ashlar.cache.policy.PolicyFactory#ADAPTIVE_TINY_LFU}).
+ * lately against how recently (TinyLFU).
  *
  * <p><b>Expiration.</b> Entries can expire ({@link CacheBuilder#expireAfterWrite} and others). An
  * expired value is never returned, to the nanosecond of the ticker. A later operation removes it,
@@ -87,7 +86,7 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
 
   /**
    * Returns the value for {@code key} if it is present. Counts as a hit or a miss; a hit also
-   * counts as a use. Never loads and never waits for a load.
+   * counts as a use. Never loads and never waits for a load. It waits for a remapping function only if the value has expired while that function is running.
    *
    * @param key the key
    * @return the value, or null if the key is absent
@@ -118,24 +117,7 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    * @throws LoadInterruptedException if the thread is interrupted while it waits for another
    *     thread's load; its interrupt flag is set and the load continues
    */
-  V get(K key, CacheLoader<? super K, ? extends V> loader);
-
-  /**
-   * Returns the value for {@code key} as {@link #get(Object, CacheLoader)} does, but limits the
-   * time this caller waits for another thread's load. Each waiting caller has its own limit, and
-   * the load itself continues. A load that the calling thread runs itself is not limited.
-   *
-   * @param key the key
-   * @param loader loads the value if it is absent
-   * @param longestWait the longest time to wait for another thread's load; zero or less means not
-   *     to wait
-   * @return the value; null only if the loader returned null
-   * @throws LoadTimeoutException if the other thread's load took longer
-   * @throws CacheLoadException if the load failed, here or in the thread that ran it
-   * @throws RecursiveLoadException if the load is part of a cycle of loads that wait for each other
-   * @throws LoadInterruptedException if the thread is interrupted while it waits
-   */
-  V get(K key, CacheLoader<? super K, ? extends V> loader, Duration longestWait);
+  V get(K key, CacheLoader<? super K, V> loader);
 
   /**
    * Returns the values for many keys, loading all absent ones with one call.
@@ -159,13 +141,11 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
   /**
    * Loads a key again in the background, with the loader that the cache was built with. Callers get
    * the old value until the new one is stored. If the key is already being loaded, no second load
-   * starts. If the executor drops the task, the future does not complete until the key is loaded; a
-   * call of this method ten seconds later submits the task again.
+   * starts. A key that is present is loaded by {@link CacheLoader#reload}. A loader must not wait for a refresh of its own key.
    *
    * @param key the key
    * @return completes with the new value, or null if there is none any more; fails with a {@link
-   *     CacheLoadException} if the load failed, in which case the old value stays, or with a {@link
-   *     RecursiveLoadException} if the load of the key is waiting for the calling loader
+   *     CacheLoadException} if the load failed, in which case the old value stays
    * @throws IllegalStateException if the cache was built without a loader
    */
   CompletableFuture<V> refresh(K key);
@@ -194,7 +174,7 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
 
   /**
    * Removes the entry for {@code key}, if there is one, with cause {@link RemovalCause#EXPLICIT}.
-   * The result of an in-flight load of the key will not be stored.
+   * The result of an in-flight load of the key will not be stored. Waits for a remapping function of the key ({@link #asMap}), but never for a load.
    *
    * @param key the key
    */
@@ -218,53 +198,34 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
   void invalidateIf(Predicate<? super K> predicate);
 
   /**
-   * Removes every entry whose value carries a tag ({@link CacheBuilder#tags}), with cause {@link
-   * RemovalCause#EXPLICIT}. The result of an in-flight load that carries the tag is not stored, and
-   * a {@code get} that begins after this method returned does not receive it but loads again. So if
-   * you change the source first and then call this method, the cache no longer returns values read
-   * before the change. O(number of entries with the tag and of in-flight loads).
-   *
-   * @param tag the tag
-   * @throws IllegalStateException if the cache was built without {@link CacheBuilder#tags}
-   */
-  void invalidateTag(Object tag);
-
-  /**
-   * Removes every entry with cause {@link RemovalCause#EXPLICIT}. Results of in-flight loads will
-   * not be stored. O(n).
+   * Removes every entry with cause {@link RemovalCause#EXPLICIT}. Results of in-flight loads will not be stored. O(n). All entries go at one instant, unless a remapping function is running: then this method works as {@link #invalidateIf} does.
    */
   void invalidateAll();
 
   /**
-   * Returns the cache as a map: a live view whose operations are all atomic, as {@link
-   * ConcurrentMap} requires.
+   * Returns the cache as a live map. Every operation on a single key is linearizable, also with
+   * respect to eviction, expiration and loads.
    *
    * <ul>
-   *   <li>{@code get} counts as a request and a use, as {@link #getIfPresent} does. {@code
-   *       containsKey} and iteration count as neither. A {@code putIfAbsent} that finds a value
-   *       counts as a use.
-   *   <li>{@code computeIfAbsent} works as {@link #get}, except that it never refreshes a value:
-   *       the function is called once for all threads waiting for the key.
-   *   <li>Functions of {@code compute}, {@code computeIfPresent}, {@code merge} and {@code
-   *       replaceAll} run one after another for each key, and wait for a load of the key that is in
-   *       flight. So a function may change the value in place. It runs without a lock: other keys
-   *       are not affected, and reads of the key return the old value meanwhile. Exceptions thrown
-   *       by a function reach the caller unwrapped.
-   *   <li>A {@link #put} or an invalidation by another thread does not wait for a function of that
-   *       key, but counts as later: the result of the function is returned and not stored. The same
-   *       applies to changes that the function itself makes. A value that is removed meanwhile is
-   *       reported to the removal listener immediately, although the function may still be using
-   *       it.
-   *   <li>If another thread calls a method of this view that returns or compares the old value,
-   *       such as {@code remove} or {@code putIfAbsent}, the function runs again with the new
-   *       value. So a function that causes such a call in another thread each time it runs never
-   *       ends.
-   *   <li>{@code removeAll}, {@code removeIf} and {@code retainAll} of the views also discard loads
-   *       in flight: only the loads of the removed keys for the key set, and all loads if the
-   *       condition depends on the values.
+   *   <li>A remapping function, that of {@code compute}, {@code computeIfAbsent}, {@code
+   *       computeIfPresent}, {@code merge} or {@code replaceAll}, runs at most once for a key, and
+   *       owns the key meanwhile. Other writers of that key wait, and eviction and expiration pass
+   *       over the entry. Readers get the old value, and other keys are not affected. The function
+   *       may change the value in place. If it throws, the caller gets that exception, and the
+   *       entry stays.
+   *   <li>A function starts when a load of its key has ended, and sees the loaded value. No method
+   *       of this view reacts to an interrupt.
+   *   <li>A function may use other keys, but must not write its own. That, and any other cycle of
+   *       threads that wait for each other's keys, throws a {@link RecursiveLoadException}.
+   *   <li>{@code get} and {@code computeIfAbsent} count as a request and a use, and never refresh a
+   *       value. A {@code putIfAbsent} that finds a value counts as a use. Functions do not count
+   *       as loads.
+   *   <li>Removing a key discards its in-flight load or refresh, as {@link #invalidate} does.
+   *       Removals that depend on the value see only values that are present, and disturb no load
+   *       of a key that they leave unchanged.
    *   <li>Iterators are weakly consistent: they return every entry that is present throughout the
    *       iteration exactly once, with its value at the time it is reached. {@code remove} removes
-   *       only the value that was returned, not one that has replaced it.
+   *       the key only if its value still equals the one that was returned.
    *   <li>Null keys and values are rejected. Removals have cause {@code EXPLICIT}.
    * </ul>
    *
@@ -294,7 +255,7 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
 
   /**
    * Changes the maximum. If the cache exceeds it, the policy evicts entries with cause {@link
-   * RemovalCause#SIZE}, so the new bound holds when this method returns. The policy keeps its
+   * RemovalCause#SIZE}, so the new bound holds when this method returns. If necessary, it waits for remapping functions to release their entries. The policy keeps its
    * access statistics. O(1) plus O(1) for each evicted entry, all under the lock. The table shrinks
    * only in {@link #invalidateAll}.
    *
@@ -321,12 +282,8 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    */
   CacheStats stats();
 
-  /**
-   * Returns a view for inspecting the eviction order and the expiration times of entries.
-   *
-   * @return a view; each call may return another object
-   */
-  CacheInspection<K> inspection();
+  /** {@return whether keys are held weakly and compared by identity} */
+  boolean hasWeakKeys();
 
   /** {@return the name given to the builder} */
   @Override

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Thrown when a load would deadlock: a loader requested a value whose load, in this thread or in
- * others, is itself waiting for that loader. Exactly one load of the cycle gets this exception,
- * namely the one that closed the cycle. The others continue, and see that load fail unless its
- * loader handles the exception. The message contains the text of every key in the cycle.
+ * Thrown when waiting would deadlock: a loader or a remapping function needs a key whose own loader
+ * or function, in this thread or in another, is waiting for it. Exactly one thread of the cycle
+ * gets this exception, namely the one that closed the cycle. The others continue. The message
+ * contains the text of the keys in the cycle.
  */
 public final class RecursiveLoadException extends CacheException {
   private static final long serialVersionUID = 1L;
@@ -32,8 +32,9 @@ public final class RecursiveLoadException extends CacheException {
 
   /**
    * {@return the keys in the cycle, at least two keys, the first equal to the last; empty if this
-   * exception was deserialized} The load of each key depends on the value of the next. The list
-   * begins and ends with the key whose loader got the exception.
+   * exception was deserialized} These are the keys that threads wait for; a key that
+   * a thread loads on its way from one of them to the next is not listed. The list begins and ends
+   * with a key of the thread that got the exception.
    */
   @SuppressWarnings("NullAway") // a transient field is null after deserialization
   public List<Object> cycle() {

@@ -7,21 +7,13 @@
  * statistics, and {@link io.ashlar.cache.CacheMetrics} exports them to a monitoring system.
  *
  * <p>The engine is in packages that are not exported: {@code table} (lock-free reads during
- * writes), {@code store} (all changes, under one lock), {@code clock} (the choice of entries to
- * evict), {@code expiry}, {@code load} (one load per key) and {@code statistics}. {@code
+ * writes), {@code store} (all changes, under one lock), {@code tinylfu} (the choice of entries to
+ * evict), {@code expiry} (a timer wheel) and {@code load} (who may write a key). {@code
  * BoundedCache}, the implementation of the sealed {@code LocalCache}, connects them.
  *
- * <p>Other packages contain further eviction policies ({@link io.ashlar.cache.policy}),
- * write-through and write-behind to a store ({@link io.ashlar.cache.update}), protection of the
- * store from overload ({@link io.ashlar.cache.protection}) and a second level that several
- * processes share ({@link io.ashlar.cache.tier}). The JSR-107 provider is an artifact of its own.
- *
- * <p>Features: a maximum size or weight that is never exceeded; an adaptive policy whose hits take
- * no lock, and seven classic policies as alternatives; expiration after a write, after a use or per
- * value; single-flight loading of one key or many, blocking or asynchronous, with shared results
- * and failures; refresh; invalidation by tag; a {@code ConcurrentMap} view; notifications of
- * removals and evictions with their cause; weak keys; a maximum that can be changed at runtime;
- * inspection; snapshots; and statistics.
+ * <p>{@link io.ashlar.cache.policy} contains the classic eviction policies, and {@link
+ * io.ashlar.cache.protection} protects the store from overload. The two-level cache for Redis and
+ * the JSR-107 provider are artifacts of their own.
  */
 @NullMarked
 package io.ashlar.cache;

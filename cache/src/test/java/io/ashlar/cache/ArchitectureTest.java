@@ -1,6 +1,5 @@
 package io.ashlar.cache;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.MarkdownSnippets;
@@ -10,28 +9,16 @@ import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
-    super("io.ashlar.cache", "org.slf4j..", "io.micrometer.core..", "io.lettuce.core..");
+    super("io.ashlar.cache", "org.slf4j..", "io.micrometer.core..");
   }
 
   /**
-   * {@code protection}, {@code tier} and {@code update} build on the cache, and {@code
-   * CacheMetrics} shows their statistics. The others are the engine, which calls loaders and
+   * {@code protection} builds on the cache, and {@code CacheMetrics} shows its statistics. The others are the engine, which calls loaders and
    * listeners.
    */
   @Override
   protected Set<String> cyclesWithRoot() {
-    return Set.of("protection", "tier", "update", "load", "statistics", "store");
-  }
-
-  @Test
-  void onlyTheRemoteTierDependsOnLettuce() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackage("io.ashlar.cache.tier")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("io.lettuce..")
-        .check(mainClasses());
+    return Set.of("protection", "load", "store");
   }
 
   /**

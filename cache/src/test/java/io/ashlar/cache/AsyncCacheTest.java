@@ -41,7 +41,6 @@ class AsyncCacheTest {
               .maximumSize(100)
               .ticker(nanos::get)
               .refreshAfterWrite(Duration.ofNanos(10))
-              .tags((String key, String value) -> Set.of("all"))
               .<String, String>build();
   private final AsyncCache<String, String> async = cache.async();
   private final List<CompletableFuture<String>> loads = new ArrayList<>();
@@ -247,7 +246,7 @@ class AsyncCacheTest {
   @Test
   void reloadsForACallerAfterAnInvalidation() {
     CompletableFuture<String> before = async.get("k", this::later);
-    cache.invalidateTag("all");
+    cache.invalidate("k");
     CompletableFuture<String> after = async.get("k", this::later);
 
     loads.get(0).complete("read before");
@@ -281,31 +280,6 @@ class AsyncCacheTest {
     loads.get(0).completeExceptionally(new IOException("down"));
 
     assertThat(cache.getIfPresent("k")).isEqualTo("old");
-  }
-
-  @Test
-  void reportsACycleOfLoadsWithoutBlockedThreads() {
-    CompletableFuture<String> future =
-        async.get("a", a -> async.get("b", b -> async.get("a", this::later)));
-
-    assertThatThrownBy(future::join)
-        .rootCause()
-        .isInstanceOfSatisfying(
-            RecursiveLoadException.class, e -> assertThat(e.getMessage()).contains("b -> a -> b"));
-  }
-
-  @Test
-  void findsACycleBehindAnyOfSeveralRequests() {
-    CompletableFuture<String> future =
-        async.get(
-            "a",
-            a ->
-                async
-                    .get("b", b -> async.get("a", this::later))
-                    .thenCombine(async.get("c", this::later), String::concat));
-    loads.get(0).complete("c");
-
-    assertThatThrownBy(future::join).hasRootCauseInstanceOf(RecursiveLoadException.class);
   }
 
   /**

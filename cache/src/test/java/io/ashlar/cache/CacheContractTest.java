@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cache.protection.GuardedCache;
-import io.ashlar.cache.tier.Tiers;
-import io.ashlar.cache.update.Change;
-import io.ashlar.cache.update.WriteBehindCache;
-import io.ashlar.cache.update.WriteThroughCache;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the {@link Cache} contract against every implementation. */
+/** Tests the {@link Cache} contract against the implementations of this module. */
 class CacheContractTest {
 
   /** The source of all caches. */
@@ -37,66 +34,28 @@ class CacheContractTest {
       afterRead.run();
       return value;
     }
-
-    void write(List<Change<String, String>> changes) {
-      for (Change<String, String> change : changes) {
-        rows.put(change.key(), change.value());
-        rows.values().removeIf(value -> value == null);
-      }
-    }
   }
 
   private enum Kind {
-    LOCAL(false) {
+    LOCAL {
       @Override
       Cache<String, String> over(Store store) {
         return Cache.builder().name("words").maximumSize(100).build(store::find);
       }
     },
-    GUARDED(false) {
+    GUARDED {
       @Override
       Cache<String, String> over(Store store) {
         return GuardedCache.builder()
             .name("words")
             .maximumSize(100)
             .freshFor(Duration.ofHours(1))
-            .negative(Duration.ofHours(1), 0.5)
+            .negative(Duration.ofHours(1))
             .build(store::find);
-      }
-    },
-    TIERED(false) {
-      @Override
-      Cache<String, String> over(Store store) {
-        return Tiers.over("words", store::find);
-      }
-    },
-    WRITE_THROUGH(true) {
-      @Override
-      Cache<String, String> over(Store store) {
-        return WriteThroughCache.of(local(), store::find, store::write);
-      }
-    },
-    WRITE_BEHIND(true) {
-      @Override
-      Cache<String, String> over(Store store) {
-        return WriteBehindCache.builder(local(), store::find, store::write)
-            .delay(Duration.ofHours(1))
-            .build();
       }
     };
 
-    /** Whether changes reach the store. */
-    final boolean writes;
-
-    Kind(boolean writes) {
-      this.writes = writes;
-    }
-
     abstract Cache<String, String> over(Store store);
-
-    private static LocalCache<String, String> local() {
-      return Cache.builder().name("words").maximumSize(100).build();
-    }
   }
 
   private final Store store = new Store();
@@ -163,21 +122,6 @@ class CacheContractTest {
 
   @ParameterizedTest
   @EnumSource
-  void returnsNoDeletedValue(Kind kind) {
-    Cache<String, String> cache = kind.over(store);
-    store.rows.put("in the store", "1");
-    cache.get("in the store");
-    cache.put("a", "1");
-
-    cache.delete("a");
-    cache.delete("in the store");
-
-    assertThat(cache.get("a")).isNull();
-    assertThat(cache.get("in the store")).isEqualTo(kind.writes ? null : "1");
-  }
-
-  @ParameterizedTest
-  @EnumSource
   void returnsSeveralValuesInTheOrderOfTheirKeys(Kind kind) {
     Cache<String, String> cache = kind.over(store);
     store.rows.putAll(Map.of("a", "1", "b", "2", "c", "3"));
@@ -234,7 +178,6 @@ class CacheContractTest {
     assertThatThrownBy(() -> cache.put(null, "1")).isInstanceOf(NullPointerException.class);
     assertThatThrownBy(() -> cache.put("a", null)).isInstanceOf(NullPointerException.class);
     assertThatThrownBy(() -> cache.invalidate(null)).isInstanceOf(NullPointerException.class);
-    assertThatThrownBy(() -> cache.delete(null)).isInstanceOf(NullPointerException.class);
     assertThat(cache.get("a")).isNull();
   }
 
@@ -262,9 +205,11 @@ class CacheContractTest {
     fake.put("a", "1");
     fake.put("b", "2");
 
-    fake.delete("a");
+    fake.invalidate("a");
 
     assertThat(fake.getAll(List.of("a", "b"))).containsExactly(Map.entry("b", "2"));
     assertThat(fake.name()).isEqualTo("cache");
+    assertThatThrownBy(() -> new CacheMetrics(fake).bindTo(new SimpleMeterRegistry()))
+.hasMessageStartingWith("cache=cache, has no statistics");
   }
 }

@@ -2,10 +2,8 @@ package io.ashlar.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.within;
 
 import io.ashlar.cache.policy.PolicyFactory;
-import io.ashlar.cache.policy.PolicySimulator;
 import java.io.FileNotFoundException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +14,32 @@ import org.junit.jupiter.api.Test;
 /** The most common uses of this library. Begin reading here. */
 @Tag("jdk")
 class CacheExampleTest {
+
+  @Test
+  void comparesLruLfuAndTheDefaultOnTheSameRequests() {
+    // snippet: three-policies
+    List<LocalCache<Integer, Integer>> caches =
+        List.of(
+            Cache.builder().maximumSize(100).policy(PolicyFactory.LRU).build(),
+            Cache.builder().maximumSize(100).policy(PolicyFactory.LFU).build(),
+            Cache.builder().maximumSize(100).build());
+    for (LocalCache<Integer, Integer> cache : caches) {
+      for (int i = 0; i < 50_000; i++) {
+        int popular = i / 10_000 * 80 + i % 80; // 80 keys, replaced by others four times
+        cache.get(popular, key -> key);
+        if (i >= 200) {
+          cache.get(-i, key -> key); // a scan begins, whose keys never return
+        }
+      }
+      System.out.println(cache + " " + cache.stats());
+    }
+    // end
+
+    assertThat(caches.get(0).stats().hitRate()).as("the scan defeats LRU").isLessThan(0.01);
+    assertThat(caches.get(1).stats().hitRate()).as("LFU keeps old favorites").isLessThan(0.15);
+    assertThat(caches.get(2).stats().hitRate()).as("0.5 is the limit").isGreaterThan(0.35);
+  }
+
 
   @Test
   void loadsEachUserOnce() {
@@ -127,21 +151,6 @@ class CacheExampleTest {
 
     assertThat(user).isCompletedWithValue(new User(42, "user 42"));
     assertThat(users.getIfPresent(42L)).isEqualTo(new User(42, "user 42"));
-  }
-
-  @Test
-  void estimatesTheHitRatioOfAnotherSize() {
-    // snippet: sizes
-    PolicySimulator current = new PolicySimulator(PolicyFactory.LRU, 1_000);
-    PolicySimulator larger = new PolicySimulator(PolicyFactory.LRU, 2_000);
-    for (long id = 0; id < 90_000; id++) {
-      current.request(id % 1_500); // a loop is LRU's worst case: no hits
-      larger.request(id % 1_500); // 98 % hits
-    }
-    // end
-
-    assertThat(current.hitRate()).isZero();
-    assertThat(larger.hitRate()).isCloseTo(0.98, within(0.01));
   }
 
   @Test

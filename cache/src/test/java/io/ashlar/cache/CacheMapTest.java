@@ -13,8 +13,6 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +31,6 @@ class CacheMapTest {
               .maximumSize(1_000)
               .expireAfterWrite(Duration.ofNanos(10))
               .ticker(nanos::get)
-              .tags((String key, Integer value) -> value % 2 == 0 ? Set.of() : Set.of("odd"))
               .removalListener((String key, Integer value, RemovalCause cause) ->
                   removed.add(key + "=" + value + " " + cause))
               .<String, Integer>build();
@@ -102,7 +99,7 @@ class CacheMapTest {
     assertThat(map).isEmpty();
   }
 
-  /** Red when {@code replaceExactly} does not compare: an increment is lost. */
+  /** Red when functions of one key overlap: an increment is lost. */
   @Test
   void losesNoUpdateOfManyThreads() {
     List<Background<Boolean>> threads = new ArrayList<>();
@@ -120,124 +117,6 @@ class CacheMapTest {
 
     assertThat(map.get("a")).isEqualTo(20_000);
     assertThat(map.get("b")).isEqualTo(20_000);
-  }
-
-  /** Red when {@code compute} keeps its result although the key was changed meanwhile. */
-  @Test
-  void computesAgainIfTheEntryChangedMeanwhile() {
-    map.put("a", 1);
-    AtomicInteger calls = new AtomicInteger();
-
-    Integer computed =
-        map.compute(
-            "a",
-            (key, value) -> {
-              if (calls.incrementAndGet() == 1) {
-                Background.run(() -> map.put("a", 10)).result();
-              }
-              return value + 1;
-            });
-
-    assertThat(computed).isEqualTo(11);
-    assertThat(map.get("a")).isEqualTo(11);
-    assertThat(calls).hasValue(2);
-  }
-
-  /**
-   * A function may have read the world as it was before. Red when no thread notices that what is
-   * not here is invalidated.
-   */
-  @Test
-  void invalidationDiscardsAConcurrentComputation() {
-    List<Runnable> invalidations =
-        List.of(
-            cache::invalidateAll,
-            () -> cache.invalidateTag("odd"),
-            () -> Background.run(() -> map.remove("a")).result());
-    for (Runnable invalidation : invalidations) {
-      AtomicInteger calls = new AtomicInteger();
-
-      Integer computed =
-          map.compute(
-              "a",
-              (key, value) -> {
-                if (calls.incrementAndGet() == 1) {
-                  invalidation.run();
-                }
-                return 2 * calls.get() - 1;
-              });
-
-      assertThat(map.get("a")).isEqualTo(calls.get() == 1 ? null : 3);
-      assertThat(computed).isEqualTo(2 * calls.get() - 1);
-      cache.invalidateAll();
-    }
-  }
-
-  /** Red when a function that changes its own key begins again indefinitely. */
-  @Test
-  void functionsOwnWriteTakesPrecedenceOverItsResult() {
-    Integer computed =
-        map.compute(
-            "a",
-            (key, value) -> {
-              cache.put("a", 10);
-              return 1;
-            });
-
-    assertThat(computed).isEqualTo(1);
-    assertThat(map.get("a")).isEqualTo(10);
-  }
-
-  /** Red when a function whose inner function changes the outer key is repeated indefinitely. */
-  @Test
-  void runsOnceIfAnInnerFunctionChangesItsKey() {
-    AtomicInteger calls = new AtomicInteger();
-
-    Integer computed =
-        map.compute(
-            "a",
-            (key, value) -> {
-              assertThat(calls.incrementAndGet()).isEqualTo(1);
-              return map.compute(
-                  "b",
-                  (inner, none) -> {
-                    map.put("a", 10);
-                    return 1;
-                  });
-            });
-
-    assertThat(computed).isEqualTo(1);
-    assertThat(map.get("a")).isEqualTo(10);
-    assertThat(map.get("b")).isEqualTo(1);
-  }
-
-  /**
-   * A function may change the store, which reports the change to all caches in another thread. Red
-   * when the function runs again: that would cause the next report, and so on.
-   */
-  @Test
-  void runsOnceIfAnotherThreadPutsOrInvalidatesItsKey() {
-    assertThat(valueAfterComputingDuring(() -> cache.invalidate("a"))).isNull();
-    assertThat(valueAfterComputingDuring(() -> cache.invalidateTag("odd"))).isNull();
-    assertThat(valueAfterComputingDuring(() -> cache.put("a", 10))).isEqualTo(10);
-  }
-
-  /** Increments "a" while another thread changes it, and returns the value that is left. */
-  private Integer valueAfterComputingDuring(Runnable change) {
-    map.put("a", 1);
-    AtomicInteger calls = new AtomicInteger();
-
-    Integer computed =
-        map.compute(
-            "a",
-            (key, value) -> {
-              assertThat(calls.incrementAndGet()).isEqualTo(1);
-              Background.run(Executors.callable(change)).result();
-              return value + 1;
-            });
-
-    assertThat(computed).isEqualTo(2);
-    return map.get("a");
   }
 
   /** What is computed is for one caller. Red when others share a null, or a failure. */
@@ -280,7 +159,7 @@ class CacheMapTest {
     assertThat(map.get("a")).isEqualTo(2);
   }
 
-  /** Red when {@code valueUnderLock} or {@code liveValue} does not look at the time. */
+  /** Red when {@code findLive} or {@code peek} does not look at the time. */
   @Test
   void hidesExpiredEntries() {
     map.put("a", 1);

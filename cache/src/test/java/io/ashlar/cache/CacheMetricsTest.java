@@ -3,7 +3,6 @@ package io.ashlar.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.cache.update.WriteThroughCache;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,13 +58,15 @@ class CacheMetricsTest {
   }
 
   @Test
-  void rejectsACacheWithoutStatistics() {
-    Cache<String, Integer> cache =
-        WriteThroughCache.of(Cache.builder().maximumSize(1).build(), key -> 1, changes -> {});
+  void replacesTheMetersOfAnEarlierCacheWithTheSameName() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    LocalCache<String, Integer> earlier = Cache.builder().maximumSize(1).build();
+    LocalCache<String, Integer> later = Cache.builder().maximumSize(2).build();
 
-    assertThatThrownBy(() -> new CacheMetrics(cache).bindTo(new SimpleMeterRegistry()))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("cache=cache, has no statistics: " + WriteThroughCache.class.getName());
+    new CacheMetrics(earlier).bindTo(registry);
+    new CacheMetrics(later).bindTo(registry);
+
+    assertThat(registry.get("cache.maximum").gauge().value()).isEqualTo(later.maximum());
   }
 
   @Test

@@ -133,14 +133,7 @@ class CacheModelTest {
     "100, 12, 60, 60",
   })
   void agreesWithTheModel(long maximum, int heaviest, int keys, int hashes) {
-    Long only = Long.getLong("ashlar.cache.seed");
-    for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
-      try {
-        run(seed, maximum, heaviest, keys, hashes);
-      } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError("seed " + seed + " (-Dashlar.cache.seed=" + seed + ")", e);
-      }
-    }
+    Seeds.forEach(SEEDS, seed -> run(seed, maximum, heaviest, keys, hashes));
   }
 
   private static void run(long seed, long maximum, int heaviest, int keys, int hashes) {

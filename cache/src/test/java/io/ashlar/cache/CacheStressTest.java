@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CacheStressTest {
   private static final int THREADS = 4;
   private static final int OPERATIONS = Tier.select(20_000, 100_000, 5_000_000);
-  private static final long SEED = Long.getLong("ashlar.cache.seed", 1);
+  private static final long SEED = Seeds.first();
 
   private record Value(int key, int weight) {
     // Identity tells values apart: each is stored once.
@@ -117,5 +121,45 @@ class CacheStressTest {
       }
     }
     return requests;
+  }
+
+  /** Whatever is counted ends up in exactly one place: drained, evicted, expired or still cached. */
+  @Test
+  void losesAndRepeatsNoUpdate() {
+    AtomicLong nanos = new AtomicLong();
+    AtomicLong counted = new AtomicLong();
+    AtomicLong saved = new AtomicLong();
+    LocalCache<Integer, Long> counters =
+        Cache.builder()
+            .maximumSize(3)
+            .expireAfterWrite(Duration.ofMillis(20))
+            .ticker(nanos::get)
+            .evictionListener((Integer key, Long count, RemovalCause cause) -> saved.addAndGet(count))
+            .build();
+    List<Background<Boolean>> workers = new ArrayList<>();
+    for (int thread = 0; thread < THREADS; thread++) {
+      SplittableRandom random = new SplittableRandom(SEED + thread);
+      workers.add(
+          Background.run(() -> {
+            for (int i = 0; i < OPERATIONS / 10; i++) {
+              int key = random.nextInt(5);
+              switch (random.nextInt(6)) {
+                case 0 -> saved.addAndGet(Objects.requireNonNullElse(counters.asMap().remove(key), 0L));
+                case 1 -> assertThat(counters.size()).isLessThanOrEqualTo(3);
+                case 2 -> counters.get(key, same -> 0L);
+                default -> counters.asMap().compute(key, (same, count) -> {
+                  counted.incrementAndGet();
+                  nanos.addAndGet(random.nextLong(5_000_000));
+                  return count == null ? 1 : count + 1;
+                });
+              }
+            }
+            return true;
+          }));
+    }
+    workers.forEach(Background::result);
+    counters.setMaximum(0);
+
+    assertThat(saved.get()).as("seed %d", SEED).isEqualTo(counted.get());
   }
 }

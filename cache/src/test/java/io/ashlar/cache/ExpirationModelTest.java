@@ -84,14 +84,7 @@ class ExpirationModelTest {
   })
   void behavesLikeABoundedMapWithExpiration(
       String policy, String rule, long maximum, int heaviest, int keys) {
-    Long only = Long.getLong("ashlar.cache.seed");
-    for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
-      try {
-        run(seed, policy(policy), rule, maximum, heaviest, keys);
-      } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError("seed " + seed + " (-Dashlar.cache.seed=" + seed + ")", e);
-      }
-    }
+    Seeds.forEach(SEEDS, seed -> run(seed, policy(policy), rule, maximum, heaviest, keys));
   }
 
   private static void run(

@@ -80,29 +80,6 @@ class ExpirationTest {
     assertThat(removed).containsExactly("1=a REPLACED", "1=b EXPIRED");
   }
 
-  /** Red when a new value extends the entry's lifetime. */
-  @Test
-  void expireAfterCreateCountsFromTheFirstWrite() {
-    for (boolean refreshes : new boolean[] {false, true}) {
-      CacheBuilder<Object, Object> builder =
-          Cache.builder().expireAfterCreate(Duration.ofSeconds(10));
-      cache = build(refreshes ? builder.refreshAfterWrite(Duration.ofSeconds(6)) : builder);
-      cache.put(1, "a");
-      nanos.addAndGet(5 * SECOND);
-      cache.put(1, "b");
-      nanos.addAndGet(5 * SECOND - 1);
-      assertThat(cache.getIfPresent(1)).isEqualTo("b");
-
-      nanos.addAndGet(1);
-
-      assertThat(cache.getIfPresent(1)).isNull();
-      cache.put(1, "c");
-      nanos.addAndGet(9 * SECOND);
-      assertThat(cache.getIfPresent(1)).isEqualTo("c");
-      cache.verify();
-    }
-  }
-
   /** Red when all entries that were written together expire together. */
   @Test
   void expiresEntriesAtDifferentTimesWithJitter() {
@@ -192,7 +169,7 @@ class ExpirationTest {
   @Test
   void accessWithAnOldTimestampDoesNotShortenTheLifetime() {
     ExpirationPolicy<Integer, String> lifetimes =
-        new ExpirationPolicy<>(nanos::get, null, ExpirationPolicy.FOREVER, 1_000, null, 0, false);
+        new ExpirationPolicy<>(nanos::get, null, ExpirationPolicy.FOREVER, 1_000, null, 0);
     Entry<Integer, String> entry =
         new Entry.Expiring<>(1, 0, "a") {
           private boolean meanwhile;
@@ -435,37 +412,6 @@ class ExpirationTest {
                 .build())
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("expireAfterWrite=PT1S contradicts timeToLive");
-    assertThatThrownBy(() ->
-            Cache.builder()
-                .maximumSize(1)
-                .expireAfterCreate(Duration.ofSeconds(2))
-                .expireAfterWrite(Duration.ofSeconds(1))
-                .build())
-        .isInstanceOf(IllegalStateException.class)
-        .hasMessage("expireAfterCreate=PT2S contradicts expireAfterWrite=PT1S");
-  }
-
-  /** A counter expires during a merge. Red when its count is carried into a new time window. */
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void resultOfAMergeExpiresWithTheEntryThatItWasDerivedFrom(int secondsInTheFunction) {
-    cache = build(Cache.builder().expireAfterCreate(Duration.ofSeconds(10)));
-    cache.put(1, "a");
-    nanos.addAndGet(8 * SECOND);
-
-    cache
-        .asMap()
-        .merge(
-            1,
-            "b",
-            (old, added) -> {
-              nanos.addAndGet(secondsInTheFunction * SECOND);
-              return old + added;
-            });
-
-    assertThat(cache.getIfPresent(1)).isEqualTo(secondsInTheFunction == 1 ? "ab" : null);
-    nanos.addAndGet(SECOND);
-    assertThat(cache.asMap().merge(1, "c", String::concat)).isEqualTo("c");
-    assertThat(cache.getIfPresent(1)).isEqualTo("c");
+    
   }
 }

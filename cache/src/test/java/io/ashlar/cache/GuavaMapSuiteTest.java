@@ -31,10 +31,8 @@ class GuavaMapSuiteTest {
         Arguments.of("LRU", PolicyFactory.LRU),
         Arguments.of("LFU", PolicyFactory.LFU),
         Arguments.of("ARC", PolicyFactory.ARC),
-        Arguments.of("2Q", PolicyFactory.TWO_QUEUE),
         Arguments.of("S3-FIFO", PolicyFactory.S3_FIFO),
-        Arguments.of("SIEVE", PolicyFactory.SIEVE),
-        Arguments.of("W-TinyLFU", PolicyFactory.W_TINY_LFU));
+        Arguments.of("SIEVE", PolicyFactory.SIEVE));
   }
 
   @ParameterizedTest(name = "{0}")

@@ -10,8 +10,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loading as one thread sees it. */
 class LoadingTest {
@@ -225,27 +223,6 @@ class LoadingTest {
     assertThat(removed).containsExactly("other=1 EXPLICIT");
   }
 
-  /** Red when {@code Flight.keep} does not ask the key for its hash again. */
-  @Test
-  void loadsAgainAfterAKeyChangedDuringItsLoad() {
-    BoundedCache<List<String>, Integer> byList =
-        (BoundedCache<List<String>, Integer>)
-            Cache.builder().maximumSize(10).<List<String>, Integer>build();
-    List<String> key = new ArrayList<>(List.of("a"));
-    byList.get(
-        key,
-        k -> {
-          key.add("b");
-          return 1;
-        });
-    key.remove("b");
-
-    Integer again = byList.get(List.of("a"), k -> 2);
-
-    assertThat(again).isEqualTo(2);
-    byList.verify();
-  }
-
   /**
    * Keys must not change, but one that does costs its own value and nothing else. Red when a flight
    * is taken out by what its key's hash is then.
@@ -272,16 +249,15 @@ class LoadingTest {
   }
 
   /** Red when {@code Flights.fail} does not take the flight out, or does not count. */
-  @ParameterizedTest(name = "read {0} of the ticker fails")
-  @ValueSource(ints = {1, 2})
-  void failsAndForgetsTheLoadIfTheTickerFails(int failingRead) {
+  @Test
+  void failsAndForgetsTheLoadIfTheTickerFails() {
     AtomicInteger reads = new AtomicInteger();
     BoundedCache<Integer, Integer> broken =
         (BoundedCache<Integer, Integer>)
             Cache.builder()
                 .maximumSize(10)
                 .ticker(() -> {
-                  if (reads.incrementAndGet() == failingRead) {
+                  if (reads.incrementAndGet() == 2) {
                     throw new IllegalStateException("no time");
                   }
                   return 0;

@@ -88,11 +88,8 @@ class MaximumTest {
     return Stream.of(
         rule("LRU", PolicyFactory.LRU),
         rule("ARC", PolicyFactory.ARC),
-        rule("2Q", PolicyFactory.TWO_QUEUE),
         rule("S3-FIFO", PolicyFactory.S3_FIFO),
-        rule("SIEVE", PolicyFactory.SIEVE),
-        rule("W-TinyLFU", PolicyFactory.W_TINY_LFU),
-        rule("AdaptiveTinyLFU", PolicyFactory.ADAPTIVE_TINY_LFU));
+        rule("SIEVE", PolicyFactory.SIEVE));
   }
 
   private static Arguments rule(String name, PolicyFactory policy) {
@@ -102,7 +99,7 @@ class MaximumTest {
   /**
    * A rule that was resized serves as well as one that began so: popular keys among many, in a
    * cache that was ten times as large, or a tenth. (LFU is not among them: what it knows is the
-   * whole past.) Red when {@code resize} leaves the parts of S3-FIFO or W-TinyLFU as they were.
+   * whole past.) Red when {@code resize} leaves the parts of S3-FIFO as they were.
    */
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
@@ -142,37 +139,5 @@ class MaximumTest {
     if (cache.getIfPresent(key) == null) {
       cache.put(key, key);
     }
-  }
-
-  /** Red when W-TinyLFU looks for a victim in its main part while that is still empty. */
-  @Test
-  void wTinyLfuMakesRoomForAHeavyEntryInAnAlmostEmptyCache() {
-    LocalCache<String, Integer> weights =
-        Cache.builder()
-            .policy(PolicyFactory.W_TINY_LFU)
-            .maximumWeight(1_000)
-            .weigher((String key, Integer weight) -> weight)
-            .build();
-    weights.put("light", 5);
-    weights.put("growing", 1);
-
-    weights.put("growing", 999);
-
-    assertThat(weights.asMap()).containsOnlyKeys("growing");
-    assertThat(weights.weightedSize()).isEqualTo(999);
-  }
-
-  /** Red when the size of the protected segment overflows. */
-  @Test
-  void wTinyLfuServesHitsAfterItsBoundIsLifted() {
-    LocalCache<Integer, Integer> numbers =
-        Cache.builder().policy(PolicyFactory.W_TINY_LFU).maximumSize(10).build();
-    for (int key = 0; key < 20; key++) {
-      numbers.put(key, key);
-    }
-
-    numbers.setMaximum(Long.MAX_VALUE);
-
-    assertThat(numbers.getAll(numbers.inspection().coldest(10))).hasSize(10);
   }
 }

@@ -1,13 +1,8 @@
 package io.ashlar.cache;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.protection.GuardedCache;
-import io.ashlar.cache.update.WriteBehindCache;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +10,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,71 +21,8 @@ class OverlappingOperationsTest {
 
   private final AtomicLong nanos = new AtomicLong();
 
-  private record Codec(Runnable onValue) implements SnapshotCodec<String, String> {
-    @Override
-    public byte[] encodeKey(String key) {
-      return key.getBytes(UTF_8);
-    }
-
-    @Override
-    public String decodeKey(byte[] bytes) {
-      return new String(bytes, UTF_8);
-    }
-
-    @Override
-    public byte[] encodeValue(String value) {
-      onValue.run();
-      return encodeKey(value);
-    }
-
-    @Override
-    public String decodeValue(byte[] bytes) {
-      onValue.run();
-      return decodeKey(bytes);
-    }
-  }
-
   private void advance(int minutes) {
     nanos.addAndGet(Duration.ofMinutes(minutes).toNanos());
-  }
-
-  private LocalCache<String, String> expiringHourly() {
-    return Cache.builder()
-        .maximumSize(10)
-        .expireAfterWrite(Duration.ofHours(1))
-        .ticker(nanos::get)
-        .build();
-  }
-
-  @Test
-  void restoreDoesNotUndoAComputeWhoseResultIsGone() throws IOException {
-    LocalCache<String, String> source = expiringHourly();
-    LocalCache<String, String> target = expiringHourly();
-    source.put("k", "old");
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    CacheSnapshot.of(new Codec(() -> {})).write(source, out);
-    Codec codec =
-        new Codec(() -> {
-          target.asMap().compute("k", (key, value) -> "new");
-          advance(61);
-        });
-    assertThat(CacheSnapshot.of(codec).restore(target, new ByteArrayInputStream(out.toByteArray())))
-        .isZero();
-  }
-
-  @Test
-  void snapshotKeepsTheLifetimeOfAValueThatIsReplacedMeanwhile() throws IOException {
-    LocalCache<String, String> source = expiringHourly();
-    LocalCache<String, String> target = expiringHourly();
-    source.put("k", "old");
-    advance(59);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    CacheSnapshot<String, String> snapshot =
-        CacheSnapshot.of(new Codec(() -> source.put("k", "new")));
-    snapshot.write(source, out);
-    snapshot.restore(target, new ByteArrayInputStream(out.toByteArray()));
-    advance(2);
-    assertThat(target.getIfPresent("k")).isNull();
   }
 
   @Test
@@ -142,30 +76,31 @@ class OverlappingOperationsTest {
   }
 
   @Test
-  void deadLetterHandlerDoesNotWaitForSpace() {
-    CompletableFuture<Cache<String, String>> self = new CompletableFuture<>();
-    CompletableFuture<Boolean> handled = new CompletableFuture<>();
-    try (WriteBehindCache<String, String> cache =
-        WriteBehindCache.<String, String>builder(
-                expiringHourly(),
-                key -> key,
-                changes -> {
-                  if (changes.get(0).key().equals("bad")) {
-                    throw new IOException("expected");
-                  }
-                })
-            .maxDirty(1)
-            .onDeadLetter(
-                1,
-                (change, failure) -> {
-                  self.join().put("first", "");
-                  self.join().put("second", "");
-                  handled.complete(true);
-                })
-            .build()) {
-      self.complete(cache);
-      cache.put("bad", "");
-      assertThat(handled.join()).isTrue();
-    }
+  void dependentStageCanReadALaterKeyOfItsBatch() {
+    LocalCache<String, String> cache = Cache.builder().maximumSize(10).build(key -> "loaded alone");
+    CompletableFuture<Map<String, String>> batch = new CompletableFuture<>();
+    CompletableFuture<?> all = cache.async().getAll(List.of("a", "b"), keys -> batch);
+    CompletableFuture<String> dependent =
+        cache.async().get("a", key -> new CompletableFuture<>()).thenApply(value -> cache.get("b"));
+    batch.complete(Map.of("a", "A", "b", "B"));
+
+    assertThat(dependent).isCompletedWithValue("B");
+    assertThat(all).isCompleted();
+  }
+
+  @Test
+  void changesOfOtherKeysDoNotKeepAGuardedCacheFromCaching() {
+    AtomicReference<GuardedCache<Integer, String>> cache = new AtomicReference<>();
+    cache.set(
+        GuardedCache.builder()
+            .maximumSize(10)
+            .freshFor(Duration.ofHours(1))
+            .build((Integer key) -> {
+              IntStream.range(1, 1_000).forEach(cache.get()::invalidate);
+              return "v";
+            }));
+    cache.get().get(0);
+
+    assertThat(cache.get().size()).isOne();
   }
 }

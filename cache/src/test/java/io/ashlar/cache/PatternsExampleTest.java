@@ -1,35 +1,30 @@
 package io.ashlar.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cache.protection.GuardedCache;
-import io.ashlar.cache.update.Change;
-import io.ashlar.cache.update.WriteBehindCache;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Caching patterns that reduce the load on a database, such as write-behind and cache-aside. */
+/** Caching patterns that reduce the load on a database, such as write-through and cache-aside. */
 @Tag("jdk")
 class PatternsExampleTest {
   private static final class Repository {
     private final Map<String, Integer> rows = new ConcurrentHashMap<>();
     private final AtomicInteger calls = new AtomicInteger();
 
-    void write(List<Change<String, Integer>> changes) {
-      calls.incrementAndGet();
-      for (Change<String, Integer> change : changes) {
-        Integer value = change.value();
-        if (value == null) {
-          rows.remove(change.key());
-        } else {
-          rows.put(change.key(), value);
-        }
+    /** Returns the value that was saved. */
+    Integer save(String key, Integer value) {
+      if (value < 0) {
+        throw new IllegalArgumentException("the database rejects " + value);
       }
+      rows.put(key, value);
+      return value;
     }
 
     Integer find(String key) {
@@ -40,23 +35,18 @@ class PatternsExampleTest {
 
   private final Repository repository = new Repository();
 
+  /** The function owns its key, so writes reach the store and the cache in the same order. */
   @Test
-  void writesBehind() {
-    // snippet: write-behind
-    LocalCache<String, Integer> local = Cache.builder().maximumSize(10_000).build();
-    try (WriteBehindCache<String, Integer> counters =
-        WriteBehindCache.builder(local, repository::find, repository::write)
-            .delay(Duration.ofSeconds(1))
-            .build()) {
-      for (int visits = 1; visits <= 1_000; visits++) {
-        counters.put("visits", visits); // returns immediately
-      }
-      counters.get("visits"); // 1000, though the repository does not know it yet
-    } // closed: everything is written, or an exception names what is not
+  void writesThrough() {
+    // snippet: write-through
+    LocalCache<String, Integer> stock = Cache.builder().maximumSize(10_000).build(repository::find);
+    stock.asMap().compute("tea", (item, old) -> repository.save(item, 7));
     // end
 
-    assertThat(repository.rows).containsEntry("visits", 1_000);
-    assertThat(repository.calls.get()).isLessThan(1_000);
+    assertThatThrownBy(() -> stock.asMap().compute("tea", (item, old) -> repository.save(item, -1)))
+        .hasMessage("the database rejects -1");
+    assertThat(repository.rows).containsEntry("tea", 7);
+    assertThat(stock.getIfPresent("tea")).isEqualTo(7);
   }
 
   @Test
@@ -71,7 +61,7 @@ class PatternsExampleTest {
             .jitter(0.1) // 54 to 66 seconds, so that not all values expire together
             .staleWhileRevalidate(Duration.ofMinutes(5)) // callers do not wait for a load
             .staleIfError(Duration.ofHours(1)) // the repository may be down
-            .negative(Duration.ofSeconds(5), 0.1) // remembers which keys do not exist
+            .negative(Duration.ofSeconds(5)) // remembers which keys do not exist
             .build(repository::find); // or key -> breaker.call(() -> repository.find(key))
     Integer visits = counters.get("visits"); // null if there is none
     // end
@@ -83,7 +73,7 @@ class PatternsExampleTest {
     assertThat(repository.calls).hasValue(2);
     assertThat(counters)
         .hasToString(
-            "GuardedCache[Cache[name=cache, policy=AdaptiveTinyLFU, size=1, maximumSize=10000]]");
+            "GuardedCache[Cache[name=cache, policy=AdaptiveTinyLFU, size=2, maximumSize=10000]]");
   }
 
   /**

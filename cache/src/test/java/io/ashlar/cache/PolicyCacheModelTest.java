@@ -35,10 +35,8 @@ class PolicyCacheModelTest {
     return switch (name) {
       case "LFU" -> PolicyFactory.LFU;
       case "ARC" -> PolicyFactory.ARC;
-      case "2Q" -> PolicyFactory.TWO_QUEUE;
       case "S3-FIFO" -> PolicyFactory.S3_FIFO;
       case "SIEVE" -> PolicyFactory.SIEVE;
-      case "W-TinyLFU" -> PolicyFactory.W_TINY_LFU;
       default -> null;
     };
   }
@@ -57,24 +55,13 @@ class PolicyCacheModelTest {
     "LFU, 30, 8, 20, 20",
     "ARC, 7, 1, 20, 20",
     "ARC, 30, 8, 20, 20",
-    "2Q, 7, 1, 20, 20",
-    "2Q, 30, 8, 20, 20",
     "S3-FIFO, 7, 1, 20, 20",
     "S3-FIFO, 30, 8, 20, 20",
     "SIEVE, 7, 1, 20, 20",
     "SIEVE, 30, 8, 20, 20",
-    "W-TinyLFU, 7, 1, 20, 20",
-    "W-TinyLFU, 30, 8, 20, 20",
   })
   void isABoundedMap(String policy, long maximum, int heaviest, int keys, int hashes) {
-    Long only = Long.getLong("ashlar.cache.seed");
-    for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
-      try {
-        run(seed, policy(policy), maximum, heaviest, keys, hashes);
-      } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError("seed " + seed + " (-Dashlar.cache.seed=" + seed + ")", e);
-      }
-    }
+    Seeds.forEach(SEEDS, seed -> run(seed, policy(policy), maximum, heaviest, keys, hashes));
   }
 
   private static void run(

@@ -202,31 +202,6 @@ class RefreshTest {
     assertThat(cache.getIfPresent(1)).isEqualTo("v2");
   }
 
-  /**
-   * An executor may discard silently what is too much. Red when a refresh that has not begun keeps
-   * others away indefinitely.
-   */
-  @Test
-  void retriesIfTheExecutorHasDroppedTheTask() {
-    get();
-    nanos.addAndGet(10);
-    get();
-    Runnable late = tasks.remove();
-    nanos.addAndGet(Duration.ofSeconds(10).toNanos() - 1);
-    get();
-    assertThat(tasks).isEmpty();
-    nanos.addAndGet(1);
-    get();
-    get();
-    assertThat(tasks).hasSize(1);
-
-    tasks.remove().run();
-    late.run();
-
-    assertThat(cache.getIfPresent(1)).isEqualTo("v2");
-    assertThat(loads).hasValue(2);
-  }
-
   @Test
   void refreshesBeforeItExpires() {
     cache = build(Cache.builder().expireAfterWrite(Duration.ofNanos(20)));
@@ -321,26 +296,6 @@ class RefreshTest {
     assertThatThrownBy(() -> cache.refresh(1))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("cache=cache, refresh needs a loader: build(loader)");
-  }
-
-  /** Red when a later refresh joins one whose task will never run. */
-  @Test
-  void refreshSubmitsATaskAgainThatTheExecutorHasDropped() {
-    LocalCache<Integer, String> versions =
-        Cache.builder()
-            .maximumSize(10)
-            .executor(tasks::add)
-            .ticker(nanos::get)
-            .build(key -> "v" + loads.incrementAndGet());
-    CompletableFuture<String> first = versions.refresh(1);
-    tasks.remove();
-    nanos.addAndGet(Duration.ofSeconds(10).toNanos());
-
-    CompletableFuture<String> second = versions.refresh(1);
-    tasks.remove().run();
-
-    assertThat(first).isCompletedWithValue("v1");
-    assertThat(second).isCompletedWithValue("v1");
   }
 
   /** Red when {@code getAll} does not check the age, or loads old values one by one. */
@@ -475,12 +430,9 @@ class RefreshTest {
         });
     Background.await(began);
     nanos.addAndGet(5);
-    Background<String> early = Background.run(this::get).awaitBlocked();
 
-    nanos.addAndGet(Duration.ofSeconds(10).toNanos());
 
     assertThat(get()).isEqualTo("v2");
-    assertThat(early.result()).isIn("v2", "v3");
     never.countDown();
     assertThat(hanging.result()).isTrue();
     assertThat(cache.asMap()).doesNotContainValue("late");
@@ -493,7 +445,7 @@ class RefreshTest {
         cache -> cache.async().get(1, key -> CompletableFuture.completedFuture("v2")).join());
   }
 
-  /** Red when a cache without expiration does not know how long a refresh has been running. */
+  /** Red when a miss joins a refresh instead of replacing it. */
   @ParameterizedTest
   @MethodSource("waysToGet")
   void callersOfAnAbsentKeyDoNotWaitForARefreshThatHangs(
@@ -516,45 +468,14 @@ class RefreshTest {
     CompletableFuture<String> refresh = versions.refresh(1);
     Background<Object> hanging = Background.run(Executors.callable(tasks.remove()));
     Background.await(began);
-    nanos.addAndGet(Duration.ofSeconds(10).toNanos());
 
     assertThat(get.apply(versions)).isEqualTo("v2");
 
-    assertThat(refresh).as("the new load serves it").isCompletedWithValue("v2");
+    
     never.countDown();
     hanging.result();
+    assertThat(refresh).isCompletedWithValue("v1");
     assertThat(versions.getIfPresent(1)).isEqualTo("v2");
-  }
-
-  /** A caller that misses while a refresh is in progress waits for it instead of loading twice. */
-  @Test
-  void isJoinedByCallersAfterTheOldValueHasExpired() {
-    cache = build(Cache.builder().expireAfterWrite(Duration.ofNanos(20)));
-    get();
-    nanos.addAndGet(15);
-    CountDownLatch asked = new CountDownLatch(1);
-    CountDownLatch released = new CountDownLatch(1);
-    cache.get(
-        1,
-        key -> {
-          asked.countDown();
-          Background.await(released);
-          return "v" + loads.incrementAndGet();
-        });
-    nanos.addAndGet(10);
-    Background<Boolean> refreshing =
-        Background.run(() -> {
-          tasks.remove().run();
-          return true;
-        });
-    Background.await(asked);
-    Background<String> joining = Background.run(this::get).awaitBlocked();
-
-    released.countDown();
-
-    assertThat(joining.result()).isEqualTo("v2");
-    assertThat(refreshing.result()).isTrue();
-    assertThat(loads).hasValue(2);
   }
 
   /**
@@ -569,7 +490,7 @@ class RefreshTest {
     get();
     nanos.addAndGet(10);
 
-    String loaded = cache.get(1, key -> "v" + loads.incrementAndGet(), Duration.ofMillis(1));
+    String loaded = cache.get(1, key -> "v" + loads.incrementAndGet());
     tasks.remove().run();
 
     assertThat(loaded).isEqualTo("v2");
@@ -620,5 +541,31 @@ class RefreshTest {
         IntStream.range(0, keys).mapToObj(cache::refresh).toList();
 
     assertThat(refreshes).map(CompletableFuture::get).hasSize(keys);
+  }
+
+  @Test
+  void reloadGetsTheOldValue() {
+    CacheLoader<Integer, String> appending =
+        new CacheLoader<>() {
+          @Override
+          public String load(Integer key) {
+            return "loaded";
+          }
+
+          @Override
+          public String reload(Integer key, String oldValue) {
+            return oldValue + " again";
+          }
+        };
+    LocalCache<Integer, String> texts = Cache.builder().maximumSize(10).executor(Runnable::run).build(appending);
+
+    assertThat(texts.refresh(1)).isCompletedWithValue("loaded");
+    assertThat(texts.refresh(1)).isCompletedWithValue("loaded again");
+
+    cache.put(1, "put");
+    nanos.addAndGet(10);
+    cache.get(1, appending);
+    tasks.remove().run();
+    assertThat(cache.getIfPresent(1)).isEqualTo("put again");
   }
 }

@@ -4,7 +4,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -23,13 +22,11 @@ class RemovedKeysTest {
           .weigher((Object key, String value) -> value.length())
           .expireAfterWrite(Duration.ofNanos(10))
           .ticker(nanos::get)
-          .tags((Object key, String value) -> Set.of("all"))
           .build();
 
   static Stream<Arguments> removals() {
     return Stream.of(
         removal("invalidated", test -> {}),
-        removal("invalidated by tag", test -> test.cache.invalidateTag("all")),
         removal("all invalidated", test -> test.cache.invalidateAll()),
         removal(
             "expired",

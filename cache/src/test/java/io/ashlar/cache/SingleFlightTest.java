@@ -2,15 +2,10 @@ package io.ashlar.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -276,63 +271,5 @@ class SingleFlightTest {
     assertThat(loading.result()).isEqualTo(1);
     assertThat(waiter.result()).isEqualTo(1);
     assertThat(cache.getIfPresent("k")).isEqualTo(2);
-  }
-
-  /** Red when each load that a waiter has to wait for gives it its whole limit again. */
-  @Test
-  void timeoutCoversAllWaitsOfOneCall() {
-    AtomicLong nanos = new AtomicLong();
-    AtomicReference<@Nullable Thread> waiting = new AtomicReference<>();
-    AtomicReference<@Nullable Runnable> onceAwake = new AtomicReference<>();
-    LocalCache<String, Integer> timed =
-        Cache.builder()
-            .maximumSize(10)
-            .expireAfterWrite(Duration.ofDays(1))
-            .ticker(() -> {
-              Runnable next =
-                  Thread.currentThread() == waiting.get() ? onceAwake.getAndSet(null) : null;
-              if (next != null) {
-                next.run();
-              }
-              return nanos.get();
-            })
-            .build();
-    CountDownLatch never = new CountDownLatch(1);
-    computeNothing(timed, release);
-    Background<Integer> waiter =
-        Background.run(() -> {
-          waiting.set(Thread.currentThread());
-          return timed.get("k", key -> 1, Duration.ofHours(1));
-        });
-    Awaitility.await()
-        .until(() -> {
-          Thread thread = waiting.get();
-          return thread != null && thread.getState() == Thread.State.TIMED_WAITING;
-        });
-
-    nanos.addAndGet(Duration.ofHours(1).toNanos());
-    onceAwake.set(() -> computeNothing(timed, never));
-    release.countDown();
-
-    assertThat(waiter.failure())
-        .isInstanceOf(LoadTimeoutException.class)
-        .hasMessageContaining("PT1H");
-    never.countDown();
-  }
-
-  /** Another thread is at "k" until the latch opens, and finds nothing. */
-  private static void computeNothing(LocalCache<String, Integer> cache, CountDownLatch end) {
-    CountDownLatch began = new CountDownLatch(1);
-    Background.run(() ->
-        cache
-            .asMap()
-            .compute(
-                "k",
-                (key, value) -> {
-                  began.countDown();
-                  Background.await(end);
-                  return null;
-                }));
-    Background.await(began);
   }
 }

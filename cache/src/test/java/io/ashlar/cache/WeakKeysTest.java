@@ -1,20 +1,16 @@
 package io.ashlar.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.cache.table.Entry;
+import io.ashlar.cache.table.HashTable;
 import io.ashlar.cache.table.WeakKey;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +52,7 @@ class WeakKeysTest {
    */
   private List<WeakKey> clearKeys() {
     List<WeakKey> keys =
-        cache.coldestFirst().stream().map(entry -> (WeakKey) (Object) entry.key).toList();
+        entriesOf(cache).stream().map(entry -> (WeakKey) (Object) entry.key).toList();
     keys.forEach(WeakKey::clear);
     return keys;
   }
@@ -98,7 +94,7 @@ class WeakKeysTest {
     cache.invalidate(other);
 
     assertThat(cache.asMap().keySet()).containsExactly(one);
-    assertThat(cache.inspection().comparesByIdentity()).isTrue();
+    assertThat(cache.hasWeakKeys()).isTrue();
     assertThat(removed).containsExactly("Key[name=k]=1 REPLACED", "Key[name=k]=2 EXPLICIT");
   }
 
@@ -111,8 +107,6 @@ class WeakKeysTest {
     clearKeys();
 
     assertThat(cache.asMap().entrySet().iterator().hasNext()).isFalse();
-    assertThat(cache.inspection().hottest(10)).isEmpty();
-    assertThat(CacheSnapshot.of(new Codec()).write(cache, new ByteArrayOutputStream())).isZero();
     assertThat(cache.size()).as("the collector has not told yet").isEqualTo(2);
   }
 
@@ -148,33 +142,6 @@ class WeakKeysTest {
     assertThat(removed).hasSize(1_000).doesNotHaveDuplicates();
   }
 
-  /**
-   * Red when {@code invalidateTag} looks for the load by what the entry has in place of its key.
-   */
-  @Test
-  void tagInvalidationDiscardsAnInFlightRefresh() {
-    Queue<Runnable> tasks = new ArrayDeque<>();
-    AtomicLong nanos = new AtomicLong();
-    cache =
-        build(
-            Cache.builder()
-                .maximumSize(100)
-                .tags((Object key, Object value) -> List.of(value))
-                .refreshAfterWrite(Duration.ofNanos(10))
-                .executor(tasks::add)
-                .ticker(nanos::get));
-    Key key = key("k");
-    cache.put(key, 1);
-    nanos.addAndGet(10);
-    assertThat(cache.get(key, k -> 2)).isEqualTo(1);
-
-    cache.invalidateTag(1); // the new value will be a 2
-    tasks.remove().run();
-
-    assertThat(cache.getIfPresent(key)).isNull();
-    assertThat(cache.loadsInFlight()).isZero();
-  }
-
   @Test
   void bulkLoadTreatsEqualKeysAsOne() {
     Key one = key("k");
@@ -186,33 +153,11 @@ class WeakKeysTest {
     assertThat(cache.getIfPresent(one)).isEqualTo(1);
   }
 
-  @Test
-  void rejectsRestoringASnapshot() {
-    assertThatThrownBy(() ->
-            CacheSnapshot.of(new Codec()).restore(cache, new ByteArrayInputStream(new byte[0])))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("cache=cache, has weak keys: the keys of a snapshot would be unreachable");
-  }
-
-  private static final class Codec implements SnapshotCodec<Key, Integer> {
-    @Override
-    public byte[] encodeKey(Key key) {
-      return key.name.getBytes(java.nio.charset.StandardCharsets.UTF_8);
+  private static <K, V> List<Entry<K, V>> entriesOf(BoundedCache<K, V> cache) {
+    List<Entry<K, V>> entries = new ArrayList<>();
+    for (long position = 0; position != HashTable.END; ) {
+      position = cache.fetch(position, entries, new ArrayList<>());
     }
-
-    @Override
-    public Key decodeKey(byte[] bytes) {
-      throw new AssertionError("unexpected read");
-    }
-
-    @Override
-    public byte[] encodeValue(Integer value) {
-      return new byte[] {value.byteValue()};
-    }
-
-    @Override
-    public Integer decodeValue(byte[] bytes) {
-      throw new AssertionError("unexpected read");
-    }
+    return entries;
   }
 }

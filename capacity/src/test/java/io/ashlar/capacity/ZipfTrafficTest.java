@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
 
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.policy.PolicyFactory;
-import io.ashlar.cache.policy.PolicySimulator;
 import io.ashlar.conventions.MarkdownSnippets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,8 +40,8 @@ class ZipfTrafficTest {
     StringBuilder row = new StringBuilder("| " + exponent + " |");
 
     for (int capacity : new int[] {20, 200, 2_000, 10_000}) {
-      PolicySimulator cache = new PolicySimulator(PolicyFactory.LRU, capacity);
-      double simulated = hitRatio(i -> cache.request(trace[i]));
+      IntPredicate cache = lruCache(capacity);
+      double simulated = hitRatio(i -> cache.test(trace[i]));
       double predicted = new ZipfTraffic(OBJECTS, exponent).lruHitRatio(capacity).fraction();
       assertThat(predicted).as("capacity " + capacity).isCloseTo(simulated, within(ONE_POINT));
       row.append(String.format(Locale.ROOT, " %.2f / %.2f |", 100 * predicted, 100 * simulated));
@@ -56,12 +57,12 @@ class ZipfTrafficTest {
   @Tag("ci")
   void expiryIsWithinOnePercentagePointOfASimulation(int capacity, int ttl) {
     int[] trace = trace(0.9);
-    PolicySimulator cache = new PolicySimulator(PolicyFactory.LRU, capacity);
+    IntPredicate cache = lruCache(capacity);
     int[] expiry = new int[OBJECTS];
 
     double simulated =
         hitRatio(now -> {
-          boolean isHit = cache.request(trace[now]) && now < expiry[trace[now]];
+          boolean isHit = cache.test(trace[now]) && now < expiry[trace[now]];
           expiry[trace[now]] = isHit ? expiry[trace[now]] : now + ttl;
           return isHit;
         });
@@ -76,12 +77,12 @@ class ZipfTrafficTest {
   @Test
   void edgesAndALargerShieldOffloadAsMuchAsTheShieldAlone() {
     int[] trace = trace(0.9);
-    List<PolicySimulator> edges =
-        Stream.generate(() -> new PolicySimulator(PolicyFactory.LRU, 1_000)).limit(40).toList();
-    PolicySimulator shield = new PolicySimulator(PolicyFactory.LRU, 5_000);
+    List<IntPredicate> edges =
+        Stream.generate(() -> lruCache(1_000)).limit(40).toList();
+    IntPredicate shield = lruCache(5_000);
 
     double simulated =
-        hitRatio(i -> edges.get(i % 40).request(trace[i]) || shield.request(trace[i]));
+        hitRatio(i -> edges.get(i % 40).test(trace[i]) || shield.test(trace[i]));
 
     assertThat(new ZipfTraffic(OBJECTS, 0.9).lruHitRatio(5_000).fraction())
         .isCloseTo(simulated, within(2 * ONE_POINT));
@@ -129,5 +130,12 @@ class ZipfTrafficTest {
             })
         .limit(WARM_UP + REQUESTS)
         .toArray();
+  }
+
+  /** Returns a cache that takes a request for an object, and says whether it was a hit. */
+  private static IntPredicate lruCache(int capacity) {
+    LocalCache<Integer, Integer> cache =
+        Cache.builder().policy(PolicyFactory.LRU).maximumSize(capacity).build();
+    return object -> cache.asMap().putIfAbsent(object, object) != null;
   }
 }

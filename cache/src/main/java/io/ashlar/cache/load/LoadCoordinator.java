@@ -1,232 +1,424 @@
 package io.ashlar.cache.load;
 
-import io.ashlar.cache.AsyncLoader;
 import io.ashlar.cache.BulkLoader;
+import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheLoader;
-import io.ashlar.cache.Weigher;
-import io.ashlar.cache.statistics.RequestCounts;
+import io.ashlar.cache.CacheStats;
+import io.ashlar.cache.LoadInterruptedException;
+import io.ashlar.cache.load.Claim.Kind;
+import io.ashlar.cache.store.EntryReader;
 import io.ashlar.cache.store.EntryStore;
-import java.time.Duration;
+import io.ashlar.cache.store.RequestCounts;
+import io.ashlar.cache.table.Entry;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.NonNull;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Loads absent keys, one at a time for each key: decides which thread runs the loader and which
- * ones wait for it.
+ * Loads each absent key once, however many callers miss it.
  *
- * <p>Loader, weigher and ticker run without the lock.
+ * <p>Every load takes the same three steps. {@link #claim} registers it, or finds the claim to wait
+ * for. The loader then runs without the lock. {@link #complete} stores the result if the load is
+ * still registered, which it is unless the key was written or invalidated meanwhile. Blocking,
+ * bulk, asynchronous and background loads differ only in who runs the loader.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
  */
-public final class LoadCoordinator<K, V extends @Nullable Object> {
-  private final EntryStore<K, @NonNull V> store;
-  private final LoadRegistry<K, V> loadRegistry;
-  private final Weigher<? super K, ? super @NonNull V> weigher;
-  private final LongSupplier ticker;
+public final class LoadCoordinator<K, V> {
+  private static final Logger LOG = LoggerFactory.getLogger("io.ashlar.cache.Cache");
+
+  private final String name;
+  private final EntryStore<K, V> store;
+  private final EntryReader<K, V> reader;
+  private final Claims<K, V> claims;
   private final RequestCounts requests;
+  private final LongSupplier ticker;
+  private final Executor executor;
+
+  // Guarded by the store's lock.
+  private long successes;
+  private long failures;
+  private long totalNanos;
 
   public LoadCoordinator(
-      EntryStore<K, @NonNull V> store,
-      LoadRegistry<K, V> loadRegistry,
-      Weigher<? super K, ? super @NonNull V> weigher,
+      String name,
+      EntryStore<K, V> store,
+      Claims<K, V> claims,
+      RequestCounts requests,
       LongSupplier ticker,
-      RequestCounts requests) {
+      Executor executor) {
+    this.name = name;
     this.store = store;
-    this.loadRegistry = loadRegistry;
-    this.weigher = weigher;
-    this.ticker = ticker;
+    this.reader = store.reader();
+    this.claims = claims;
     this.requests = requests;
-  }
-
-  /** Returns the time of the cache's clock in nanoseconds, from which waiting is measured. */
-  long time() {
-    return ticker.getAsLong();
+    this.ticker = ticker;
+    this.executor = executor;
   }
 
   /**
-   * Returns the value of a key that was absent, by joining its in-flight load or starting one.
-   * Checks first whether the key is present by now.
-   */
-  public V get(
-      K key,
-      int hash,
-      long now,
-      CacheLoader<? super K, ? extends V> loader,
-      @Nullable Duration longestWait) {
-    long begun = longestWait == null ? 0 : ticker.getAsLong();
-    Registration<K, V> registration = register(key, hash, now, requests);
-    InFlightLoad<K, V> flight = registration.flight;
-    while (flight != null && !registration.begins) {
-      flight.join(longestWait, longestWait == null ? 0 : ticker.getAsLong() - begun);
-      if (flight.isFreshFor(registration.known)) {
-        return flight.outcome();
-      }
-      // The load began before an invalidation that this caller knows of, or its outcome concerns
-      // another thread only, or it is a refresh that hangs. The request has already been counted.
-      registration = register(key, hash, store.now(), new RequestCounts());
-      flight = registration.flight;
-    }
-    return flight == null ? registration.value : load(flight, loader);
-  }
-
-  /**
-   * The outcome of a request for a key that was absent.
+   * What a request has to do. At least one component is present.
    *
-   * @param value the value, if the key is present by now
-   * @param flight the flight of the key; null if the key is present
-   * @param begins whether the caller has to start the load
-   * @param known the number of invalidations at the time of the request
+   * @param value the value to return, if the key is present
+   * @param own the load that the caller has to run; a refresh if there is a value
+   * @param other the claim to wait for, which only occurs alone
    */
-  record Registration<K, V extends @Nullable Object>(
-      V value, @Nullable InFlightLoad<K, V> flight, boolean begins, long known) {}
+  record Ticket<K, V>(@Nullable V value, @Nullable Claim<K, V> own, @Nullable Claim<K, V> other) {}
 
-  /** Finds the flight of a key or registers a new one, unless the key is present by now. */
-  Registration<K, V> register(K key, int hash, long now, RequestCounts counts) {
-    removeIfExpired(key, hash, now);
-    Registration<K, V> registration = registerNow(key, hash, now, counts);
-    if (registration.flight != null && !registration.begins) {
-      releaseIfItHangs(registration.flight);
-    }
-    return registration;
-  }
-
-  /** Does the same for a caller that looks for expired values and hanging refreshes itself. */
-  @SuppressWarnings("NullAway") // there is no value if there is a flight
-  Registration<K, V> registerNow(K key, int hash, long now, RequestCounts counts) {
-    store.lock.lock();
+  /** Returns the value of a key, claims the key, or finds the claim that is in the way. */
+  Ticket<K, V> claim(K key, int hash) {
+    long start = ticker.getAsLong();
+    long now = store.lockAt(store.timeOf(start));
     try {
-      V value = store.reader().presentUnderLock(key, hash, now);
-      if (value != null) {
-        counts.hit();
-        return new Registration<>(value, null, false, loadRegistry.invalidations());
+      Entry<K, V> entry = store.findLive(key, hash, now);
+      if (entry != null) {
+        boolean refreshes = reader.isStale(entry, now) && claims.loadOf(key, hash) == null;
+        Claim<K, V> refresh = refreshes ? register(Kind.REFRESH, key, hash, start) : null;
+        return new Ticket<>(reader.use(entry, now), refresh, null);
       }
-      store.removeUnderLock(key, hash, now); // any entry still here has expired
-      InFlightLoad<K, V> flight = loadRegistry.find(key, hash);
-      if (flight == null) {
-        flight = loadRegistry.add(InFlightLoad.load(key), hash);
+      Claim<K, V> other = claims.blockerOf(key, hash);
+      if (other != null) {
+        return new Ticket<>(null, null, other.expectWaiter());
       }
-      counts.miss();
-      return new Registration<>(null, flight, flight.claim(), loadRegistry.invalidations());
+      // A refresh may be queued behind this very thread, or hang. So a miss never waits for one.
+      claims.discardLoad(key, hash);
+      return new Ticket<>(null, register(Kind.LOAD, key, hash, start), null);
     } finally {
       store.lock.unlock();
     }
+  }
+
+  private Claim<K, V> register(Kind kind, K key, int hash, long start) {
+    Claim<K, V> load = claims.add(kind, key, hash);
+    load.startNanos = start;
+    return load;
   }
 
   /**
-   * Removes an expired value and reports that before the calling thread registers a load of the
-   * key. A listener may request the key, and would wait forever for a load that begins after it has
-   * returned.
+   * Ends the loads of one call of a loader, whose outcomes are recorded. All values are stored
+   * before any user code runs, because that code may read other keys of the batch.
    */
-  void removeIfExpired(K key, int hash, long now) {
-    if (!store.reader().hasExpired(key, hash, now)) {
-      return;
-    }
-    store.lock.lock();
+  void complete(List<Claim<K, V>> batch) {
+    Claim<K, V> first = batch.get(0);
+    long end = first.startNanos;
     try {
-      if (store.reader().valueUnderLock(key, hash, now) == null) {
-        store.removeUnderLock(key, hash, now);
+      end = ticker.getAsLong();
+    } catch (RuntimeException | Error e) {
+      batch.forEach(load -> load.fail(e));
+    }
+    long now = store.lockAt(store.timeOf(end));
+    try {
+      for (Claim<K, V> load : batch) {
+        storeIfRegistered(load, now);
+        load.end();
+      }
+      totalNanos += end - first.startNanos;
+      if (first.failure() == null) {
+        successes++;
+      } else {
+        failures++;
       }
     } finally {
       store.lock.unlock();
+    }
+    for (Claim<K, V> load : batch) {
+      load.completeFuture();
     }
     store.report();
+    if (first.failure() != null) {
+      logFailedRefreshes(batch, first.failure());
+    }
   }
 
-  /** Releases the callers of a refresh that hangs, so that one of them loads the value. */
-  void releaseIfItHangs(InFlightLoad<K, V> flight) {
-    if (!flight.refreshes()) {
-      return;
-    }
-    long now = ticker.getAsLong();
-    boolean hangs;
-    store.lock.lock();
+  /** Called with the lock held. Throws nothing. */
+  @SuppressWarnings("FutureReturnValueIgnored") // the stage only stores
+  private void storeIfRegistered(Claim<K, V> load, long now) {
     try {
-      hangs = flight.hangs(now) && loadRegistry.remove(flight);
+      Claim<K, V> owner = load.kind == Kind.REFRESH ? claims.ownerOf(load.key, load.hash) : null;
+      if (owner != null) {
+        // The function either writes, which discards the refresh, or leaves the key to it.
+        owner.future().thenRun(() -> storeLater(load, now));
+      } else if (claims.remove(load) && load.failure() == null) {
+        store.write(load.key, load.hash, load.result(), now);
+      }
+    } catch (RuntimeException | Error e) { // thrown by a key's equals, or for lack of memory
+      claims.remove(load);
+      load.fail(e);
+    }
+  }
+
+  /** Runs in the thread of the function that owned the key, which then notifies the listeners. */
+  private void storeLater(Claim<K, V> refresh, long loadedAt) {
+    long now = store.lockAt(loadedAt);
+    try {
+      storeIfRegistered(refresh, now);
     } finally {
       store.lock.unlock();
     }
-    if (hangs) {
-      flight.abandon();
+  }
+
+  /** The callers of a refresh have the old value, so only the log can show its failure. */
+  private void logFailedRefreshes(List<Claim<K, V>> batch, Throwable failure) {
+    List<K> keys = keysOf(batch.stream().filter(load -> load.kind == Kind.REFRESH).toList());
+    if (!keys.isEmpty()) {
+      LOG.atWarn()
+          .addKeyValue("cache", name)
+          .setCause(failure)
+          .log("cache={}, keys={}, a refresh failed, the old value stays", name, keys);
     }
   }
 
-  /** Loads a value in the calling thread, which has claimed the flight. */
-  V load(InFlightLoad<K, V> flight, CacheLoader<? super K, ? extends V> loader) {
-    complete(
-        List.of(flight),
-        () -> {
-          long start = ticker.getAsLong();
-          flight.run(loader, weigher, store);
-          return start;
-        });
-    return flight.ownOutcome();
+  /** Returns the value of a key that has no fresh one, and counts the request. */
+  public @Nullable V get(K key, int hash, CacheLoader<? super K, V> loader) {
+    store.removeIfExpired(key, hash);
+    Ticket<K, V> ticket = count(claim(key, hash));
+    while (ticket.other != null) {
+      if (await(ticket.other)) {
+        return ticket.other.outcome();
+      }
+      ticket = claim(key, hash);
+    }
+    if (ticket.value != null) {
+      if (ticket.own != null) {
+        submitRefresh(ticket.own, ticket.value, loader);
+      }
+      return ticket.value;
+    }
+    Claim<K, V> load = Objects.requireNonNull(ticket.own);
+    run(load, null, loader);
+    if (load.failure() instanceof Error error) {
+      throw error;
+    }
+    return load.outcome();
   }
 
-  /** Loads several values in the calling thread, with one call. */
-  void loadTogether(List<InFlightLoad<K, V>> together, BulkLoader<? super K, ? extends V> loader) {
-    complete(
-        together,
-        () -> {
-          long start = ticker.getAsLong();
-          InFlightLoad.runTogether(together, loader, weigher, store);
-          return start;
-        });
+  /** Waits for another thread's claim, and returns whether its outcome is for this caller too. */
+  private boolean await(Claim<K, V> other) {
+    try {
+      other.await();
+      return other.isShared();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LoadInterruptedException(other.key, e);
+    }
   }
 
-  /** Starts an asynchronous load. Throws nothing. */
-  void begin(InFlightLoad<K, V> flight, AsyncLoader<? super K, ? extends V> loader) {
-    // The loader may complete a whole batch, whose user code has to wait until this key is stored.
-    BatchCompletion.include(() -> {
-      try {
-        long start = ticker.getAsLong();
-        flight
-            .begin(loader)
-            .whenComplete((value, failure) -> arrive(flight, value, failure, start));
-      } catch (Throwable e) {
-        loadRegistry.fail(List.of(flight), e);
+  /** Runs a blocking loader in the calling thread. */
+  private void run(Claim<K, V> load, @Nullable V oldValue, CacheLoader<? super K, V> loader) {
+    try {
+      succeed(load, oldValue == null ? loader.load(load.key) : loader.reload(load.key, oldValue));
+    } catch (Throwable e) {
+      load.failInThread(e);
+    }
+    complete(List.of(load));
+  }
+
+  /** Returns the values of several keys, in their order. */
+  public Map<K, V> getAll(Collection<? extends K> keys, BulkLoader<? super K, ? extends V> loader) {
+    Map<K, Ticket<K, V>> tickets = claimAll(keys);
+    tickets.values().forEach(this::count);
+    Map<K, V> found = new LinkedHashMap<>();
+    for (Map<K, Ticket<K, V>> open = tickets; !open.isEmpty(); ) {
+      List<K> unserved = serve(open, loader, found);
+      open = claimAll(unserved);
+    }
+    Map<K, V> inOrder = new LinkedHashMap<>();
+    tickets.keySet().forEach(key -> putUnlessNull(inOrder, key, found.get(key)));
+    return inOrder;
+  }
+
+  /** Does what the tickets say, and returns the keys that have to be claimed again. */
+  private List<K> serve(
+      Map<K, Ticket<K, V>> tickets, BulkLoader<? super K, ? extends V> loader, Map<K, V> found) {
+    List<Claim<K, V>> own = ownClaims(tickets.values());
+    List<Claim<K, V>> loads = own.stream().filter(load -> load.kind == Kind.LOAD).toList();
+    List<Claim<K, V>> refreshes = own.stream().filter(load -> load.kind == Kind.REFRESH).toList();
+    // Its own loads come first, because the threads that it will wait for may need them.
+    if (!loads.isEmpty()) {
+      runAll(loads, loader);
+    }
+    if (!refreshes.isEmpty()) {
+      submit(refreshes, () -> runAll(refreshes, loader));
+    }
+    Throwable failure = loads.isEmpty() ? null : loads.get(0).failure();
+    if (failure instanceof Error error) {
+      throw error;
+    } else if (failure != null) {
+      throw new CacheLoadException(keysOf(loads), failure);
+    }
+    List<K> unserved = new ArrayList<>();
+    tickets.forEach((key, ticket) -> {
+      if (ticket.value != null) {
+        found.put(key, ticket.value);
+      } else if (ticket.own != null) {
+        putUnlessNull(found, key, ticket.own.outcome());
+      } else if (await(Objects.requireNonNull(ticket.other))) {
+        putUnlessNull(found, key, ticket.other.outcome());
+      } else {
+        unserved.add(key);
       }
     });
+    return unserved;
   }
 
-  private void arrive(
-      InFlightLoad<K, V> flight, @Nullable V value, @Nullable Throwable failure, long start) {
+  /** Runs a blocking bulk loader in the calling thread. */
+  private void runAll(List<Claim<K, V>> batch, BulkLoader<? super K, ? extends V> loader) {
     try {
-      flight.arrive(value, failure, weigher, store);
-      loadRegistry.settle(List.of(flight), start, ticker.getAsLong());
-    } catch (RuntimeException | Error e) {
-      loadRegistry.fail(List.of(flight), e);
+      succeedAll(batch, load(loader, keySetOf(batch)));
+    } catch (Throwable e) {
+      batch.forEach(load -> load.failInThread(e));
+    }
+    complete(batch);
+  }
+
+  private static <K, V> Map<K, V> load(BulkLoader<K, V> loader, Set<? extends K> keys)
+      throws Exception {
+    return loader.loadAll(Collections.unmodifiableSet(keys));
+  }
+
+  /** Returns a ticket for each of several keys, in their order. */
+  Map<K, Ticket<K, V>> claimAll(Collection<? extends K> keys) {
+    Set<K> distinct = new LinkedHashSet<>(keys);
+    // Listeners run before any key is claimed, because they may request the keys of this batch.
+    for (K key : distinct) {
+      store.removeIfExpired(Objects.requireNonNull(key, "key"), reader.hash(key));
+    }
+    Map<K, Ticket<K, V>> tickets = new LinkedHashMap<>();
+    try {
+      for (K key : distinct) {
+        int hash = reader.hash(key);
+        V value = reader.useIfFresh(key, hash);
+        tickets.put(key, value == null ? claim(key, hash) : new Ticket<>(value, null, null));
+      }
+      return tickets;
+    } catch (RuntimeException | Error e) { // thrown by the ticker or by a key's own methods
+      failAll(ownClaims(tickets.values()), e);
+      throw e;
+    }
+  }
+
+  /** Loads a key in the background, whether it is present or not. */
+  public CompletableFuture<@Nullable V> refresh(K key, CacheLoader<? super K, V> loader) {
+    int hash = reader.hash(key);
+    store.removeIfExpired(key, hash);
+    Claim<K, V> started = null;
+    V oldValue;
+    CompletableFuture<Claim<K, V>> ended;
+    long start = ticker.getAsLong();
+    long now = store.lockAt(store.timeOf(start));
+    try {
+      Entry<K, V> entry = store.findLive(key, hash, now);
+      oldValue = entry == null ? null : entry.value();
+      Claim<K, V> load = claims.loadOf(key, hash);
+      if (load == null) {
+        started = register(Kind.REFRESH, key, hash, start);
+        load = started;
+      }
+      ended = load.future();
     } finally {
-      flight.releaseThreads();
-      BatchCompletion.afterwards(() -> {
-        flight.completeLoad();
-        store.report();
+      store.lock.unlock();
+    }
+    if (started == null) {
+      return ended.thenCompose(
+          other -> other.isShared() ? ended.thenApply(Claim::outcome) : refresh(key, loader));
+    }
+    submitRefresh(started, oldValue, loader);
+    return ended.thenApply(Claim::outcome);
+  }
+
+  private void submitRefresh(
+      Claim<K, V> refresh, @Nullable V oldValue, CacheLoader<? super K, V> loader) {
+    submit(List.of(refresh), () -> run(refresh, oldValue, loader));
+  }
+
+  /** Lets the executor run refreshes, unless all of them have been discarded by then. */
+  private void submit(List<Claim<K, V>> refreshes, Runnable loading) {
+    try {
+      executor.execute(() -> {
+        if (store.withLock(() -> refreshes.stream().anyMatch(this::isWanted))) {
+          refreshes.get(0).startNanos = ticker.getAsLong();
+          loading.run();
+        }
       });
+    } catch (RuntimeException | Error e) { // an Error if no thread can be created
+      failAll(refreshes, e);
     }
   }
 
-  /**
-   * Completes a load. Whatever goes wrong, its flights are removed and completed.
-   *
-   * @param outcome determines the outcome of each flight, and returns when the load began
-   */
-  private void complete(List<InFlightLoad<K, V>> together, LongSupplier outcome) {
-    try {
-      long start = outcome.getAsLong();
-      loadRegistry.settle(together, start, ticker.getAsLong());
-    } catch (RuntimeException | Error e) {
-      // Thrown by the ticker, by the key's own methods, or for lack of memory for an entry.
-      loadRegistry.fail(together, e);
-    } finally {
-      for (InFlightLoad<K, V> flight : together) {
-        flight.releaseThreads();
-      }
-      for (InFlightLoad<K, V> flight : together) {
-        flight.completeLoad();
-      }
+  private boolean isWanted(Claim<K, V> refresh) {
+    return refresh.hasFuture() || refresh.equals(claims.loadOf(refresh.key, refresh.hash));
+  }
+
+  private void failAll(List<Claim<K, V>> batch, Throwable failure) {
+    if (!batch.isEmpty()) {
+      batch.forEach(load -> load.fail(failure));
+      complete(batch);
     }
-    store.report();
+  }
+
+  /** Counts a request by its first ticket. */
+  Ticket<K, V> count(Ticket<K, V> ticket) {
+    if (ticket.value == null) {
+      requests.miss();
+    } else {
+      requests.hit();
+    }
+    return ticket;
+  }
+
+  /** Records the result of a loader. Runs the weigher and the rules of expiration. */
+  void succeed(Claim<K, V> load, @Nullable V value) {
+    load.succeed(value == null ? null : store.prepare(load.key, value));
+  }
+
+  void succeedAll(List<Claim<K, V>> batch, @Nullable Map<?, ? extends V> values) {
+    Objects.requireNonNull(values, "what the loader returned");
+    batch.forEach(load -> succeed(load, values.get(load.key)));
+  }
+
+  List<Claim<K, V>> ownClaims(Collection<Ticket<K, V>> tickets) {
+    return tickets.stream().flatMap(ticket -> Stream.ofNullable(ticket.own)).toList();
+  }
+
+  Set<K> keySetOf(List<Claim<K, V>> batch) {
+    return new LinkedHashSet<>(keysOf(batch));
+  }
+
+  private List<K> keysOf(List<Claim<K, V>> batch) {
+    return batch.stream().map(load -> load.key).toList();
+  }
+
+  static <K, V> void putUnlessNull(Map<K, V> map, K key, @Nullable V value) {
+    if (value != null) {
+      map.put(key, value);
+    }
+  }
+
+  /** Returns the statistics of the cache. */
+  public CacheStats stats() {
+    return store.withLock(() ->
+        new CacheStats(
+            requests.hits(),
+            requests.misses(),
+            store.puts(),
+            successes,
+            failures,
+            totalNanos,
+            store.evictions(),
+            store.evictedWeight()));
   }
 }

@@ -2,113 +2,130 @@ package io.ashlar.cache.load;
 
 import io.ashlar.cache.AsyncCache;
 import io.ashlar.cache.AsyncLoader;
-import io.ashlar.cache.RecursiveLoadException;
-import io.ashlar.cache.statistics.RequestCounts;
+import io.ashlar.cache.load.LoadCoordinator.Ticket;
 import io.ashlar.cache.store.EntryReader;
 import io.ashlar.cache.store.EntryStore;
+import io.ashlar.cache.store.RequestCounts;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
-/** The asynchronous view of a {@code BoundedCache}. */
-public final class LocalAsyncCache<K, V extends @Nullable Object> implements AsyncCache<K, V> {
-  private final EntryReader<K, @NonNull V> reader;
-  private final EntryStore<K, @NonNull V> store;
+/**
+ * The asynchronous view of a cache. It claims and completes loads as blocking callers do, but
+ * attaches a stage wherever they would wait.
+ *
+ * @param <K> type of the keys
+ * @param <V> type of the values
+ */
+public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
+  private final EntryStore<K, V> store;
+  private final EntryReader<K, V> reader;
   private final LoadCoordinator<K, V> loads;
-  private final RefreshCoordinator<K, V> refreshes;
   private final RequestCounts requests;
 
   public LocalAsyncCache(
-      EntryStore<K, @NonNull V> store,
-      LoadCoordinator<K, V> loads,
-      RefreshCoordinator<K, V> refreshes,
-      RequestCounts requests) {
-    this.reader = store.reader();
+      EntryStore<K, V> store, LoadCoordinator<K, V> loads, RequestCounts requests) {
     this.store = store;
+    this.reader = store.reader();
     this.loads = loads;
-    this.refreshes = refreshes;
     this.requests = requests;
   }
 
   @Override
-  public CompletableFuture<V> get(K key, AsyncLoader<? super K, ? extends V> loader) {
+  public CompletableFuture<@Nullable V> get(
+      K key, AsyncLoader<? super K, ? extends @Nullable V> loader) {
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(loader, "loader");
-
-    return getAt(key, loader, store.now());
-  }
-
-  private CompletableFuture<V> getAt(K key, AsyncLoader<? super K, ? extends V> loader, long now) {
-    int hash = store.hash(key);
-    V value = reader.present(key, hash, now);
-    if (value == null) {
-      return load(key, hash, now, loader, requests);
+    int hash = reader.hash(key);
+    V value = reader.useIfFresh(key, hash);
+    if (value != null) {
+      requests.hit();
+      return CompletableFuture.completedFuture(value);
     }
-    requests.hit();
-    refreshes.beginIfStale(key, hash, now, loader);
-    return CompletableFuture.completedFuture(value);
+    store.removeIfExpired(key, hash);
+    return serve(loads.count(loads.claim(key, hash)), key, loader);
   }
 
   @Override
-  public CompletableFuture<Map<K, @NonNull V>> getAll(
+  public CompletableFuture<Map<K, V>> getAll(
       Collection<? extends K> keys,
-      Function<? super Set<K>, ? extends CompletionStage<? extends Map<K, V>>> loader) {
+      Function<? super Set<K>, ? extends CompletionStage<? extends Map<K, @Nullable V>>> loader) {
     Objects.requireNonNull(loader, "loader");
-    AsyncBatch<K, V> batch = new AsyncBatch<>(loader);
-    Map<K, CompletableFuture<V>> values = new LinkedHashMap<>();
-    long now = store.now();
-    // Listeners run before any key is claimed, because they may read the keys of this batch.
-    for (K key : keys) {
-      loads.removeIfExpired(Objects.requireNonNull(key, "key"), store.hash(key), now);
+    Map<K, Ticket<K, V>> tickets = loads.claimAll(keys);
+    tickets.values().forEach(loads::count);
+    List<Claim<K, V>> batch = loads.ownClaims(tickets.values());
+    if (!batch.isEmpty()) {
+      start(
+          batch,
+          () -> loader.apply(Collections.unmodifiableSet(loads.keySetOf(batch))),
+          loaded -> loads.succeedAll(batch, loaded));
     }
-    try {
-      keys.forEach(key -> values.computeIfAbsent(key, first -> getAt(first, batch, now)));
-    } finally {
-      batch.load(); // also if a key's own methods throw, since other callers may have joined
-    }
+    // A key is loaded alone if another caller's claim turns out to be of no use.
+    AsyncLoader<K, @Nullable V> alone =
+        key -> loader.apply(Set.of(key)).thenApply(loaded -> loaded.get(key));
+    Map<K, CompletableFuture<@Nullable V>> values = new LinkedHashMap<>();
+    tickets.forEach((key, ticket) -> values.put(key, outcomeOf(ticket, key, alone)));
     return CompletableFuture.allOf(values.values().toArray(new CompletableFuture<?>[0]))
         .thenApply(done -> {
-          Map<K, @NonNull V> found = new LinkedHashMap<>();
-          values.forEach((key, future) -> {
-            V value = future.join();
-            if (value != null) {
-              found.put(key, value);
-            }
-          });
+          Map<K, V> found = new LinkedHashMap<>();
+          values.forEach((key, value) -> LoadCoordinator.putUnlessNull(found, key, value.join()));
           return found;
         });
   }
 
-  private CompletableFuture<V> load(
-      K key, int hash, long now, AsyncLoader<? super K, ? extends V> loader, RequestCounts counts) {
-    LoadCoordinator.Registration<K, V> registration = loads.register(key, hash, now, counts);
-    InFlightLoad<K, V> flight = registration.flight();
-    if (flight == null) {
-      return CompletableFuture.completedFuture(registration.value());
+  private CompletableFuture<@Nullable V> serve(
+      Ticket<K, V> ticket, K key, AsyncLoader<? super K, ? extends @Nullable V> loader) {
+    Claim<K, V> own = ticket.own();
+    if (own != null) {
+      start(List.of(own), () -> loader.load(key), loaded -> loads.succeed(own, loaded));
     }
-    if (registration.begins()) {
-      loads.begin(flight, loader);
-    } else {
-      try {
-        LoadNode.needLater(flight);
-      } catch (RecursiveLoadException e) {
-        return CompletableFuture.failedFuture(e);
-      }
+    return outcomeOf(ticket, key, loader);
+  }
+
+  /** Returns a future of the caller's own, so that cancelling it affects nobody else. */
+  private CompletableFuture<@Nullable V> outcomeOf(
+      Ticket<K, V> ticket, K key, AsyncLoader<? super K, ? extends @Nullable V> loader) {
+    if (ticket.value() != null) {
+      return CompletableFuture.completedFuture(ticket.value());
     }
-    return flight
-        .completion()
-        .thenCompose(completed ->
-            flight.serves(registration.begins(), registration.known())
-                ? flight.asFuture()
-                // The load began before an invalidation that this request came after, so its value
-                // may be outdated; or its outcome concerns another caller only.
-                : load(key, hash, store.now(), loader, new RequestCounts()));
+    if (ticket.own() != null) {
+      return store.withLock(ticket.own()::future).thenApply(Claim::outcome);
+    }
+    CompletableFuture<Claim<K, V>> ended =
+        store.withLock(Objects.requireNonNull(ticket.other())::future);
+    return ended.thenCompose(other ->
+        other.isShared()
+            ? ended.thenApply(Claim::outcome)
+            : serve(loads.claim(key, other.hash), key, loader));
+  }
+
+  /** Calls a loader, and completes its loads when its stage completes. Throws nothing. */
+  private <T extends @Nullable Object> void start(
+      List<Claim<K, V>> batch, Callable<CompletionStage<? extends T>> loader, Consumer<T> record) {
+    CompletionStage<? extends T> stage;
+    try {
+      stage = Objects.requireNonNull(loader.call(), "what the loader returned");
+    } catch (Throwable e) {
+      stage = CompletableFuture.failedFuture(e);
+    }
+    batch.forEach(load -> load.runner = null); // this thread is free to wait for them now
+    stage
+        .thenAccept(record)
+        .whenComplete((recorded, failure) -> {
+          if (failure != null) {
+            batch.forEach(load -> load.failInStage(failure));
+          }
+          loads.complete(batch);
+        });
   }
 }

@@ -1,7 +1,5 @@
 package io.ashlar.cache.policy;
 
-import java.util.function.IntConsumer;
-
 /**
  * Adaptive replacement cache (ARC): two LRU lists, one for keys seen once and one for keys seen
  * repeatedly. The boundary between them moves whenever an evicted key is requested again.
@@ -126,12 +124,6 @@ final class Arc implements EvictionPolicy {
     seenBefore = true;
     inB2 = false;
     trimGhosts();
-  }
-
-  @Override
-  public void coldestFirst(IntConsumer visitor) {
-    lists.visit(T1, visitor);
-    lists.visit(T2, visitor);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.ashlar.cache.policy;
 
 import java.util.Arrays;
-import java.util.function.IntConsumer;
 
 /**
  * A set of doubly linked lists of entries. Each entry is in at most one of them. Every operation is
@@ -82,13 +81,6 @@ final class EntryLists {
   int newerThan(int id) {
     int at = newer[id + lists];
     return at < lists ? NONE : at - lists;
-  }
-
-  /** Visits the entries of a list from the oldest to the newest. */
-  void visit(int list, IntConsumer visitor) {
-    for (int id = oldest(list); id != NONE; id = newerThan(id)) {
-      visitor.accept(id);
-    }
   }
 
   /** Returns the list that contains an entry. */

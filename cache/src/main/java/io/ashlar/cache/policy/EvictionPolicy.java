@@ -1,7 +1,5 @@
 package io.ashlar.cache.policy;
 
-import java.util.function.IntConsumer;
-
 /**
  * Decides which entry a full cache evicts.
  *
@@ -24,8 +22,7 @@ import java.util.function.IntConsumer;
  *
  * <p>The owner enforces the maximum; the policy only chooses the victims. A policy uses its
  * capacity to divide it among its queues. Weights are in the unit of the capacity, and all are 1 in
- * a cache bounded by count. Entries of weight 0 are pinned, and the owner never passes them to the
- * policy.
+ * a cache bounded by count. The owner never passes entries of weight 0 to the policy. If it cannot evict the chosen entry right now, it adds that entry again afterwards.
  *
  * <p>Not thread-safe: the owner calls it under its lock. Every method is O(1), amortized where the
  * class comment of a policy says so. Calls that violate this protocol (adding an id twice, using
@@ -84,17 +81,6 @@ public interface EvictionPolicy {
    * @param capacity the maximum total weight, at least 0
    */
   default void resize(long capacity) {}
-
-  /**
-   * Visits the entries in the order in which they would be evicted if there were no further
-   * requests, as far as the policy can tell without evicting them. Changes nothing. May take O(n
-   * log n).
-   *
-   * <p>Entries that are not visited have an unknown rank. The default implementation visits none.
-   *
-   * @param visitor receives each id at most once
-   */
-  default void coldestFirst(IntConsumer visitor) {}
 
   /** Removes all entries. The policy remembers nothing of them. */
   void clear();

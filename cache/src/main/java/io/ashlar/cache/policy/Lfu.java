@@ -1,7 +1,6 @@
 package io.ashlar.cache.policy;
 
 import java.util.Arrays;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * LFU is optimal for requests sampled independently from a fixed distribution, and scans do not
  * harm it. But it never forgets: keys that were popular last week keep their place although they
- * are no longer requested, and new entries evict each other. {@link WTinyLfu} is its successor.
+ * are no longer requested, and new entries evict each other. The default policy, TinyLFU, corrects both.
  */
 final class Lfu implements EvictionPolicy {
 
@@ -115,15 +114,6 @@ final class Lfu implements EvictionPolicy {
     bucketOf[id] = null;
     if (from.newest == EntryLists.NONE) {
       unlink(from);
-    }
-  }
-
-  @Override
-  public void coldestFirst(IntConsumer visitor) {
-    for (Bucket bucket = fewest; bucket != null; bucket = bucket.more) {
-      for (int id = bucket.oldest; id != EntryLists.NONE; id = newer[id]) {
-        visitor.accept(id);
-      }
     }
   }
 

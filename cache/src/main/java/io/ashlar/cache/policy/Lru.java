@@ -1,7 +1,5 @@
 package io.ashlar.cache.policy;
 
-import java.util.function.IntConsumer;
-
 /**
  * Least recently used (LRU): evicts the entry whose last use is the oldest.
  *
@@ -75,11 +73,6 @@ final class Lru implements EvictionPolicy {
   @Override
   public void remove(int id) {
     lists.remove(id);
-  }
-
-  @Override
-  public void coldestFirst(IntConsumer visitor) {
-    lists.visit(LINE, visitor);
   }
 
   @Override

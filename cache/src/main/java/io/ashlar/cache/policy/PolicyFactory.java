@@ -7,30 +7,21 @@ package io.ashlar.cache.policy;
 @FunctionalInterface
 public interface PolicyFactory {
   /** Adaptive replacement, which balances recency against frequency by remembering evicted keys. */
-  PolicyFactory ARC = Arc::new;
+  PolicyFactory ARC = new NamedFactory("ARC", Arc::new);
 
   /** Evicts the least frequently used entry. */
-  PolicyFactory LFU = Lfu::new;
+  PolicyFactory LFU = new NamedFactory("LFU", Lfu::new);
 
   /** Evicts the least recently used entry. */
-  PolicyFactory LRU = Lru::new;
+  PolicyFactory LRU = new NamedFactory("LRU", Lru::new);
 
   /** A small FIFO queue filters out the entries that are used only once. */
-  PolicyFactory S3_FIFO = S3Fifo::new;
+  PolicyFactory S3_FIFO = new NamedFactory("S3-FIFO", S3Fifo::new);
 
   /**
    * One FIFO queue, in which a moving hand evicts entries that were not used since it last passed.
    */
-  PolicyFactory SIEVE = Sieve::new;
-
-  /** 2Q, which admits a key to its main LRU list when it returns after an eviction. */
-  PolicyFactory TWO_QUEUE = TwoQueue::new;
-
-  /** A fixed LRU window, followed by an admission filter that compares frequencies. */
-  PolicyFactory W_TINY_LFU = WTinyLfu::new;
-
-  /** The algorithm of the default cache, for comparisons in a {@link PolicySimulator}. */
-  PolicyFactory ADAPTIVE_TINY_LFU = AdaptiveTinyLfu::new;
+  PolicyFactory SIEVE = new NamedFactory("SIEVE", Sieve::new);
 
   /**
    * Creates a policy without entries.

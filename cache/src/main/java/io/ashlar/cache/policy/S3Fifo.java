@@ -1,7 +1,6 @@
 package io.ashlar.cache.policy;
 
 import java.util.Arrays;
-import java.util.function.IntConsumer;
 
 /**
  * S3-FIFO: three first-in-first-out queues. The small one filters out keys that are requested only
@@ -96,12 +95,6 @@ final class S3Fifo implements EvictionPolicy {
   public void resize(long capacity) {
     divide(capacity);
     ghosts.trimTo(maximumMain);
-  }
-
-  @Override
-  public void coldestFirst(IntConsumer visitor) {
-    lists.visit(SMALL, visitor);
-    lists.visit(MAIN, visitor);
   }
 
   @Override

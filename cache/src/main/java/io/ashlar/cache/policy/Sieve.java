@@ -1,7 +1,6 @@
 package io.ashlar.cache.policy;
 
 import java.util.BitSet;
-import java.util.function.IntConsumer;
 
 /**
  * SIEVE: a first-in-first-out queue with a hand that moves from old to new entries. It spares
@@ -83,19 +82,6 @@ final class Sieve implements EvictionPolicy {
       hand = lists.newerThan(id);
     }
     lists.remove(id);
-  }
-
-  @Override
-  public void coldestFirst(IntConsumer visitor) {
-    for (boolean usedOnes : new boolean[] {false, true}) {
-      lists.visit(
-          LINE,
-          id -> {
-            if (used.get(id) == usedOnes) {
-              visitor.accept(id);
-            }
-          });
-    }
   }
 
   @Override

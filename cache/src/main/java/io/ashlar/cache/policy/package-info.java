@@ -1,16 +1,11 @@
 /**
  * Eviction policies, each implemented in a small class that is meant to be read.
  *
- * <p>Every policy implements {@link io.ashlar.cache.policy.EvictionPolicy}. A cache can use it
- * ({@code Cache.builder().policy(PolicyFactory.LRU)}), and {@link
- * io.ashlar.cache.policy.PolicySimulator} can replay a recorded trace against it. A good order for
- * reading: {@link io.ashlar.cache.policy.PolicyFactory#LRU}, {@link
- * io.ashlar.cache.policy.PolicyFactory#LFU}, {@link
- * io.ashlar.cache.policy.PolicyFactory#TWO_QUEUE}, {@link
- * io.ashlar.cache.policy.PolicyFactory#ARC}, {@link io.ashlar.cache.policy.PolicyFactory#SIEVE},
- * {@link io.ashlar.cache.policy.PolicyFactory#S3_FIFO}, {@link
- * io.ashlar.cache.policy.PolicyFactory#W_TINY_LFU} and {@link
- * io.ashlar.cache.policy.PolicyFactory#ADAPTIVE_TINY_LFU} (the default).
+ * <p>Every policy implements {@link io.ashlar.cache.policy.EvictionPolicy}, and {@link
+ * io.ashlar.cache.policy.PolicyFactory} has a constant for each: {@code
+ * Cache.builder().policy(PolicyFactory.LRU)}. A good order for reading is {@code Lru}, {@code Lfu},
+ * {@code Arc}, {@code Sieve} and {@code S3Fifo}. The default policy is part of the cache's engine,
+ * in the package {@code tinylfu}.
  */
 @NullMarked
 package io.ashlar.cache.policy;

@@ -3,15 +3,11 @@ package io.ashlar.cache.protection;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheLoader;
-import io.ashlar.cache.LoadTimeoutException;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.expiry.Jitter;
-import io.ashlar.cache.task.ChangeTracker;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -39,17 +35,14 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li><b>Breakdown</b> (stampede): a frequently requested value expires, and all callers request
  *       it at the same time. Only one of them loads it. {@linkplain
- *       GuardedCacheBuilder#staleWhileRevalidate The old value is served meanwhile}, so that no
- *       caller waits, or {@linkplain GuardedCacheBuilder#earlyRefresh the value is refreshed before
- *       it expires}.
+ *       GuardedCacheBuilder#staleWhileRevalidate The old value is served meanwhile}, so that no caller waits.
  *   <li><b>Avalanche</b>: many values expire at the same time, or the store is down and every
  *       request hangs. The remedies are {@linkplain GuardedCacheBuilder#jitter randomized
  *       lifetimes}, {@linkplain GuardedCacheBuilder#build a concurrency limit or a circuit breaker
  *       in the loader}, and {@linkplain GuardedCacheBuilder#staleIfError serving stale values while
  *       the store fails}.
  *   <li><b>Penetration</b>: keys that do not exist are requested repeatedly. {@linkplain
- *       GuardedCacheBuilder#negative Their absence is cached}, in a separate table, so that they
- *       evict no values. {@linkplain GuardedCacheBuilder#mightExist A filter} rejects most of them
+ *       GuardedCacheBuilder#negative Their absence is cached} for a short time. {@linkplain GuardedCacheBuilder#mightExist A filter} rejects most of them
  *       without querying the store.
  * </ul>
  *
@@ -57,19 +50,20 @@ import org.slf4j.LoggerFactory;
  *
  * <h2>How it works</h2>
  *
- * It consists of three {@link Cache}s. The first holds the values for as long as any option allows
- * them to be served. The second holds the absent keys. The third has a maximum size of 0: it never
- * stores a value but shares in-flight loads, and every load goes through it, whatever the other two
- * contain.
+ * One {@link LocalCache} holds the state of each key: the value, the time at which it becomes
+ * stale, and the time of the next attempt to load it. The entry expires when no option allows the
+ * value to be served any longer.
  *
- * <p>The result of a load is stored only if the key was not changed meanwhile. A refreshed value
- * replaces the old one only if that is still the same object. A new value, or an absence, is added
- * by a load of its own table. That load checks the key's change counter after it was registered,
- * whereas {@link #invalidate} first increments the counter and then removes the key. Whichever
- * comes first, an outdated result does not stay.
+ * <pre>
+ *   loaded ............ stale ..................... ......................... expired
+ *     freshFor: serve     staleWhileRevalidate:       staleIfError: wait for a load,
+ *                         serve, and refresh          serve only if it fails
+ * </pre>
  *
- * <p>If there is no old value that may be served, callers wait for a load in the background for at
- * most ten seconds. Then one of them loads the value again.
+ * <p>A failed load stores the old value again, with a later next attempt. No load stores anything
+ * if the key was changed meanwhile, and an invalidation never waits for a load. Give the loader a
+ * timeout, because a refresh that hangs is replaced only when {@code staleWhileRevalidate} has run
+ * out.
  *
  * <p>Thread-safe. A hit costs one {@link LocalCache#getIfPresent} and one reading of the clock, and
  * takes no lock. The other guarantees are those of {@link Cache}: failures are reported as {@link
@@ -81,71 +75,79 @@ import org.slf4j.LoggerFactory;
  */
 public final class GuardedCache<K, V> implements Cache<K, V> {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedCache.class);
+  private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * How long callers wait for a load in the background before one of them loads the value, and the
-   * shortest time that its task may wait in the executor before another one is submitted.
+   * What is known about a key. Compared by identity, so that a load replaces exactly the state that
+   * it has started from.
    */
-  private static final Duration MAX_RENEWAL = Duration.ofSeconds(10);
+  private static final class State<V> {
+    /** Null if the store has no value. */
+    final @Nullable V value;
 
-  private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
-  private static final long NEVER = Long.MIN_VALUE;
+    final long staleAt;
 
-  /** A load in the background; compared by identity. */
-  private static final class BackgroundRefresh {
-    private final long began;
+    /** The earliest time of the next load. Later than {@link #staleAt} only after a failure. */
+    final long nextAttemptAt;
 
-    BackgroundRefresh(long began) {
-      this.began = began;
+    State(@Nullable V value, long staleAt, long nextAttemptAt) {
+      this.value = value;
+      this.staleAt = staleAt;
+      this.nextAttemptAt = nextAttemptAt;
     }
   }
 
-  private final String name;
+  /** Identifies the load that replaces one state. A caller after a change never joins it. */
+  private record Revalidation(Object key, State<?> old) {
+    @Override
+    public String toString() {
+      return key.toString();
+    }
+  }
+
   private final CacheLoader<? super K, ? extends @Nullable V> loader;
   private final Predicate<? super K> mightExist;
+  private final LongSupplier ticker;
+  private final Jitter jitter;
   private final long freshNanos;
-  private final Jitter deviation;
   private final long staleNanos;
   private final long errorNanos;
-  private final long restNanos;
-  private final @Nullable EarlyRefresh earlyRefresh;
-  private final Executor executor;
-  private final LongSupplier ticker;
+  private final long backoffNanos;
+  private final long absenceNanos;
+  private final LocalCache<K, @Nullable State<V>> states;
 
-  private final LocalCache<K, TimestampedValue<V>> values;
-  private final @Nullable LocalCache<K, Boolean> absences;
-  private final LocalCache<K, TimestampedValue<V>> loads;
-  private final ChangeTracker<K> changes = new ChangeTracker<>();
+  /** Stores nothing. It lets the callers that have found the same stale state share one load. */
+  private final LocalCache<Revalidation, @Nullable State<V>> revalidations;
 
-  /** The keys that are being loaded in the background. */
-  private final ConcurrentMap<K, BackgroundRefresh> renewals = new ConcurrentHashMap<>();
-
-  private final AtomicLong lastWarning = new AtomicLong(NEVER);
+  private final AtomicLong nextWarningAt;
   private final LongAdder fresh = new LongAdder();
   private final LongAdder stale = new LongAdder();
   private final LongAdder staleOnError = new LongAdder();
   private final LongAdder absent = new LongAdder();
   private final LongAdder impossible = new LongAdder();
   private final LongAdder waited = new LongAdder();
-  private final LongAdder loaded = new LongAdder();
-  private final LongAdder failed = new LongAdder();
+  private final LongAdder loads = new LongAdder();
+  private final LongAdder failures = new LongAdder();
 
   GuardedCache(
       GuardedCacheBuilder<K> options, CacheLoader<? super K, ? extends @Nullable V> loader) {
-    name = options.name;
     this.loader = loader;
     mightExist = options.mightExist;
-    freshNanos = options.freshNanos();
-    deviation = options.deviation();
+    ticker = options.ticker;
+    jitter = new Jitter(options.jitter, options.random);
+    freshNanos = options.freshNanos;
     staleNanos = options.staleNanos;
     errorNanos = options.errorNanos;
-    restNanos = options.restNanos;
-    earlyRefresh = options.earlyRefresh();
-    executor = options.executor;
-    ticker = options.ticker;
-    values = options.values();
-    absences = options.absences();
-    loads = options.loads();
+    backoffNanos = options.backoffNanos;
+    absenceNanos = options.absenceNanos;
+    nextWarningAt = new AtomicLong(ticker.getAsLong());
+    revalidations = Cache.builder().maximumSize(0).build();
+    states =
+        options
+            .cache
+            .timeToLive((K key, State<V> state) -> until(expiresAt(state)))
+            .timeToRefresh((K key, State<V> state) -> until(state.nextAttemptAt))
+            .<K, @Nullable State<V>>build(new StateLoader());
   }
 
   /**
@@ -166,212 +168,140 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
    */
   @Override
   public @Nullable V get(K key) {
-    TimestampedValue<V> kept = values.getIfPresent(key);
-    if (kept != null) {
-      return serve(key, kept, ticker.getAsLong());
+    State<V> state = states.getIfPresent(key);
+    if (state == null) {
+      if (!mightExist.test(key)) {
+        impossible.increment();
+        return null;
+      }
+      waited.increment();
+      return valueOf(states.get(key));
     }
-    if (absences != null && absences.getIfPresent(key) != null) {
+    long now = ticker.getAsLong();
+    if (state.value == null) {
       absent.increment();
       return null;
     }
-    if (!mightExist.test(key)) {
-      impossible.increment();
-      return null;
-    }
-    waited.increment();
-    return valueOf(load(key, null));
-  }
-
-  private @Nullable V serve(K key, TimestampedValue<V> kept, long now) {
-    long remaining = kept.remainingNanos(now);
-    if (remaining > 0) {
+    if (now - state.staleAt < 0) {
       fresh.increment();
-      if (earlyRefresh != null
-          && earlyRefresh.isDue(remaining, kept.lifetimeNanos, kept.loadNanos)) {
-        renew(key, kept, now);
-      }
-      return kept.value;
+      return state.value;
     }
-    if (kept.isStaleButGood(now)) {
+    if (now - state.staleAt < staleNanos) {
       stale.increment();
-      renew(key, kept, now);
-      return kept.value;
+      return valueOf(states.get(key)); // starts a refresh if one is due
     }
-    if (kept.isBackingOff(now) && kept.isBetterThanAFailure(now)) {
+    if (now - state.nextAttemptAt < 0 && now - state.staleAt < errorNanos) {
       staleOnError.increment();
-      return kept.value;
+      return state.value;
     }
-    return loadOrServe(key, kept);
+    return revalidate(key, state);
   }
 
-  /** Loads a new value, and returns the old one only if the load fails. */
-  private @Nullable V loadOrServe(K key, TimestampedValue<V> old) {
-    TimestampedValue<V> renewed;
+  /** Waits for a new value, and returns the old one only if the load fails. */
+  private @Nullable V revalidate(K key, State<V> old) {
+    State<V> next;
     try {
-      renewed = load(key, old);
+      next = revalidations.get(new Revalidation(key, old), same -> replace(key, old));
     } catch (CacheLoadException | Error e) { // the thread that loads gets an Error as it is
-      long now = ticker.getAsLong();
-      if (!old.isBetterThanAFailure(now)) {
-        waited.increment();
-        throw e;
+      if (ticker.getAsLong() - old.staleAt < errorNanos) {
+        staleOnError.increment();
+        return old.value;
       }
-      boolean isFirst = !old.isBackingOff(now) && isTimeToWarn(now);
-      old.restUntil(now + restNanos);
-      if (isFirst) { // not for each caller that has waited for the same load
-        LOG.atWarn()
-            .addKeyValue("cache", name)
-            .setCause(e)
-            .log("cache={}, a load failed, the old value is served", name);
+      waited.increment();
+      if (e instanceof CacheLoadException) {
+        throw new CacheLoadException(key, Objects.requireNonNull(e.getCause()));
       }
-      staleOnError.increment();
-      return old.value;
+      throw e;
+    }
+    if (old.equals(next)) {
+      return get(key);
     }
     waited.increment();
-    return valueOf(renewed);
+    return valueOf(next);
   }
 
-  /** While a store is down, every key fails. A stack trace for each would flood the log. */
-  private boolean isTimeToWarn(long now) {
-    long last = lastWarning.get();
-    return (last == NEVER || now - last >= WARNING_INTERVAL.toNanos())
-        && lastWarning.compareAndSet(last, now);
-  }
-
-  private static <V> @Nullable V valueOf(@Nullable TimestampedValue<V> kept) {
-    return kept == null ? null : kept.value;
-  }
-
-  /** Refreshes a value in the background, unless a refresh is in flight or has failed recently. */
-  private void renew(K key, TimestampedValue<V> old, long now) {
-    // The executor may be busy and not have dropped the task. So each task gets more time than the
-    // one before, and few of them gather in its queue.
-    long staleFor = -old.remainingNanos(now);
-    if (!old.claim(now, Math.max(MAX_RENEWAL.toNanos(), staleFor))) {
-      return;
+  /** Loads the successor of a state, or returns that state itself if it already has one. */
+  private @Nullable State<V> replace(K key, State<V> old) throws Exception {
+    if (!old.equals(states.getIfPresent(key))) {
+      return old;
     }
+    State<V> next;
     try {
-      executor.execute(() -> renewNow(key, old));
-    } catch (RuntimeException | Error e) { // an Error if no thread can be created
-      old.restUntil(now + restNanos);
-      old.release(now);
-      LOG.atWarn()
-          .addKeyValue("cache", name)
-          .setCause(e)
-          .log("cache={}, the executor does not run a load", name);
+      next = load(key);
+    } catch (Exception | Error e) {
+      states.asMap().replace(key, old, backOff(old, e));
+      throw e;
     }
+    if (next == null) {
+      states.asMap().remove(key, old);
+    } else {
+      states.asMap().replace(key, old, next);
+    }
+    return next;
   }
 
-  @SuppressWarnings("NullAway") // a loader may return null, which is not stored
-  private void renewNow(K key, TimestampedValue<V> old) {
-    long begun = ticker.getAsLong();
-    if (old.isBackingOff(begun)) {
-      old.release(begun); // another load has failed while the task was waiting
-      return;
+  /** Loads absent keys, and refreshes slightly stale ones in the background. */
+  private final class StateLoader implements CacheLoader<K, @Nullable State<V>> {
+    @Override
+    public @Nullable State<V> load(K key) throws Exception {
+      return GuardedCache.this.load(key);
     }
-    old.begin(begun);
-    try {
-      share(key, k -> renewAndKeep(k, old));
-    } catch (Throwable e) { // an Error, too, would get lost in the executor
-      old.restUntil(ticker.getAsLong() + restNanos);
-      LOG.atWarn()
-          .addKeyValue("cache", name)
-          .setCause(e)
-          .log("cache={}, a load in the background failed, the old value stays", name);
-    } finally {
-      old.release(ticker.getAsLong());
-    }
-  }
 
-  @SuppressWarnings("NullAway") // a loader may return null, which is not stored
-  private @Nullable TimestampedValue<V> renewAndKeep(K key, TimestampedValue<V> old)
-      throws Exception {
-    BackgroundRefresh mine = new BackgroundRefresh(ticker.getAsLong());
-    renewals.put(key, mine);
-    try {
-      return loadAndKeep(key, old);
-    } finally {
-      renewals.remove(key, mine);
-    }
-  }
-
-  @SuppressWarnings("NullAway") // a loader may return null, which is not stored
-  private @Nullable TimestampedValue<V> load(K key, @Nullable TimestampedValue<V> old) {
-    return share(key, k -> loadAndKeep(k, old));
-  }
-
-  /**
-   * Loads a value or joins the in-flight load of the key. A load in the background that hangs is
-   * abandoned, so that it does not block the callers that need the value.
-   */
-  private @Nullable TimestampedValue<V> share(K key, CacheLoader<K, TimestampedValue<V>> loading) {
-    while (true) {
-      BackgroundRefresh renewal = renewals.get(key);
-      if (renewal != null
-          && ticker.getAsLong() - renewal.began >= MAX_RENEWAL.toNanos()
-          && renewals.remove(key, renewal)) {
-        changes.changed(key);
-        loads.invalidate(key);
-      }
+    @Override
+    public @Nullable State<V> reload(K key, State<V> old) {
       try {
-        return loads.get(key, loading, MAX_RENEWAL);
-      } catch (LoadTimeoutException e) {
-        // Checks again whether the load that it waits for is one to abandon.
+        return load(key);
+      } catch (Exception | Error e) {
+        if (e instanceof InterruptedException) {
+          Thread.currentThread().interrupt();
+        }
+        return backOff(old, e);
       }
     }
   }
 
-  @SuppressWarnings("NullAway") // a loader may return null, which is not stored
-  private @Nullable TimestampedValue<V> loadAndKeep(K key, @Nullable TimestampedValue<V> old)
-      throws Exception {
-    try (ChangeTracker<K>.Watch watch = changes.watch(key)) {
-      TimestampedValue<V> present = values.getIfPresent(key);
-      long start = ticker.getAsLong();
-      if (present != null && present != old && present.remainingNanos(start) > 0) {
-        return present; // another load completed just before this one began
-      }
-      V value = ask(key);
-      long end = ticker.getAsLong();
-      if (value == null) {
-        keepAbsence(key, watch, old);
-        return null;
-      }
-      TimestampedValue<V> renewed = kept(value, end, end - start);
-      boolean replaced = old != null && values.asMap().replace(key, old, renewed);
-      if (!replaced) {
-        values.get(key, k -> watch.hasChanged() ? null : renewed);
-      }
-      return renewed;
-    }
-  }
-
-  private @Nullable V ask(K key) throws Exception {
-    loaded.increment();
-    boolean succeeded = false;
+  /** Asks the store. Returns null if it has no value and absences are not cached. */
+  private @Nullable State<V> load(K key) throws Exception {
+    loads.increment();
+    V value;
     try {
-      V value = loader.load(key);
-      succeeded = true;
-      return value;
-    } finally {
-      failed.add(succeeded ? 0 : 1);
+      value = loader.load(key);
+    } catch (Exception | Error e) {
+      failures.increment();
+      throw e;
     }
+    return value == null && absenceNanos == 0 ? null : newState(value);
   }
 
-  @SuppressWarnings("NullAway") // a loader may return null, which is not stored
-  private void keepAbsence(K key, ChangeTracker<K>.Watch watch, @Nullable TimestampedValue<V> old) {
-    if (old != null) {
-      values.asMap().remove(key, old);
-    }
-    if (absences != null) {
-      absences.get(key, k -> watch.hasChanged() ? null : Boolean.TRUE);
-    }
+  private State<V> newState(@Nullable V value) {
+    long staleAt = ticker.getAsLong() + (value == null ? absenceNanos : jitter.of(freshNanos));
+    return new State<>(value, staleAt, staleAt);
   }
 
-  private TimestampedValue<V> kept(V value, long now, long loadNanos) {
-    return new TimestampedValue<>(
-        value,
-        now,
-        loadNanos,
-        new TimestampedValue.Periods(deviation.of(freshNanos), staleNanos, errorNanos));
+  /** Returns the old state with a later next attempt. */
+  private State<V> backOff(State<V> old, Throwable failure) {
+    long now = ticker.getAsLong();
+    // While a store is down, every key fails. A stack trace for each would flood the log.
+    long due = nextWarningAt.get();
+    if (now - due >= 0 && nextWarningAt.compareAndSet(due, now + WARNING_INTERVAL_NANOS)) {
+      LOG.atWarn()
+          .addKeyValue("cache", name())
+          .setCause(failure)
+          .log("cache={}, a load failed, the old value stays", name());
+    }
+    return new State<>(old.value, old.staleAt, now + backoffNanos);
+  }
+
+  private long expiresAt(State<V> state) {
+    return state.staleAt + (state.value == null ? 0 : Math.max(staleNanos, errorNanos));
+  }
+
+  private Duration until(long time) {
+    return Duration.ofNanos(time - ticker.getAsLong());
+  }
+
+  private static <V> @Nullable V valueOf(@Nullable State<V> state) {
+    return state == null ? null : state.value;
   }
 
   /**
@@ -383,9 +313,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
    */
   @Override
   public void put(K key, V value) {
-    Objects.requireNonNull(value, "value");
-    TimestampedValue<V> kept = kept(value, ticker.getAsLong(), 0);
-    change(key, () -> values.put(key, kept));
+    states.put(key, newState(Objects.requireNonNull(value, "value")));
   }
 
   /**
@@ -397,44 +325,17 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
    */
   @Override
   public void invalidate(K key) {
-    change(key, () -> values.invalidate(key));
-  }
-
-  private void change(K key, Runnable changeOfValue) {
-    changes.changed(key);
-    if (absences != null) {
-      absences.invalidate(key);
-    }
-    changeOfValue.run();
-    loads.invalidate(key); // last, because a load that finds the old value shares it
+    states.invalidate(key);
   }
 
   /** Removes all keys, with the guarantees of {@link #invalidate}. O(n). */
   public void invalidateAll() {
-    changes.changedAll();
-    if (absences != null) {
-      absences.invalidateAll();
-    }
-    values.invalidateAll();
-    loads.invalidateAll();
+    states.invalidateAll();
   }
 
-  /**
-   * Returns the number of values, including those that may only be served if a load fails.
-   *
-   * @return the number at this instant
-   */
+  /** {@return the number of values and cached absences, including values that are stale} */
   public long size() {
-    return values.size();
-  }
-
-  /**
-   * Returns the number of keys cached as absent.
-   *
-   * @return the number at this instant; 0 if absences are not cached
-   */
-  public long absences() {
-    return absences == null ? 0 : absences.size();
+    return states.size();
   }
 
   /** {@return the counts of request outcomes since the cache was built} */
@@ -446,17 +347,17 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
         absent.sum(),
         impossible.sum(),
         waited.sum(),
-        loaded.sum(),
-        failed.sum());
+        loads.sum(),
+        failures.sum());
   }
 
   @Override
   public String name() {
-    return name;
+    return states.name();
   }
 
   @Override
   public String toString() {
-    return "GuardedCache[" + values + "]";
+    return "GuardedCache[" + states + "]";
   }
 }

@@ -1,11 +1,10 @@
 package io.ashlar.cache.protection;
 
 import io.ashlar.cache.Cache;
+import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.CacheLoader;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.expiry.DurationOptions;
 import io.ashlar.cache.expiry.Jitter;
-import io.ashlar.cache.task.DefaultExecutor;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -29,21 +28,17 @@ public final class GuardedCacheBuilder<K> {
    */
   private static final long MAX_NANOS = DurationOptions.MAX_NANOS / 4;
 
-  String name = "cache";
+  final CacheBuilder<Object, @Nullable Object> cache = Cache.builder();
   Predicate<? super K> mightExist = key -> true;
-  Executor executor = DefaultExecutor.INSTANCE;
   LongSupplier ticker = System::nanoTime;
+  RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
+  double jitter;
+  long freshNanos;
   long staleNanos;
   long errorNanos;
-  long restNanos = Duration.ofSeconds(1).toNanos();
-
-  private long maximumSize = -1;
-  private @Nullable Duration freshFor;
-  private double jitter;
-  private double beta;
-  private @Nullable Duration negativeLife;
-  private double negativeShare;
-  private RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
+  long backoffNanos = Duration.ofSeconds(1).toNanos();
+  long absenceNanos;
+  private boolean isBounded;
 
   GuardedCacheBuilder() {}
 
@@ -55,21 +50,20 @@ public final class GuardedCacheBuilder<K> {
    * @throws IllegalArgumentException if the name is blank
    */
   public GuardedCacheBuilder<K> name(String name) {
-    Cache.builder().name(name); // applies the same validation
-    this.name = name;
+    cache.name(name);
     return this;
   }
 
   /**
-   * Bounds the number of values. Required.
+   * Bounds the number of values and cached absences together. Required.
    *
    * @param maximumSize the number of values, 0 or more
    * @return this builder
    * @throws IllegalArgumentException if it is below 0
    */
   public GuardedCacheBuilder<K> maximumSize(long maximumSize) {
-    Cache.builder().maximumSize(maximumSize); // applies the same validation
-    this.maximumSize = maximumSize;
+    cache.maximumSize(maximumSize);
+    isBounded = true;
     return this;
   }
 
@@ -81,8 +75,7 @@ public final class GuardedCacheBuilder<K> {
    * @throws IllegalArgumentException if the duration is not positive
    */
   public GuardedCacheBuilder<K> freshFor(Duration duration) {
-    DurationOptions.positive("freshFor", duration);
-    freshFor = duration;
+    freshNanos = capped(DurationOptions.positive("freshFor", duration));
     return this;
   }
 
@@ -135,47 +128,23 @@ public final class GuardedCacheBuilder<K> {
    * @throws IllegalArgumentException if the duration is negative
    */
   public GuardedCacheBuilder<K> backoffAfterError(Duration duration) {
-    restNanos = capped(DurationOptions.notNegative("backoffAfterError", duration));
+    backoffNanos = capped(DurationOptions.notNegative("backoffAfterError", duration));
     return this;
   }
 
   /**
-   * Refreshes values in the background at a random time shortly before they expire, earlier if they
-   * take longer to load (XFetch). Callers then rarely wait, and no stale value is served. Default:
-   * 0, disabled.
-   *
-   * @param beta 1 is the value from the paper. Higher values refresh earlier, lower ones later,
-   *     possibly too late for keys that are rarely requested
-   * @return this builder
-   * @throws IllegalArgumentException if the value is negative or not finite
-   */
-  public GuardedCacheBuilder<K> earlyRefresh(double beta) {
-    if (!(beta >= 0 && Double.isFinite(beta))) {
-      throw new IllegalArgumentException("beta=" + beta + ", must be >= 0 and finite");
-    }
-    this.beta = beta;
-    return this;
-  }
-
-  /**
-   * Enables negative caching. Absent keys are remembered in a separate table, so that a flood of
-   * nonexistent keys evicts only other absent keys and no values. Default: absences are not cached.
-   * When a key is created, {@linkplain GuardedCache#invalidate invalidate} it; otherwise it may
-   * appear absent for up to {@code duration}.
+   * Enables negative caching: the absence of a key is remembered in an entry of its own. It competes
+   * with the values for space, and the eviction policy favors the keys that are requested more
+   * often. Default: absences are not cached. When a key is created, {@linkplain
+   * GuardedCache#invalidate invalidate} it; otherwise it may appear absent for up to {@code
+   * duration}.
    *
    * @param duration how long an absence is cached, more than zero
-   * @param share the maximum number of absences, as a fraction of {@link #maximumSize} (rounded up
-   *     to at least 1), more than 0 and at most 1
    * @return this builder
-   * @throws IllegalArgumentException if an argument is out of range
+   * @throws IllegalArgumentException if the duration is not positive
    */
-  public GuardedCacheBuilder<K> negative(Duration duration, double share) {
-    DurationOptions.positive("negative", duration);
-    if (!(share > 0 && share <= 1)) {
-      throw new IllegalArgumentException("share=" + share + ", must be > 0 and <= 1");
-    }
-    negativeLife = duration;
-    negativeShare = share;
+  public GuardedCacheBuilder<K> negative(Duration duration) {
+    absenceNanos = capped(DurationOptions.positive("negative", duration));
     return this;
   }
 
@@ -198,11 +167,11 @@ public final class GuardedCacheBuilder<K> {
    * Sets the executor for background loads. Default: daemon threads that all caches share, one per
    * processor but at least 16, with the caller's context class loader.
    *
-   * @param executor runs loads; may run them in the calling thread, which then waits
+   * @param executor runs each load or rejects it with an exception; may run it in the calling thread, which then waits
    * @return this builder
    */
   public GuardedCacheBuilder<K> executor(Executor executor) {
-    this.executor = Objects.requireNonNull(executor, "executor");
+    cache.executor(executor);
     return this;
   }
 
@@ -213,7 +182,8 @@ public final class GuardedCacheBuilder<K> {
    * @return this builder
    */
   public GuardedCacheBuilder<K> ticker(LongSupplier ticker) {
-    this.ticker = Objects.requireNonNull(ticker, "ticker");
+    cache.ticker(ticker);
+    this.ticker = ticker;
     return this;
   }
 
@@ -243,53 +213,13 @@ public final class GuardedCacheBuilder<K> {
   public <K1 extends K, V> GuardedCache<K1, V> build(
       CacheLoader<? super K1, ? extends @Nullable V> loader) {
     Objects.requireNonNull(loader, "loader");
-    if (maximumSize < 0) {
+    if (!isBounded) {
       throw new IllegalStateException("no bound: set maximumSize");
     }
-    if (freshFor == null) {
+    if (freshNanos == 0) {
       throw new IllegalStateException("no time to live: set freshFor");
     }
     return new GuardedCache<>((GuardedCacheBuilder<K1>) this, loader);
-  }
-
-  /** Returns how long values are fresh on average, in nanoseconds. */
-  long freshNanos() {
-    return capped(DurationOptions.positive("freshFor", Objects.requireNonNull(freshFor)));
-  }
-
-  Jitter deviation() {
-    return new Jitter(jitter, random);
-  }
-
-  @Nullable EarlyRefresh earlyRefresh() {
-    return beta == 0 ? null : new EarlyRefresh(beta, random);
-  }
-
-  <V> LocalCache<K, TimestampedValue<V>> values() {
-    return Cache.builder()
-        .name(name)
-        .maximumSize(maximumSize)
-        .ticker(ticker)
-        .timeToLive((K key, TimestampedValue<V> kept) -> Duration.ofNanos(kept.servableNanos))
-        .build();
-  }
-
-  @Nullable LocalCache<K, Boolean> absences() {
-    if (negativeLife == null) {
-      return null;
-    }
-    long size = (long) Math.ceil(maximumSize * negativeShare);
-    return Cache.builder()
-        .name(name + " absences")
-        .maximumSize(Math.max(1, size))
-        .ticker(ticker)
-        .expireAfterWrite(negativeLife)
-        .build();
-  }
-
-  /** Returns a cache that stores nothing and only shares in-flight loads. */
-  <V> LocalCache<K, TimestampedValue<V>> loads() {
-    return Cache.builder().name(name).maximumSize(0).ticker(ticker).build();
   }
 
   private static long capped(long nanos) {

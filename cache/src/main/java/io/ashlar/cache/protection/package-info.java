@@ -9,8 +9,8 @@
  * <td>cached absences; {@link io.ashlar.cache.protection.BloomGuard}</td>
  * <td>a created key appears absent until it is invalidated; ten bits per key</td></tr>
  * <tr><td>breakdown: a frequently requested value expires, and all callers wait</td>
- * <td>one load per key; stale-while-revalidate; early refresh</td>
- * <td>none; stale values; a few additional loads</td></tr>
+ * <td>one load per key; stale-while-revalidate</td>
+ * <td>none; stale values</td></tr>
  * <tr><td>avalanche: many values expire at the same time, or the store is down</td>
  * <td>{@linkplain io.ashlar.cache.protection.GuardedCacheBuilder#jitter varying lifetimes}; a
  * limit or a circuit breaker in the loader; stale-if-error</td>
@@ -18,8 +18,7 @@
  * </table>
  *
  * <p>{@link io.ashlar.cache.protection.GuardedCache} combines all of these behind one {@code get}.
- * Its class comment explains how it discards outdated results. {@code EarlyRefresh} explains XFetch
- * (Vattani, Chierichetti and Lowenstein, VLDB 2015); {@code BlockedBloomFilter} and {@code
+ *  {@code BlockedBloomFilter} and {@code
  * BloomSizing} explain the filter (Bloom 1970; Putze, Sanders and Singler 2009). A fourth problem,
  * pollution by scans, is handled by the eviction policy: {@link io.ashlar.cache.policy}.
  */

@@ -1,9 +1,7 @@
 package io.ashlar.cache.store;
 
-import io.ashlar.cache.clock.TinyLfuClocks;
 import io.ashlar.cache.table.Entry;
-import java.util.List;
-import java.util.function.Supplier;
+import io.ashlar.cache.tinylfu.TinyLfuClocks;
 import org.jspecify.annotations.Nullable;
 
 /** The default policy. The entries themselves are the nodes of its clocks. */
@@ -103,16 +101,7 @@ final class ClockOrder<K, V> implements EvictionOrder<K, V> {
   }
 
   @Override
-  public Supplier<List<Entry<K, V>>> coldestFirst() {
-    return clocks.coldestFirst();
-  }
-
-  @Override
   public void verify(long entries, long weight) {
     clocks.verify(entries, weight);
-  }
-
-  int estimatedUses(Entry<K, V> entry) {
-    return clocks.estimatedUses(entry);
   }
 }

@@ -1,7 +1,7 @@
 package io.ashlar.cache.store;
 
 import io.ashlar.cache.RemovalCause;
-import io.ashlar.cache.Tagger;
+import io.ashlar.cache.Weigher;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.cache.store.EvictionOrder.ExpiryLayout;
 import io.ashlar.cache.table.Entry;
@@ -11,13 +11,14 @@ import io.ashlar.cache.table.WeakKey;
 import java.lang.ref.ReferenceQueue;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,12 @@ import org.jspecify.annotations.Nullable;
  * {@link EvictionOrder}, {@link ExpirationPolicy}, and one lock.
  *
  * <p>Every change is one critical section: it makes room, changes the table and queues the removal
- * notifications. So no other thread ever observes more entries than the bound. Methods whose names
- * end in {@code UnderLock}, and those documented that way, are called with {@link #lock} held; all
- * others by any thread.
+ * notifications. So no other thread ever observes more entries than the bound. The class has two parts: methods
+ * that are called without the {@link #lock}, and methods that are called with it.
+ *
+ * <p>While a remapping function works on a value, its entry is <em>pinned</em>: eviction and
+ * expiration pass over it. It still counts towards the bound, so a new entry that finds all space
+ * pinned is evicted itself.
  *
  * <h2>Why one lock is enough on many cores</h2>
  *
@@ -52,9 +56,6 @@ import org.jspecify.annotations.Nullable;
  * @param <V> type of the values
  */
 public final class EntryStore<K, V> {
-  /** The number of entries that an inspection visits without releasing the lock. */
-  private static final int MAX_ENTRIES_AT_ONCE = 4096;
-
   /** The number of expired entries that one operation removes along the way. */
   private static final int EXPIRED_PER_OPERATION = 64;
 
@@ -69,35 +70,37 @@ public final class EntryStore<K, V> {
   public final ReentrantLock lock = new SpinThenParkLock();
 
   private final RemovalRecorder<K, V> removalRecorder;
-  private final Hashing hashing;
   private final HashTable<K, V> table;
   private final EvictionOrder<K, V> order;
   private final EntryReader<K, V> reader;
 
-  /**
-   * Receives the {@link WeakKey}s whose keys were garbage-collected. Null if keys are held
-   * strongly.
-   */
+  /** Null if every entry weighs 1. */
+  private final @Nullable Weigher<? super K, ? super V> weigher;
+
+  /** Receives the {@link WeakKey}s whose keys were collected. Null if keys are held strongly. */
   private final @Nullable ReferenceQueue<Object> collected;
 
-  /** Null if entries do not expire. */
+  /** Null if entries neither expire nor become stale. */
   private final @Nullable ExpirationPolicy<K, V> lifetimes;
-
-  /** Null if values carry no tags. */
-  private final @Nullable TagIndex<K, V> tags;
-
-  private final @Nullable Tagger<? super K, ? super V> tagger;
 
   /** Null if no scheduler removes expired entries. */
   private final @Nullable ExpiryTimer timer;
 
   // Guarded by the lock.
+
+  /** The pinned entries, each with whether the timer wheel has given it up as expired. */
+  private final Map<Entry<K, V>, Boolean> pinned = new IdentityHashMap<>(1);
+
+  private long pinnedWeight;
   private long maximum;
   private long weight;
   private long puts;
 
+  /** The latest time at which a thread has held the lock. */
+  private long latest;
+
   public EntryStore(StoreOptions<K, V> options) {
-    boolean weighted = options.weighted();
+    weigher = options.weigher();
     maximum = options.maximum();
     removalRecorder = options.removalRecorder();
     lifetimes = options.lifetimes();
@@ -105,31 +108,31 @@ public final class EntryStore<K, V> {
         options.scheduler() == null || lifetimes == null
             ? null
             : new ExpiryTimer(options.name(), options.scheduler(), this);
-    tagger = options.tagger();
-    tags = tagger == null ? null : new TagIndex<>();
     RandomGenerator random = new SplittableRandom(options.seed());
-    hashing = options.weakKeys() ? new Hashing.OfIdentity(random) : new Hashing(random);
+    Hashing hashing = options.weakKeys() ? new Hashing.OfIdentity(random) : new Hashing(random);
     collected = options.weakKeys() ? new ReferenceQueue<>() : null;
-    table = new HashTable<>(lock, weighted ? 1 : maximum);
+    table = new HashTable<>(lock, weigher == null ? maximum : 1);
     PolicyFactory policy = options.policy();
+    ExpiryLayout ends = lifetimes == null ? ExpiryLayout.NONE : lifetimes.ends();
     order =
         policy == null
-            ? new ClockOrder<>(maximum, weighted, ends(lifetimes), random.nextLong())
+            ? new ClockOrder<>(maximum, weigher != null, ends, random.nextLong())
             : new PolicyOrder<>(policy.create(maximum));
     reader = new EntryReader<>(lock, hashing, table, order, lifetimes);
   }
 
-  /** Returns the reader of the entries. */
+  // Called without the lock.
+
   public EntryReader<K, V> reader() {
     return reader;
   }
 
-  private static ExpiryLayout ends(@Nullable ExpirationPolicy<?, ?> lifetimes) {
-    return lifetimes == null ? ExpiryLayout.NONE : lifetimes.ends();
+  public boolean hasWeakKeys() {
+    return collected != null;
   }
 
-  public int hash(Object key) {
-    return hashing.hash(key);
+  public long pendingRemovals() {
+    return removalRecorder.pendingRemovals();
   }
 
   /** Returns the object that represents a key in a table: the key itself, or a {@link WeakKey}. */
@@ -138,233 +141,81 @@ public final class EntryStore<K, V> {
     return collected == null ? key : (K) new WeakKey(key, hash, collected);
   }
 
-  /** Returns whether keys are compared by identity. */
-  public boolean comparesByIdentity() {
-    return collected != null;
-  }
-
-  /**
-   * Returns the nanoseconds since the cache was created, or 0 if entries do not expire. Called
-   * without the lock.
-   */
-  public long now() {
-    return lifetimes == null ? 0 : lifetimes.now();
-  }
-
-  /** Converts a time that was read from the ticker earlier. */
-  public long at(long tickerNanos) {
+  /** Converts a reading of the ticker to the time of {@link EntryReader#now}. */
+  public long timeOf(long tickerNanos) {
     return lifetimes == null ? 0 : lifetimes.at(tickerNanos);
   }
 
-  /** Returns how long a value may live. Runs user functions, so it is called without the lock. */
-  public Lifetime lifetime(K key, V value) {
-    return lifetimes == null ? Lifetime.FOREVER : lifetimes.lifetime(key, value);
-  }
-
   /**
-   * Returns the expiration time that a new value of a key inherits from the present one, or {@link
-   * ExpirationPolicy#FOREVER}. Called with the lock held.
-   */
-  public long inheritedEnd(K key, int hash) {
-    if (lifetimes == null) {
-      return ExpirationPolicy.FOREVER;
-    }
-    return lifetimes.inheritedEnd(Objects.requireNonNull(table.findUnderLock(key, hash)));
-  }
-
-  /** Returns the tags of a value. Runs a user function, so it is called without the lock. */
-  public Set<?> tags(K key, V value) {
-    return tagger == null ? Set.of() : Set.copyOf(tagger.tags(key, value));
-  }
-
-  /** Removes a key and returns its value, or null. Called with the lock held. */
-  public @Nullable V removeUnderLock(K key, int hash, long now) {
-    Entry<K, V> entry = table.findUnderLock(key, hash);
-    return entry == null ? null : remove(entry, now);
-  }
-
-  /**
-   * Removes an entry and returns its value, or null if it had expired. Called with the lock held.
-   */
-  public @Nullable V remove(Entry<K, V> entry, long now) {
-    V before = null;
-    if (reader.isOver(entry, now)) {
-      removalRecorder.evict(entry, RemovalCause.EXPIRED);
-    } else {
-      before = entry.value();
-      removalRecorder.remove(entry, RemovalCause.EXPLICIT);
-    }
-    remove(entry);
-    return before;
-  }
-
-  /** Returns whether values carry tags. */
-  public boolean isTagged() {
-    return tags != null;
-  }
-
-  /**
-   * Returns the entries that carry a tag, which the caller then removes. Called with the lock held.
-   */
-  public List<Entry<K, V>> takeTagged(Object tag) {
-    return Objects.requireNonNull(tags).take(tag);
-  }
-
-  /**
-   * Sets the value of a key while keeping the bound, and returns the previous value, or null.
-   * Called with the lock held.
-   */
-  public @Nullable V store(
-      K key, int hash, V value, int newWeight, Set<?> valueTags, long now, Lifetime newLifetime) {
-    puts++;
-    expireSome(now);
-    Entry<K, V> old = table.findUnderLock(key, hash);
-    if (old != null && reader.isOver(old, now)) {
-      removalRecorder.evict(old, RemovalCause.EXPIRED);
-      remove(old);
-      old = null;
-    }
-    V before = old == null ? null : old.value();
-    Lifetime lifetime =
-        old == null || lifetimes == null
-            ? newLifetime
-            : lifetimes.lifetimeAfter(old, now, newLifetime);
-    if (old != null && mayStay(old, newWeight, now, lifetime)) {
-      removalRecorder.replace(old, value);
-      old.setValue(value);
-      order.use(old);
-      if (lifetimes != null) {
-        lifetimes.date(old, now, lifetime);
-      }
-      return before;
-    }
-    Entry<K, V> entry = order.newEntry(held(key, hash), hash, value, newWeight);
-    if (lifetimes != null) {
-      lifetimes.date(entry, now, lifetime);
-    }
-    if (old != null) {
-      removalRecorder.replace(old, value);
-      entry.inheritUses(old);
-      // From here on the old entry can no longer be evicted and does not take up space. It is still
-      // linked, so that a reader that finds it waits for the lock instead of reporting that the key
-      // is absent.
-      forget(old);
-    }
-    if (newWeight > maximum || (newWeight > 0 && !admits(entry, hash, newWeight, now))) {
-      removalRecorder.evict(entry, RemovalCause.SIZE);
-    } else {
-      if (newWeight > 0) {
-        makeRoom(maximum - newWeight, now);
-        order.add(entry);
-      }
-      table.add(entry);
-      weight += newWeight;
-      if (tags != null) {
-        tags.add(entry, valueTags);
-      }
-      if (lifetimes != null) {
-        lifetimes.add(entry);
-        if (timer != null) {
-          timer.expect(entry.expiresAt());
-        }
-      }
-    }
-    if (old != null) {
-      unlink(old);
-    }
-    return before;
-  }
-
-  /**
-   * Prepares the policy for a new entry, and returns whether the entry is worth those that have to
-   * make room for it. Only one heavier than 1 can replace several others and has to prove that.
-   */
-  private boolean admits(Entry<K, V> entry, int hash, int newWeight, long now) {
-    order.prepare(hash);
-    if (newWeight == 1) {
-      return true;
-    }
-    long room = maximum - newWeight;
-    while (weight > room && expire(now, 1) > 0) {}
-    return weight <= room || order.admits(entry, weight - room);
-  }
-
-  /**
-   * Removes some entries that have expired or whose keys were collected. Called with the lock held.
-   */
-  public void expireSome(long now) {
-    expire(now, EXPIRED_PER_OPERATION);
-    removeCollected(EXPIRED_PER_OPERATION);
-  }
-
-  /**
-   * Removes a batch of the entries that have expired or whose keys were collected. Called with the
-   * lock held, repeatedly, so that other threads get the lock between two batches.
+   * Takes the lock, and returns the time to use while it is held. That time never goes back from
+   * one holder to the next, however long a thread has waited. Otherwise a thread could still see a
+   * value that has expired for the thread before it.
    *
-   * @return whether no such entry is left
+   * @param now the time, which the caller has read before because the ticker is the user's code
    */
-  public boolean expireBatch(long now) {
-    if (expire(now, EXPIRED_IN_BATCH) + removeCollected(EXPIRED_IN_BATCH) > 0) {
-      return false;
-    }
-    expireAll(now); // usually only those that have expired within the last millisecond
-    return true;
+  public long lockAt(long now) {
+    lock.lock();
+    latest = Math.max(latest, now);
+    return latest;
   }
 
-  /** Does the same for all such entries at once. */
-  private void expireAll(long now) {
-    expire(now, ALL_EXPIRED);
-    removeCollected(ALL_EXPIRED);
-  }
-
-  /** Removes all entries. Called with the lock held. */
-  public void clear(long now) {
-    expireAll(now);
-    table.clear(entry -> {
-      removalRecorder.remove(entry, RemovalCause.EXPLICIT);
-      entry.markRemoved();
-      entry.releaseKey();
-    });
-    order.clear();
-    if (lifetimes != null) {
-      lifetimes.clear();
-    }
-    if (tags != null) {
-      tags.clear();
-    }
-    weight = 0;
-  }
-
-  /** Changes the maximum and evicts entries that exceed it. Called with the lock held. */
-  public void setMaximum(long newMaximum, long now) {
-    maximum = newMaximum;
-    order.resize(newMaximum);
-    makeRoom(newMaximum, now);
-  }
-
-  /** Removes expired entries in batches. Called by the timer, without the lock. */
-  void wake(long at) {
-    ExpiryTimer alarm = Objects.requireNonNull(timer);
+  /** Runs an action under the lock, for operations that need neither the time nor speed. */
+  public <T> T withLock(Supplier<T> action) {
     lock.lock();
     try {
-      alarm.woken(at);
+      return action.get();
     } finally {
       lock.unlock();
     }
-    int removed;
-    do {
-      long now = now();
-      lock.lock();
+  }
+
+  /** Determines the weight and the lifetime of a value. */
+  public PreparedValue<V> prepare(K key, V value) {
+    int valueWeight = weigher == null ? 1 : weigher.weigh(key, value);
+    if (valueWeight < 0) {
+      throw new IllegalArgumentException("weight=" + valueWeight + ", must be >= 0");
+    }
+    Lifetime lifetime = lifetimes == null ? Lifetime.FOREVER : lifetimes.lifetime(key, value);
+    return new PreparedValue<>(value, valueWeight, lifetime);
+  }
+
+  /**
+   * Removes the entry of a key if it has expired, and reports that. A thread does this before it
+   * claims the key, because a listener may save the old value for the loader, or request the key.
+   */
+  public void removeIfExpired(K key, int hash) {
+    Entry<K, V> entry = lifetimes == null ? null : table.find(key, hash);
+    if (entry == null || !reader.hasExpired(entry, reader.now())) {
+      return;
+    }
+    long now = lockAt(reader.now());
+    try {
+      findLive(key, hash, now);
+    } finally {
+      lock.unlock();
+    }
+    report();
+  }
+
+  /** Returns a number that the lock guards, as of an instant at which no expired entry is left. */
+  public long withoutExpired(LongSupplier number) {
+    long begun = reader.now();
+    long result = 0;
+    boolean complete = false;
+    while (!complete) { // in batches, so that other threads get the lock in between
+      long now = lockAt(begun);
       try {
-        removed = expire(now, EXPIRED_IN_BATCH);
-        if (removed < EXPIRED_IN_BATCH) {
-          alarm.expect(Objects.requireNonNull(lifetimes).firstDue());
+        complete = expire(now, EXPIRED_IN_BATCH) + removeCollected(EXPIRED_IN_BATCH) == 0;
+        if (complete) {
+          expireAll(now); // usually only those that have expired within the last millisecond
+          result = number.getAsLong();
         }
       } finally {
         lock.unlock();
       }
       report();
-    } while (removed == EXPIRED_IN_BATCH);
+    }
+    return result;
   }
 
   /**
@@ -392,114 +243,6 @@ public final class EntryStore<K, V> {
   }
 
   /**
-   * Returns the entries in eviction order, followed by those that are never evicted. Called without
-   * the lock. It is held for one slice at a time in a large cache with the default policy, and
-   * otherwise for O(n), but never while the entries are sorted.
-   */
-  public List<Entry<K, V>> coldestFirst() {
-    if (order instanceof ClockOrder<K, V> clock && isLarge()) {
-      return leastUsedFirst(clock);
-    }
-    List<Entry<K, V>> pinned = new ArrayList<>();
-    Supplier<List<Entry<K, V>>> unpinned;
-    lock.lock();
-    try {
-      unpinned = order.coldestFirst();
-      table.forEach(entry -> {
-        if (entry.weight() == 0) {
-          pinned.add(entry);
-        }
-      });
-    } finally {
-      lock.unlock();
-    }
-    List<Entry<K, V>> entries = new ArrayList<>(unpinned.get());
-    entries.addAll(pinned);
-    return entries;
-  }
-
-  private boolean isLarge() {
-    lock.lock();
-    try {
-      return size() > MAX_ENTRIES_AT_ONCE;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /**
-   * Ranks the entries slice by slice, so that writers never wait for long. Unlike the clocks, it
-   * does not break ties by age.
-   */
-  private List<Entry<K, V>> leastUsedFirst(ClockOrder<K, V> clock) {
-    Map<Integer, List<Entry<K, V>>> byUses = new TreeMap<>();
-    List<Entry<K, V>> slice = new ArrayList<>();
-    long position = 0;
-    do {
-      int[] uses;
-      slice.clear();
-      lock.lock();
-      try {
-        position = table.collect(position, slice);
-        uses =
-            slice.stream()
-                .mapToInt(
-                    entry -> entry.weight() == 0 ? Integer.MAX_VALUE : clock.estimatedUses(entry))
-                .toArray();
-      } finally {
-        lock.unlock();
-      }
-      for (int i = 0; i < uses.length; i++) {
-        byUses.computeIfAbsent(uses[i], none -> new ArrayList<>()).add(slice.get(i));
-      }
-    } while (position != HashTable.END);
-    return byUses.values().stream().flatMap(List::stream).toList();
-  }
-
-  /** Returns whether there is an entry for the key, expired or not. Called with the lock held. */
-  public boolean contains(K key, int hash) {
-    return table.findUnderLock(key, hash) != null;
-  }
-
-  /** Returns the number of entries. Called with the lock held. */
-  public long size() {
-    return table.size();
-  }
-
-  /** Returns the total weight of the entries. Called with the lock held. */
-  public long weight() {
-    return weight;
-  }
-
-  /** Returns the maximum total weight. Called with the lock held. */
-  public long maximum() {
-    return maximum;
-  }
-
-  public String policyName() {
-    return order.name();
-  }
-
-  /** Returns the number of values put or loaded. Called with the lock held. */
-  public long puts() {
-    return puts;
-  }
-
-  /** Returns the number of entries that the cache evicted. Called with the lock held. */
-  public long evictions() {
-    return removalRecorder.evictions();
-  }
-
-  /** Returns the total weight of the evicted entries. Called with the lock held. */
-  public long evictedWeight() {
-    return removalRecorder.evictedWeight();
-  }
-
-  public long pendingRemovals() {
-    return removalRecorder.pendingRemovals();
-  }
-
-  /**
    * Notifies the listeners of removals and schedules the removal of entries that will expire.
    * Called without the lock, after every operation that may have changed something.
    */
@@ -510,30 +253,286 @@ public final class EntryStore<K, V> {
     }
   }
 
+  /** Removes expired entries in batches. Called by the timer. */
+  void wake(long at) {
+    ExpiryTimer alarm = Objects.requireNonNull(timer);
+    lock.lock();
+    try {
+      alarm.woken(at);
+    } finally {
+      lock.unlock();
+    }
+    int removed;
+    do {
+      long now = lockAt(reader.now());
+      try {
+        removed = expire(now, EXPIRED_IN_BATCH);
+        if (removed < EXPIRED_IN_BATCH) {
+          alarm.expect(Objects.requireNonNull(lifetimes).firstDue());
+        }
+      } finally {
+        lock.unlock();
+      }
+      report();
+    } while (removed == EXPIRED_IN_BATCH);
+  }
+
+  // Called with the lock held.
+
+  /**
+   * Returns the entry of a key, or null if there is none or it has expired. Removes an expired
+   * entry unless it is pinned.
+   */
+  public @Nullable Entry<K, V> findLive(K key, int hash, long now) {
+    Entry<K, V> entry = table.findUnderLock(key, hash);
+    if (entry == null || !reader.hasExpired(entry, now)) {
+      return entry;
+    }
+    if (!isPinned(entry)) {
+      removalRecorder.evict(entry, RemovalCause.EXPIRED);
+      delete(entry);
+    }
+    return null;
+  }
+
+  /** Returns whether a key has an entry, expired or not. */
+  public boolean contains(K key, int hash) {
+    return table.findUnderLock(key, hash) != null;
+  }
+
+  /**
+   * Sets or removes the value of a key whose entry is not pinned.
+   *
+   * @param value the new value, or null to remove the key
+   * @return the previous value, or null
+   */
+  public @Nullable V write(K key, int hash, @Nullable PreparedValue<V> value, long now) {
+    tidy(now);
+    Entry<K, V> old = findLive(key, hash, now);
+    V before = old == null ? null : old.value();
+    replace(old, key, hash, value, now);
+    return before;
+  }
+
+  /**
+   * Replaces an entry that is not pinned, while keeping the bound. The old value counts as replaced
+   * or removed even if it has expired since the caller found it.
+   *
+   * @param old the entry of the key, or null if it has none
+   * @param value the new value, or null to remove the key
+   */
+  public void replace(
+      @Nullable Entry<K, V> old, K key, int hash, @Nullable PreparedValue<V> value, long now) {
+    if (value == null) {
+      if (old != null) {
+        removalRecorder.remove(old, RemovalCause.EXPLICIT);
+        delete(old);
+      }
+      return;
+    }
+    puts++;
+    if (old == null) {
+      insert(newEntry(key, hash, value, now), now);
+    } else if (mayStay(old, value, now)) {
+      removalRecorder.replace(old, value.value());
+      old.setValue(value.value());
+      order.use(old);
+      date(old, value, now);
+    } else {
+      Entry<K, V> entry = newEntry(key, hash, value, now);
+      removalRecorder.replace(old, value.value());
+      entry.inheritUses(old);
+      // From here on the old entry can no longer be evicted and does not take up space. It is still
+      // linked, so that a reader that finds it waits for the lock instead of reporting that the key
+      // is absent.
+      forget(old);
+      insert(entry, now);
+      unlink(old);
+    }
+  }
+
+  /** Makes eviction and expiration pass over an entry, until {@link #unpin}. */
+  public void pin(Entry<K, V> entry) {
+    pinned.put(entry, false);
+    pinnedWeight += entry.weight();
+  }
+
+  /** Lets an entry be evicted and expire again. */
+  public void unpin(Entry<K, V> entry) {
+    pinnedWeight -= entry.weight();
+    if (Objects.requireNonNull(pinned.remove(entry))) {
+      scheduleExpiry(entry);
+    }
+  }
+
+  /** Removes all entries. None may be pinned. */
+  public void clear(long now) {
+    expireAll(now);
+    table.clear(entry -> {
+      removalRecorder.remove(entry, RemovalCause.EXPLICIT);
+      entry.markRemoved();
+      entry.releaseKey();
+    });
+    order.clear();
+    if (lifetimes != null) {
+      lifetimes.clear();
+    }
+    weight = 0;
+  }
+
+  /** Changes the maximum, and evicts entries as {@link #tidy} does. */
+  public void setMaximum(long newMaximum, long now) {
+    maximum = newMaximum;
+    order.resize(newMaximum);
+    tidy(now);
+  }
+
+  /**
+   * Removes some expired entries, and evicts until the rest fits under the maximum or is pinned.
+   * Only a maximum that was lowered while entries were pinned can be exceeded.
+   */
+  public void tidy(long now) {
+    expire(now, EXPIRED_PER_OPERATION);
+    removeCollected(EXPIRED_PER_OPERATION);
+    if (weight > maximum) {
+      makeRoom(Math.max(maximum, pinnedWeight), now).forEach(this::readmit);
+    }
+  }
+
+  public long size() {
+    return table.size();
+  }
+
+  public long weight() {
+    return weight;
+  }
+
+  public long maximum() {
+    return maximum;
+  }
+
+  /** Returns the number of values put or loaded. */
+  public long puts() {
+    return puts;
+  }
+
+  public long evictions() {
+    return removalRecorder.evictions();
+  }
+
+  public long evictedWeight() {
+    return removalRecorder.evictedWeight();
+  }
+
+  /** Returns the policy, the size and the bound. */
+  public String describe() {
+    String bound =
+        weigher == null
+            ? "maximumSize=" + maximum
+            : "weightedSize=" + weight + ", maximumWeight=" + maximum;
+    return "policy=" + order.name() + ", size=" + size() + ", " + bound;
+  }
+
+  private boolean isPinned(Entry<K, V> entry) {
+    return !pinned.isEmpty() && pinned.containsKey(entry);
+  }
+
   /** Returns whether the new value can be stored in the existing entry. */
-  private boolean mayStay(Entry<K, V> entry, int newWeight, long now, Lifetime lifetime) {
-    return entry.weight() == newWeight
-        && tags == null
-        && (lifetimes == null || !lifetimes.wouldEndSooner(entry, now, lifetime));
+  private boolean mayStay(Entry<K, V> entry, PreparedValue<V> value, long now) {
+    return entry.weight() == value.weight()
+        && !reader.hasExpired(entry, now)
+        && (lifetimes == null || !lifetimes.wouldEndSooner(entry, now, value.lifetime()));
+  }
+
+  private Entry<K, V> newEntry(K key, int hash, PreparedValue<V> value, long now) {
+    Entry<K, V> entry = order.newEntry(held(key, hash), hash, value.value(), value.weight());
+    date(entry, value, now);
+    return entry;
+  }
+
+  private void date(Entry<K, V> entry, PreparedValue<V> value, long now) {
+    if (lifetimes != null) {
+      lifetimes.date(entry, now, value.lifetime());
+    }
+  }
+
+  /** Adds a new entry after making room for it, or evicts it if it is not admitted. */
+  private void insert(Entry<K, V> entry, long now) {
+    int entryWeight = entry.weight();
+    if (entryWeight > 0) {
+      if (entryWeight > maximum - pinnedWeight || !admits(entry, now)) {
+        removalRecorder.evict(entry, RemovalCause.SIZE);
+        return;
+      }
+      List<Entry<K, V>> spared = makeRoom(maximum - entryWeight, now);
+      order.add(entry);
+      if (!spared.isEmpty()) {
+        spared.forEach(this::readmit);
+      }
+    }
+    table.add(entry);
+    weight += entryWeight;
+    scheduleExpiry(entry);
+  }
+
+  private void scheduleExpiry(Entry<K, V> entry) {
+    if (lifetimes != null) {
+      lifetimes.add(entry);
+      if (timer != null) {
+        timer.expect(entry.expiresAt());
+      }
+    }
+  }
+
+  /**
+   * Prepares the policy for a new entry, and returns whether the entry is worth those that have to
+   * make room for it. Only one heavier than 1 can replace several others and has to prove that.
+   */
+  private boolean admits(Entry<K, V> entry, long now) {
+    order.prepare(entry.hash());
+    if (entry.weight() == 1) {
+      return true;
+    }
+    long room = maximum - entry.weight();
+    while (weight > room && expire(now, 1) > 0) {}
+    return weight <= room || order.admits(entry, weight - room);
   }
 
   /**
    * Evicts entries until the total weight is at most {@code remaining}. Expired entries go first.
+   *
+   * @return the pinned entries that the policy has chosen, which the caller has to give back to it
    */
-  private void makeRoom(long remaining, long now) {
+  private List<Entry<K, V>> makeRoom(long remaining, long now) {
     while (weight > remaining && expire(now, 1) > 0) {}
+    List<Entry<K, V>> spared = List.of();
     while (weight > remaining) {
-      Entry<K, V> victim = Objects.requireNonNull(order.evict(maximum - remaining));
+      Entry<K, V> victim = Objects.requireNonNull(order.evict(Math.max(0, maximum - remaining)));
+      if (isPinned(victim)) {
+        spared = spared.isEmpty() ? new ArrayList<>() : spared;
+        spared.add(victim);
+        continue;
+      }
       removalRecorder.evict(
-          victim, reader.isOver(victim, now) ? RemovalCause.EXPIRED : RemovalCause.SIZE);
+          victim, reader.hasExpired(victim, now) ? RemovalCause.EXPIRED : RemovalCause.SIZE);
       weight -= victim.weight();
       victim.markRemoved();
       if (lifetimes != null) {
         lifetimes.removed();
       }
-      untag();
       unlink(victim);
     }
+    return spared;
+  }
+
+  private void readmit(Entry<K, V> entry) {
+    order.prepare(entry.hash());
+    order.add(entry);
+  }
+
+  private void expireAll(long now) {
+    expire(now, ALL_EXPIRED);
+    removeCollected(ALL_EXPIRED);
   }
 
   /**
@@ -552,6 +551,10 @@ public final class EntryStore<K, V> {
       if (entry == null) {
         break;
       }
+      if (isPinned(entry)) {
+        pinned.put(entry, true);
+        continue;
+      }
       removed++;
       removalRecorder.evict(entry, RemovalCause.EXPIRED);
       entry.markRemoved();
@@ -559,7 +562,6 @@ public final class EntryStore<K, V> {
         order.removed(entry);
         weight -= entry.weight();
       }
-      untag();
       unlink(entry);
     }
     return removed;
@@ -583,13 +585,13 @@ public final class EntryStore<K, V> {
       Entry<K, V> entry = table.findUnderLock((K) gone, gone.hashCode());
       if (entry != null) {
         removalRecorder.remove(entry, RemovalCause.COLLECTED);
-        remove(entry);
+        delete(entry);
       }
     }
     return most;
   }
 
-  private void remove(Entry<K, V> entry) {
+  private void delete(Entry<K, V> entry) {
     forget(entry);
     unlink(entry);
   }
@@ -609,46 +611,25 @@ public final class EntryStore<K, V> {
     if (lifetimes != null) {
       lifetimes.removed();
     }
-    untag();
   }
 
-  /** Updates the tag index after an entry was removed. */
-  private void untag() {
-    if (tags != null) {
-      tags.removed();
-    }
-  }
-
-  /**
-   * Returns the number of references from tags to entries; for tests. Called with the lock held.
-   */
-  public long taggedReferences() {
-    return tags == null ? 0 : tags.references();
-  }
-
-  /** Returns the number of scheduled wake-ups; for tests. Called with the lock held. */
+  /** Returns the number of scheduled wake-ups; for tests. */
   public int outstandingWakes() {
     return timer == null ? 0 : timer.outstanding();
   }
 
-  /** Checks every invariant. Called with the lock held. O(n), for tests. */
+  /** Checks every invariant. O(n), for tests. */
   public void verify() {
     table.verify();
-    long[] unpinned = new long[2];
-    table.forEach(entry -> {
-      unpinned[0] += entry.weight() > 0 ? 1 : 0;
-      unpinned[1] += entry.weight();
-    });
-    order.verify(unpinned[0], unpinned[1]);
+    List<Entry<K, V>> entries = new ArrayList<>();
+    table.forEach(entries::add);
+    long sum = entries.stream().mapToLong(Entry::weight).sum();
+    order.verify(entries.stream().filter(entry -> entry.weight() > 0).count(), sum);
     if (lifetimes != null) {
-      lifetimes.verify(table.size());
+      lifetimes.verify(table.size() - Collections.frequency(pinned.values(), true));
     }
-    if (tags != null) {
-      tags.verify();
-    }
-    if (weight != unpinned[1] || weight > maximum) {
-      throw new IllegalStateException(
-          "weight=" + weight + ", sum=" + unpinned[1] + ", maximum=" + maximum);
+    if (weight != sum || weight > Math.max(maximum, pinnedWeight)) {
+      throw new IllegalStateException("weight=" + weight + ", sum=" + sum + ", maximum=" + maximum);
     }
   }
 }

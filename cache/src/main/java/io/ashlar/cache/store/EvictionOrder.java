@@ -1,8 +1,6 @@
 package io.ashlar.cache.store;
 
 import io.ashlar.cache.table.Entry;
-import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,12 +72,6 @@ sealed interface EvictionOrder<K, V> permits ClockOrder, PolicyOrder {
 
   /** Forgets all entries. */
   void clear();
-
-  /**
-   * Records the eviction order of all entries, as far as it is known. The result sorts them and is
-   * called without the lock.
-   */
-  Supplier<List<Entry<K, V>>> coldestFirst();
 
   /**
    * Checks that this order holds the given number of entries with the given total weight. O(n), for

@@ -5,8 +5,6 @@ import io.ashlar.cache.expiry.Durations;
 import io.ashlar.cache.expiry.TimerWheel;
 import io.ashlar.cache.store.EvictionOrder.ExpiryLayout;
 import io.ashlar.cache.table.Entry;
-import java.time.Duration;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,9 +50,6 @@ public final class ExpirationPolicy<K, V> {
   /** The lifetime of every value for which no rule applies. */
   private final Lifetime common;
 
-  /** Whether a new value of a present key keeps the expiration time of the old one. */
-  private final boolean fromCreation;
-
   private final ExpiryLayout ends;
   private final TimerWheel<Entry<K, V>> wheel = new TimerWheel<>();
 
@@ -68,7 +63,6 @@ public final class ExpirationPolicy<K, V> {
    * @param refreshRule determines how long after its write each value becomes stale, or null
    * @param refreshNanos the age at which values become stale, if all have the same time to live and
    *     there is no such rule; 0 means never
-   * @param fromCreation whether the time to live counts from the first write of a key, not the last
    */
   public ExpirationPolicy(
       LongSupplier ticker,
@@ -76,9 +70,7 @@ public final class ExpirationPolicy<K, V> {
       long lifetimeNanos,
       long idleNanos,
       @Nullable TimeToLive<? super K, ? super V> refreshRule,
-      long refreshNanos,
-      boolean fromCreation) {
-    this.fromCreation = fromCreation;
+      long refreshNanos) {
     this.ticker = ticker;
     this.rule = rule;
     this.idleNanos = idleNanos;
@@ -114,11 +106,8 @@ public final class ExpirationPolicy<K, V> {
     if (rule == null && refreshRule == null) {
       return common;
     }
-    long toLive = nanos(rule, key, value, common.nanosToLive());
-    return refreshRule == null
-        ? new Lifetime(toLive, FOREVER)
-        // A finite end allows a snapshot to derive the value's age.
-        : new Lifetime(Math.min(MAX_LIFETIME, toLive), nanos(refreshRule, key, value, FOREVER));
+    return new Lifetime(
+ nanos(rule, key, value, common.nanosToLive()), nanos(refreshRule, key, value, FOREVER));
   }
 
   private static <K, V> long nanos(
@@ -126,19 +115,6 @@ public final class ExpirationPolicy<K, V> {
     return rule == null
         ? otherwise
         : Math.max(0, Durations.saturatedNanos(rule.timeToLive(key, value)));
-  }
-
-  /** Returns how long a value may live that replaces the value of a present entry. */
-  Lifetime lifetimeAfter(Entry<K, V> old, long now, Lifetime lifetime) {
-    return fromCreation
-        ? new Lifetime(
-            Math.min(lifetime.nanosToLive(), remainingTtl(old, now)), lifetime.nanosToRefresh())
-        : lifetime;
-  }
-
-  /** Returns the expiration time that a new value of the entry inherits, or {@link #FOREVER}. */
-  long inheritedEnd(Entry<K, V> entry) {
-    return fromCreation ? endOfWrite(entry) : FOREVER;
   }
 
   static long expiry(long now, long nanosToLive) {
@@ -174,10 +150,6 @@ public final class ExpirationPolicy<K, V> {
     return entry.expiresAt() <= now;
   }
 
-  boolean refreshes() {
-    return refreshNanos > 0 || refreshRule != null;
-  }
-
   /** Returns whether a value is stale and should be refreshed. */
   boolean isStale(Entry<K, V> entry, long now) {
     return refreshRule == null
@@ -185,24 +157,8 @@ public final class ExpirationPolicy<K, V> {
         : entry.refreshAt() <= now;
   }
 
-  /**
-   * Returns the time since an entry was written. Empty unless all entries have the same time to
-   * live, since the age is derived from the expiration time.
-   */
-  Optional<Duration> age(Entry<K, V> entry, long now) {
-    return rule != null || fromCreation || common.nanosToLive() == FOREVER
-        ? Optional.empty()
-        : Optional.of(Duration.ofNanos(Math.max(0, nanosSinceWrite(entry, now))));
-  }
-
   private long nanosSinceWrite(Entry<K, V> entry, long now) {
     return now - (endOfWrite(entry) - common.nanosToLive());
-  }
-
-  /** Returns the remaining time to live of an entry, counted from its write; at least 0. */
-  long remainingTtl(Entry<K, V> entry, long now) {
-    long end = endOfWrite(entry);
-    return end == FOREVER ? FOREVER : Math.max(0, end - now);
   }
 
   /**

@@ -74,7 +74,7 @@ final class ExpiryTimer {
     if (cache == null) {
       return;
     }
-    long now = cache.now();
+    long now = cache.reader().now();
     long at;
     cache.lock.lock();
     try {

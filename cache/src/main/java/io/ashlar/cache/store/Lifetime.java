@@ -8,14 +8,4 @@ package io.ashlar.cache.store;
  */
 public record Lifetime(long nanosToLive, long nanosToRefresh) {
   public static final Lifetime FOREVER = new Lifetime(Long.MAX_VALUE, Long.MAX_VALUE);
-
-  /**
-   * Returns the lifetime of a value that was written earlier and has at most the given time left.
-   */
-  public Lifetime endingAfter(long nanos) {
-    long age = Math.max(0, nanosToLive - nanos);
-    return new Lifetime(
-        nanosToLive - age,
-        nanosToRefresh == Long.MAX_VALUE ? nanosToRefresh : Math.max(0, nanosToRefresh - age));
-  }
 }

@@ -1,14 +1,9 @@
 package io.ashlar.cache.store;
 
-import io.ashlar.cache.clock.ClockNode;
 import io.ashlar.cache.policy.EvictionPolicy;
 import io.ashlar.cache.table.Entry;
-import java.util.ArrayList;
+import io.ashlar.cache.tinylfu.ClockNode;
 import java.util.Arrays;
-import java.util.BitSet;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,23 +98,6 @@ final class PolicyOrder<K, V> implements EvictionOrder<K, V> {
     free = new int[INITIAL_IDS];
     issued = 0;
     freeCount = 0;
-  }
-
-  @Override
-  public Supplier<List<Entry<K, V>>> coldestFirst() {
-    List<Entry<K, V>> ranked = new ArrayList<>();
-    BitSet unranked = new BitSet(issued);
-    for (int id = 0; id < issued; id++) {
-      unranked.set(id, entries[id] != null);
-    }
-    policy.coldestFirst(id -> {
-      unranked.clear(id);
-      ranked.add(Objects.requireNonNull(entries[id]));
-    });
-    List<Entry<K, V>> all = new ArrayList<>();
-    unranked.stream().forEach(id -> all.add(Objects.requireNonNull(entries[id])));
-    all.addAll(ranked);
-    return () -> all;
   }
 
   @Override

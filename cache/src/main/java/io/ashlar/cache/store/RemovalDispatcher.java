@@ -2,13 +2,10 @@ package io.ashlar.cache.store;
 
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.RemovalListener;
-import io.ashlar.cache.task.DefaultExecutor;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,9 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A reporting thread continues until the queue is empty, or until it has reported a number of
  * removals that it did not cause. If other threads queue notifications faster than the listener
- * processes them, it hands the rest over to the cache's executor and returns to its own work. An
- * executor may drop the task. If it has not started after ten seconds, the next operation reports
- * the rest.
+ * processes them, it hands the rest over to the cache's executor and returns to its own work. 
  *
  * <p>The queue is unbounded. A removing thread cannot be made to wait for the listener, since the
  * listener may itself be waiting for that thread. A notification cannot be dropped either, since it
@@ -49,7 +44,6 @@ public final class RemovalDispatcher<K, V> {
   private final String cacheName;
   private final RemovalListener<? super K, ? super V> listener;
   private final Executor executor;
-  private final LongSupplier ticker;
   private final Queue<Notice<K, V>> notices = new ConcurrentLinkedQueue<>();
 
   /**
@@ -61,18 +55,13 @@ public final class RemovalDispatcher<K, V> {
   /** A long, because every operation of the cache increments it while a listener hangs. */
   private final AtomicLong calls = new AtomicLong();
 
-  /** The task that the executor was given and has not started yet, or null. */
-  private final AtomicReference<@Nullable DrainTask> handedOver = new AtomicReference<>();
-
   public RemovalDispatcher(
       String cacheName,
       RemovalListener<? super K, ? super V> listener,
-      Executor executor,
-      LongSupplier ticker) {
+      Executor executor) {
     this.cacheName = cacheName;
     this.listener = listener;
     this.executor = executor;
-    this.ticker = ticker;
   }
 
   /**
@@ -93,54 +82,20 @@ public final class RemovalDispatcher<K, V> {
    * the listener.
    */
   void report() {
-    if (notices.isEmpty() || (calls.getAndIncrement() > 0 && !takesOver())) {
+    if (notices.isEmpty() || calls.getAndIncrement() > 0) {
       return;
     }
     // No other thread was reporting, so this call caused nearly all notices that are queued now.
-    // (If the executor has dropped a task, a caller has to report the notices of that task, too.)
     if (!reportAll(pending.get() + MAX_FOR_OTHERS)) {
       handOver();
     }
   }
 
   private void handOver() {
-    DrainTask rest = null;
     try {
-      rest = new DrainTask(ticker.getAsLong());
-      handedOver.set(rest);
-      executor.execute(rest);
+      executor.execute(() -> reportAll(Long.MAX_VALUE));
     } catch (RuntimeException | Error noThread) { // whatever the executor throws
-      if (rest == null || rest.claim()) {
-        calls.set(0); // the next operation reports the rest
-      }
-    }
-  }
-
-  /** Returns whether the calling thread has to report what a dropped task should have reported. */
-  private boolean takesOver() {
-    DrainTask rest = handedOver.get();
-    return rest != null
-        && ticker.getAsLong() - rest.submittedAt >= DefaultExecutor.LOST_AFTER_NANOS
-        && rest.claim();
-  }
-
-  /** Reports what is left in a thread of the executor, unless another thread was faster. */
-  private final class DrainTask implements Runnable {
-    private final long submittedAt;
-
-    DrainTask(long submittedAt) {
-      this.submittedAt = submittedAt;
-    }
-
-    boolean claim() {
-      return handedOver.compareAndSet(this, null);
-    }
-
-    @Override
-    public void run() {
-      if (claim()) {
-        reportAll(Long.MAX_VALUE);
-      }
+      calls.set(0); // the next operation reports the rest
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * The entries of a cache under one lock: eviction, expiration, tags and removal notifications.
+ * The entries of a cache under one lock: eviction, expiration, counts and removal notifications.
  * Internal to this module.
  *
  * <p>{@link io.ashlar.cache.store.EntryStore} makes all changes, and {@link

@@ -1,6 +1,6 @@
 package io.ashlar.cache.table;
 
-import io.ashlar.cache.clock.ClockNode;
+import io.ashlar.cache.tinylfu.ClockNode;
 import io.ashlar.cache.expiry.Timed;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -15,7 +15,7 @@ class ArcTest {
   void keepsThePapersInvariants() {
     for (int capacity : new int[] {1, 2, 7, 100}) {
       Arc arc = new Arc(capacity);
-      PolicySimulator cache = new PolicySimulator(arc, capacity);
+      PolicyDriver cache = new PolicyDriver(any -> arc, capacity);
       Random random = new Random(capacity);
       for (int i = 0; i < 20_000; i++) {
         boolean loops = i / 1_000 % 2 == 0;

@@ -45,7 +45,6 @@ class PolicyModelTest {
         rule("LRU", PolicyFactory.LRU, TextbookPolicy.TextbookLru::new),
         rule("LFU", PolicyFactory.LFU, TextbookPolicy.TextbookLfu::new),
         rule("SIEVE", PolicyFactory.SIEVE, TextbookPolicy.TextbookSieve::new),
-        rule("2Q", PolicyFactory.TWO_QUEUE, TextbookPolicy.TextbookTwoQueue::new),
         rule("S3-FIFO", PolicyFactory.S3_FIFO, TextbookPolicy.TextbookS3Fifo::new),
         rule("ARC", PolicyFactory.ARC, TextbookPolicy.TextbookArc::new));
   }
@@ -63,7 +62,7 @@ class PolicyModelTest {
       Random random = new Random(seed);
       int capacity = 1 + random.nextInt(30);
       int keys = capacity + 1 + random.nextInt(3 * capacity);
-      PolicySimulator ours = new PolicySimulator(policy, capacity);
+      PolicyDriver ours = new PolicyDriver(policy, capacity);
       TextbookPolicy theirs = textbook.apply(capacity);
       for (int i = 0; i < REQUESTS; i++) {
         // Skewed, with a loop now and then.
@@ -71,7 +70,7 @@ class PolicyModelTest {
             i / 100 % 3 == 2
                 ? i % keys
                 : Math.min(random.nextInt(keys), random.nextInt(keys)) * 0x1_0000_0001L;
-        assertThat(ours.request(key)).as("request %d of %d", i, key).isEqualTo(theirs.request(key));
+        assertThat(ours.isHit(key)).as("request %d of %d", i, key).isEqualTo(theirs.request(key));
       }
     });
   }
@@ -81,11 +80,8 @@ class PolicyModelTest {
         Arguments.of("LRU", PolicyFactory.LRU),
         Arguments.of("LFU", PolicyFactory.LFU),
         Arguments.of("SIEVE", PolicyFactory.SIEVE),
-        Arguments.of("2Q", PolicyFactory.TWO_QUEUE),
         Arguments.of("S3-FIFO", PolicyFactory.S3_FIFO),
-        Arguments.of("ARC", PolicyFactory.ARC),
-        Arguments.of("W-TinyLFU", PolicyFactory.W_TINY_LFU),
-        Arguments.of("AdaptiveTinyLFU", PolicyFactory.ADAPTIVE_TINY_LFU));
+        Arguments.of("ARC", PolicyFactory.ARC));
   }
 
   /** Weights, removals and clearing: the policy names entries that are here, each once. */

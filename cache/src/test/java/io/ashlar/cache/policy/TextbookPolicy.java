@@ -100,39 +100,6 @@ abstract class TextbookPolicy {
     }
   }
 
-  static final class TextbookTwoQueue extends TextbookPolicy {
-    private final List<Long> in = new ArrayList<>();
-    private final List<Long> out = new ArrayList<>();
-    private final List<Long> main = new ArrayList<>();
-
-    TextbookTwoQueue(int capacity) {
-      super(capacity);
-    }
-
-    @Override
-    boolean request(long key) {
-      if (main.remove((Long) key)) {
-        main.add(key);
-        return true;
-      }
-      if (in.contains(key)) {
-        return true;
-      }
-      if (in.size() + main.size() == capacity) {
-        if (main.isEmpty() || in.size() > Math.max(1, capacity / 4)) {
-          out.add(in.remove(0));
-          if (out.size() > Math.max(1, capacity / 2)) {
-            out.remove(0);
-          }
-        } else {
-          main.remove(0);
-        }
-      }
-      (out.remove((Long) key) ? main : in).add(key);
-      return false;
-    }
-  }
-
   static final class TextbookS3Fifo extends TextbookPolicy {
     private final List<Long> small = new ArrayList<>();
     private final List<Long> main = new ArrayList<>();

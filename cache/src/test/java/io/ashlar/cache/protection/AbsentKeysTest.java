@@ -32,12 +32,12 @@ class AbsentKeysTest {
   @Test
   void cachesAnAbsenceUntilItExpires() {
     GuardedCache<String, Integer> values =
-        builder().negative(Duration.ofNanos(5), 0.2).build(this::find);
+        builder().negative(Duration.ofNanos(5)).build(this::find);
 
     assertThat(values.get("x")).isNull();
     assertThat(values.get("x")).isNull();
     assertThat(asked).hasSize(1);
-    assertThat(values.absences()).isEqualTo(1);
+    assertThat(values.size()).isEqualTo(1);
     nanos.addAndGet(5);
     assertThat(values.get("x")).isNull();
 
@@ -53,13 +53,13 @@ class AbsentKeysTest {
     values.get("x");
 
     assertThat(asked).hasSize(2);
-    assertThat(values.absences()).isZero();
+    assertThat(values.size()).isZero();
   }
 
   @Test
   void findsANewKeyOnceTheCacheIsNotified() {
     GuardedCache<String, Integer> values =
-        builder().negative(Duration.ofNanos(5), 0.2).build(this::find);
+        builder().negative(Duration.ofNanos(5)).build(this::find);
     values.get("x");
     values.get("y");
     store.put("x", 7);
@@ -74,24 +74,19 @@ class AbsentKeysTest {
     values.get("z");
     values.invalidateAll();
     assertThat(values.size()).isZero();
-    assertThat(values.absences()).isZero();
   }
 
-  /** The pitfall: a flood of absent keys takes its own share of space and pushes out no value. */
   @Test
-  void floodOfAbsentKeysEvictsNoValues() {
-    GuardedCache<String, Integer> values =
-        builder().negative(Duration.ofDays(1), 0.2).build(this::find);
-    for (int i = 0; i < 10; i++) {
-      values.put("real " + i, i);
-    }
+  void floodOfAbsentKeysStaysWithinTheBound() {
+    GuardedCache<String, Integer> values = builder().negative(Duration.ofDays(1)).build(this::find);
 
     for (int i = 0; i < 1_000; i++) {
+      values.get("a");
       values.get("absent " + i);
     }
 
     assertThat(values.size()).isEqualTo(10);
-    assertThat(values.absences()).isEqualTo(2);
+    assertThat(asked).as("the popular value stays").containsOnlyOnce("a");
   }
 
   @Test
@@ -106,11 +101,10 @@ class AbsentKeysTest {
     assertThat(values.stats().impossible()).isEqualTo(1);
   }
 
-  /** Red when {@code keepAbsence} keeps an absence whatever the stamp says. */
   @Test
   void keepsNoAbsenceOfAKeyThatWasCreatedMeanwhile() {
     GuardedCache<String, Integer> values =
-        builder().negative(Duration.ofDays(1), 0.2).build(this::find);
+        builder().negative(Duration.ofDays(1)).build(this::find);
     whileLoading =
         () -> {
           store.put("x", 7);

@@ -7,7 +7,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.ashlar.cache.Background;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheMetrics;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
@@ -119,7 +117,7 @@ class GuardedCacheTest {
     GuardedCache<String, Integer> values =
         builder()
             .staleWhileRevalidate(Duration.ofNanos(5))
-            .negative(Duration.ofNanos(5), 0.5)
+            .negative(Duration.ofNanos(5))
             .build(this::find);
     values.get("a");
     store.remove("a");
@@ -130,7 +128,7 @@ class GuardedCacheTest {
     assertThat(values.get("a")).isNull();
 
     assertThat(asked).hasSize(2);
-    assertThat(values.size()).isZero();
+    assertThat(values.size()).as("the absence").isOne();
   }
 
   @Test
@@ -239,34 +237,11 @@ class GuardedCacheTest {
   }
 
   /**
-   * An executor may discard tasks silently. Red when a task that never ran keeps the right to renew
-   * the value: the old one would be served for the whole hour.
-   */
-  @Test
-  void refreshesAgainIfTheExecutorDroppedTheTask() {
-    GuardedCache<String, Integer> values =
-        builder().staleWhileRevalidate(Duration.ofHours(1)).build(this::find);
-    values.get("a");
-    nanos.addAndGet(10);
-    values.get("a");
-    tasks.remove();
-
-    nanos.addAndGet(Duration.ofSeconds(10).toNanos() - 1);
-    values.get("a");
-    assertThat(tasks).isEmpty();
-    nanos.addAndGet(1);
-    values.get("a");
-    values.get("a");
-
-    assertThat(tasks).hasSize(1);
-  }
-
-  /**
    * Tasks may wait for long if the store is slow. Red when each value adds one every ten seconds,
    * or when all of them call a store that has just failed.
    */
   @Test
-  void submitsFewTasksToABusyExecutorAndRespectsTheBackoff() {
+  void submitsOneTaskToABusyExecutor() {
     GuardedCache<String, Integer> values =
         builder().staleWhileRevalidate(Duration.ofHours(1)).build(this::find);
     values.get("a");
@@ -275,7 +250,7 @@ class GuardedCacheTest {
       values.get("a");
       nanos.addAndGet(Duration.ofSeconds(10).toNanos());
     }
-    assertThat(tasks).hasSizeBetween(2, 12);
+    assertThat(tasks).hasSize(1);
     down = true;
 
     while (!tasks.isEmpty()) {
@@ -411,7 +386,7 @@ class GuardedCacheTest {
   @Test
   void publishesItsCounts() {
     GuardedCache<String, Integer> values =
-        builder().negative(Duration.ofNanos(5), 0.2).build(this::find);
+        builder().negative(Duration.ofNanos(5)).build(this::find);
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     new CacheMetrics(values).bindTo(registry);
 
@@ -420,8 +395,7 @@ class GuardedCacheTest {
     values.get("x");
     values.get("x");
 
-    assertThat(registry.get("cache.size").tag("cache", "guarded").gauge().value()).isEqualTo(1);
-    assertThat(registry.get("cache.guard.absences").gauge().value()).isEqualTo(1);
+    assertThat(registry.get("cache.size").tag("cache", "guarded").gauge().value()).isEqualTo(2);
     assertThat(gets(registry, "fresh")).isEqualTo(1);
     assertThat(gets(registry, "waited")).isEqualTo(2);
     assertThat(gets(registry, "absent")).isEqualTo(1);
@@ -482,7 +456,6 @@ class GuardedCacheTest {
     assertThat(values.get("a")).isEqualTo(2);
   }
 
-  /** Red when {@code loadAndKeep} keeps a new value whatever the stamp says. */
   @Test
   void changeDuringALoadTakesPrecedence() {
     GuardedCache<String, Integer> values = builder().build(this::find);
@@ -502,7 +475,6 @@ class GuardedCacheTest {
     assertThat(values.get("a")).isEqualTo(3);
   }
 
-  /** Red when {@code loadAndKeep} puts a renewed value instead of replacing the old one. */
   @Test
   void changeDuringARefreshTakesPrecedence() {
     GuardedCache<String, Integer> values =
@@ -583,33 +555,6 @@ class GuardedCacheTest {
   }
 
   @Test
-  void refreshesAValueBeforeItExpires() {
-    GuardedCache<String, Integer> values =
-        builder()
-            .freshFor(Duration.ofNanos(100))
-            .earlyRefresh(1)
-            .random(() -> 1L << 63) // u = 1/2, so the gap is delta * ln 2
-            .build(key -> {
-              nanos.addAndGet(10);
-              return find(key);
-            });
-    values.get("a");
-    nanos.addAndGet(93);
-    values.get("a");
-    assertThat(tasks).as("7 ns before its end").isEmpty();
-    nanos.addAndGet(1);
-    store.put("a", 2);
-
-    assertThat(values.get("a")).isEqualTo(1);
-    assertThat(values.get("a")).isEqualTo(1);
-    assertThat(tasks).as("6 ns before its end, which is less than 6.93").hasSize(1);
-    tasks.remove().run();
-
-    assertThat(values.get("a")).isEqualTo(2);
-    assertThat(values.stats().waited()).isEqualTo(1);
-  }
-
-  @Test
   void rejectsInvalidArguments() {
     assertThatThrownBy(() -> GuardedCache.builder().maximumSize(1).build(key -> 1))
         .isInstanceOf(IllegalStateException.class)
@@ -625,12 +570,7 @@ class GuardedCacheTest {
     assertThatThrownBy(() -> builder.jitter(1)).hasMessage("jitter=1.0, must be >= 0 and < 1");
     assertThatThrownBy(() -> builder.staleIfError(Duration.ofNanos(-1)))
         .hasMessage("staleIfError=PT-0.000000001S, must be >= 0");
-    assertThatThrownBy(() -> builder.earlyRefresh(Double.NaN))
-        .hasMessage("beta=NaN, must be >= 0 and finite");
-    assertThatThrownBy(() -> builder.negative(Duration.ofNanos(1), 0))
-        .hasMessage("share=0.0, must be > 0 and <= 1");
-    assertThatThrownBy(() -> builder.negative(Duration.ofNanos(1), 1.1))
-        .hasMessage("share=1.1, must be > 0 and <= 1");
+    assertThatThrownBy(() -> builder.negative(Duration.ZERO)).hasMessage("negative=PT0S, must be > 0");
   }
 
   @Test
@@ -643,8 +583,7 @@ class GuardedCacheTest {
             .jitter(0.5)
             .staleWhileRevalidate(forEver)
             .staleIfError(forEver)
-            .negative(forEver, 1)
-            .earlyRefresh(1)
+            .negative(forEver)
             .build(this::find);
 
     assertThat(values.get("a")).isEqualTo(1);
@@ -656,45 +595,25 @@ class GuardedCacheTest {
     assertThat(asked).containsExactly("a", "x");
   }
 
-  /**
-   * A slow caller begins its load during an invalidation, and finds the old value still present.
-   */
   @Test
-  void getAfterInvalidateDoesNotJoinALoadThatFoundTheOldValue() {
-    CompletableFuture<Boolean> missed = new CompletableFuture<>();
-    CompletableFuture<Boolean> invalidating = new CompletableFuture<>();
-    CompletableFuture<Boolean> foundOldValue = new CompletableFuture<>();
-    CompletableFuture<Boolean> finished = new CompletableFuture<>();
-    GuardedCache<String, Integer> guarded =
-        builder()
-            .mightExist(key -> !missed.complete(true) || invalidating.join())
-            .ticker(() -> {
-              if (store.containsValue(2) && invalidating.complete(true)) {
-                foundOldValue.orTimeout(20, TimeUnit.SECONDS).join();
-              } else if (isCalledByLoadAndKeep() && foundOldValue.complete(true)) {
-                finished.join();
-              }
-              return 0;
-            })
-            .build(this::find);
-    Background<Integer> slow = Background.run(() -> guarded.get("a"));
-    missed.join();
-    guarded.put("a", 1);
+  void changeDuringARevalidationTakesPrecedence() {
+    GuardedCache<String, Integer> values = builder().staleIfError(Duration.ofNanos(20)).build(this::find);
+    values.get("a");
+    nanos.addAndGet(10);
+    whileLoading =
+        () -> {
+          whileLoading = () -> {};
+          store.put("a", 2);
+          values.invalidate("a");
+          assertThat(values.get("a")).isEqualTo(2);
+        };
 
-    store.put("a", 2);
-    guarded.invalidate("a");
+    assertThat(values.get("a")).isEqualTo(1);
+    assertThat(values.get("a")).isEqualTo(2);
 
-    try {
-      assertThat(Background.run(() -> guarded.get("a")).result()).isEqualTo(2);
-    } finally {
-      finished.complete(true);
-    }
-    assertThat(slow.result()).isEqualTo(1);
-  }
-
-  private static boolean isCalledByLoadAndKeep() {
-    return StackWalker.getInstance()
-        .walk(frames ->
-            frames.skip(2).limit(1).anyMatch(frame -> frame.getMethodName().equals("loadAndKeep")));
+    store.remove("a");
+    nanos.addAndGet(10);
+    assertThat(values.get("a")).isNull();
+    assertThat(values.size()).isZero();
   }
 }

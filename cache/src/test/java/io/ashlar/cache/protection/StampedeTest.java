@@ -83,30 +83,6 @@ class StampedeTest {
     assertThat(hot.waited).as("only those who came while there was nothing yet").isEqualTo(200);
   }
 
-  @Test
-  @Tag("ci")
-  void loadsAHotKeyHardlyMoreOftenWithEarlyRefreshAlone() {
-    HotKey hot = new HotKey();
-    GuardedCache<String, Integer> cache = hot.builder().earlyRefresh(0.5).build(hot::load);
-
-    hot.run(cache);
-
-    assertThat(hot.loads / 360.0).as("loads each 10 s").isLessThanOrEqualTo(1.1);
-    assertThat(hot.waited).isEqualTo(200);
-  }
-
-  @Test
-  @Tag("ci")
-  void loadsAHotKeyATenthMoreOftenWithThePapersBeta() {
-    HotKey hot = new HotKey();
-    GuardedCache<String, Integer> cache = hot.builder().earlyRefresh(1).build(hot::load);
-
-    hot.run(cache);
-
-    assertThat(hot.loads / 360.0).as("loads each 10 s").isLessThanOrEqualTo(1.12);
-    assertThat(hot.waited).isEqualTo(200);
-  }
-
   private static int peakLoads(double jitter) {
     int keys = 10_000;
     int seconds = 200;
@@ -149,9 +125,9 @@ class StampedeTest {
     BloomGuard<Integer> exists = BloomGuard.of(real, 0.01);
     GuardedCache<Integer, Integer> cache =
         GuardedCache.builder()
-            .maximumSize(real)
+.maximumSize(real + real / 5) // leaves space for the absences
             .freshFor(Duration.ofHours(1))
-            .negative(Duration.ofMinutes(1), 0.1)
+            .negative(Duration.ofMinutes(1))
             .mightExist(exists)
             .ticker(() -> 0)
             .build(key -> key < real ? key : null);
@@ -172,7 +148,8 @@ class StampedeTest {
         "%,d absent keys x 10: %.3f %% reach the store; %s%n",
         absent, loads * 10.0 / absent, cache.stats());
     assertThat(loads).isLessThanOrEqualTo(absent / 10);
-    assertThat(cache.size()).as("no value was pushed out").isEqualTo(real);
+    IntStream.range(0, real).forEach(cache::get);
+    assertThat(cache.stats().loads()).as("no value was pushed out").isEqualTo(before + loads);
   }
 
   @Test

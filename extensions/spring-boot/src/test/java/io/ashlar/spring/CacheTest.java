@@ -9,7 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.tier.RemoteStoreException;
+import io.ashlar.cache.redis.RemoteStoreException;
 import io.ashlar.spring.cache.AshlarCacheManager;
 import io.ashlar.spring.config.Keys;
 import io.ashlar.testkit.redis.RedisServer;

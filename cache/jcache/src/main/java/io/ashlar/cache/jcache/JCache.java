@@ -2,7 +2,6 @@ package io.ashlar.cache.jcache;
 
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.jcache.ProcessedEntry.Change;
-import io.ashlar.cache.task.DefaultExecutor;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -152,7 +151,7 @@ final class JCache<K, V> implements Cache<K, V> {
       Set<? extends K> keys, boolean replaceExisting, @Nullable CompletionListener listener) {
     beginAll(keys);
     Set<K> wanted = new HashSet<>(keys);
-    DefaultExecutor.INSTANCE.execute(() -> {
+    BackgroundLoads.execute(() -> {
       try {
         if (!replaceExisting) {
           wanted.removeIf(this::containsKey);

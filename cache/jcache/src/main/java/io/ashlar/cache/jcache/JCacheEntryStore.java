@@ -4,7 +4,6 @@ import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoader;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
-import io.ashlar.cache.task.KeyLocks;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -56,6 +55,9 @@ final class JCacheEntryStore<K, V> {
 
   /** Stores nothing. It lets threads share the load of a key, and detects cycles of loads. */
   private final LocalCache<K, V> sharedLoads;
+
+  /** The thread that runs the shared load of each key, for the detection of deadlocks. */
+  private final Map<K, Thread> loadingThreads = new ConcurrentHashMap<>();
 
   /**
    * The calls of {@link #clear}, which locks no keys. An operation that overlaps such a call
@@ -250,7 +252,28 @@ final class JCacheEntryStore<K, V> {
    * its own copy.
    */
   @Nullable V share(K key, CacheLoader<K, V> load) {
-    return copyOrNull(EventDispatcher.deferring(() -> sharedLoads.get(key, load)));
+    return copyOrNull(EventDispatcher.deferring(() -> joinOrRun(key, load)));
+  }
+
+  /** A thread that joins a load may hold a key lock which that load needs. */
+  private V joinOrRun(K key, CacheLoader<K, V> load) {
+    Thread self = Thread.currentThread();
+    BlockedThread blocked = BlockedThread.begin(() -> loadingThreads.get(key));
+    try {
+      return sharedLoads.get(
+          key,
+          same -> {
+            blocked.end();
+            loadingThreads.put(key, self);
+            try {
+              return load.load(key);
+            } finally {
+              loadingThreads.remove(key, self);
+            }
+          });
+    } finally {
+      blocked.end();
+    }
   }
 
   private void changed(K key) {

@@ -4,14 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoader;
-import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.update.Change;
-import io.ashlar.cache.update.UnwrittenChangesException;
-import io.ashlar.cache.update.WriteBehindCache;
 import io.ashlar.kv.Bucket;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,21 +33,15 @@ final class Clicks implements AutoCloseable {
   private final String instance;
   private final Duration closeTimeout;
   private final Map<String, Long> uncounted = new ConcurrentHashMap<>();
-  private final WriteBehindCache<String, Long> totals;
+  private final WriteBehind<String, Long> totals;
   private final ScheduledExecutorService counter = Executors.newSingleThreadScheduledExecutor();
 
   Clicks(Bucket<String, Long> store, String instance, Duration interval, Duration closeTimeout) {
     this.closeTimeout = closeTimeout;
     this.store = store;
     this.instance = instance;
-    LocalCache<String, Long> cache = Cache.builder().maximumSize(100_000).build();
     CacheLoader<String, Long> loader = key -> Objects.requireNonNullElse(store.get(key), 0L);
-    totals =
-        WriteBehindCache.<String, Long>builder(cache, loader, this::write)
-            .delay(Duration.ofMillis(1))
-            .retry(Duration.ofMillis(100), Duration.ofSeconds(2))
-            .closeTimeout(closeTimeout)
-            .build();
+    totals = new WriteBehind<>(Cache.builder().maximumSize(100_000).build(loader), store::putAll);
     long millis = interval.toMillis();
     Object unused =
         counter.scheduleWithFixedDelay(this::count, millis, millis, TimeUnit.MILLISECONDS);
@@ -72,6 +61,7 @@ final class Clicks implements AutoCloseable {
   /** Returns whether the store has responded. */
   private synchronized boolean count() {
     try {
+      totals.flush(); // what an earlier round could not write
       for (String code : uncounted.keySet()) {
         String key = code + "/" + instance;
         long total = requireNonNull(totals.get(key));
@@ -79,6 +69,7 @@ final class Clicks implements AutoCloseable {
         totals.put(key, total + added);
         uncounted.computeIfPresent(code, (same, clicks) -> clicks == added ? null : clicks - added);
       }
+      totals.flush();
       return true;
     } catch (RuntimeException e) {
       LOG.warn("the clicks of {} links wait for the store: {}", uncounted.size(), e.toString());
@@ -86,21 +77,12 @@ final class Clicks implements AutoCloseable {
     }
   }
 
-  private void write(List<Change<String, Long>> changes) {
-    Map<String, Long> batch = new HashMap<>();
-    changes.forEach(change -> batch.put(change.key(), requireNonNull(change.value())));
-    store.putAll(batch);
-  }
-
   /** Stores the remaining clicks, if the store is available. */
   @Override
   public void close() {
     counter.shutdownNow();
-    boolean unused = Deadline.after(closeTimeout).call(this::count);
-    try {
-      totals.close();
-    } catch (UnwrittenChangesException e) {
-      LOG.warn("the last clicks are lost: {}", e.toString());
+    if (!Deadline.after(closeTimeout).call(this::count)) {
+      LOG.warn("the last clicks are lost, because the store has not responded");
     }
   }
 }

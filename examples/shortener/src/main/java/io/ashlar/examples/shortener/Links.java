@@ -45,7 +45,7 @@ final class Links {
             .freshFor(Duration.ofDays(1))
             .staleIfError(Duration.ofDays(365))
             // Absent codes have a table of their own, so that a flood of them evicts no link.
-            .negative(Duration.ofMinutes(1), 0.1)
+            .negative(Duration.ofMinutes(1))
             .mightExist(codes::mightExist)
             .build(store::get);
   }

@@ -2,6 +2,7 @@ package io.ashlar.spring.cache;
 
 import io.ashlar.cache.CacheMetrics;
 import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.redis.TierMetrics;
 import io.ashlar.spring.config.ConditionalOnPart;
 import io.ashlar.spring.config.Part;
 import io.ashlar.spring.config.Section;
@@ -101,8 +102,12 @@ class AshlarCacheAutoConfiguration {
       return registry ->
           managers.ifAvailable(manager ->
               manager.follow(cache ->
-                  new CacheMetrics(cache.getNativeCache(), tags.and("name", cache.getName()))
-                      .bindTo(registry)));
+                  meters(cache, tags.and("name", cache.getName())).bindTo(registry)));
+    }
+
+    private static MeterBinder meters(CacheAdapter cache, Tags tags) {
+      return cache instanceof SharedCacheAdapter shared
+ ? new TierMetrics(shared.getNativeCache(), tags) : new CacheMetrics(cache.getNativeCache(), tags);
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.spring.cache;
 
-import io.ashlar.cache.tier.RedisStore;
+import io.ashlar.cache.redis.RedisStore;
 import io.ashlar.spring.HealthCheck;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,10 +145,10 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
     if (!options.get(CacheProperties.Settings::shared, false)) {
       return new LocalCacheAdapter(options);
     }
-    if (!ClassUtils.isPresent("io.lettuce.core.RedisClient", getClass().getClassLoader())) {
+    if (!ClassUtils.isPresent("io.ashlar.cache.redis.TieredCache", getClass().getClassLoader())) {
       throw options
           .section()
-          .invalid("shared", true, "needs the dependency io.lettuce:lettuce-core");
+          .invalid("shared", true, "needs the dependency io.ashlar:ashlar-cache-redis");
     }
     if (name.contains("::") || name.endsWith(":")) {
       throw options

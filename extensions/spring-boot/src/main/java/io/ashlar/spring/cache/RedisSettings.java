@@ -1,7 +1,7 @@
 package io.ashlar.spring.cache;
 
-import io.ashlar.cache.tier.RedisStore;
-import io.ashlar.cache.tier.RedisStoreBuilder;
+import io.ashlar.cache.redis.RedisStore;
+import io.ashlar.cache.redis.RedisStoreBuilder;
 import io.ashlar.spring.config.Section;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;

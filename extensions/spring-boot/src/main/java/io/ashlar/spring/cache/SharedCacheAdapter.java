@@ -3,11 +3,11 @@ package io.ashlar.spring.cache;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.cache.CacheBuilder;
-import io.ashlar.cache.SnapshotCodec;
-import io.ashlar.cache.tier.RedisStore;
-import io.ashlar.cache.tier.RemoteStoreException;
-import io.ashlar.cache.tier.TieredCache;
-import io.ashlar.cache.tier.TieredCacheBuilder;
+import io.ashlar.cache.redis.CacheCodec;
+import io.ashlar.cache.redis.RedisStore;
+import io.ashlar.cache.redis.RemoteStoreException;
+import io.ashlar.cache.redis.TieredCache;
+import io.ashlar.cache.redis.TieredCacheBuilder;
 import io.ashlar.spring.cache.CacheProperties.Settings;
 import io.ashlar.spring.config.Keys;
 import java.time.Duration;
@@ -52,7 +52,7 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
 
   /** A cached null has no bytes. */
   private record Codec(String name, CacheSerializer serializer)
-      implements SnapshotCodec<String, Object> {
+      implements CacheCodec<String, Object> {
     @Override
     public byte[] encodeKey(String key) {
       return key.getBytes(UTF_8);

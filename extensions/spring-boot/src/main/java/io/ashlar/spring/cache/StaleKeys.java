@@ -1,7 +1,7 @@
 package io.ashlar.spring.cache;
 
-import io.ashlar.cache.tier.RemoteStoreException;
-import io.ashlar.cache.tier.TieredCache;
+import io.ashlar.cache.redis.RemoteStoreException;
+import io.ashlar.cache.redis.TieredCache;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.fail;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.policy.PolicyFactory;
-import io.ashlar.cache.policy.PolicySimulator;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -19,21 +18,21 @@ class EvictionPolicyTest {
 
   @Test
   void hitsAndMissesLikeOurs() {
-    PolicySimulator yours = new PolicySimulator(YOURS, 1_000);
-    PolicySimulator ours = new PolicySimulator(OURS, 1_000);
+    LocalCache<Long, Long> yours = Cache.builder().maximumSize(1_000).policy(YOURS).build();
+    LocalCache<Long, Long> ours = Cache.builder().maximumSize(1_000).policy(OURS).build();
     SplittableRandom random = new SplittableRandom(1);
 
     for (int request = 1; request <= 1_000_000; request++) {
       long key = (long) (10_000 * Math.pow(random.nextDouble(), 3)); // low numbers are popular
-      boolean hit = ours.request(key);
-      if (yours.request(key) != hit) {
+      boolean hit = isHit(ours, key);
+      if (isHit(yours, key) != hit) {
         fail(
             "Request %d for key %d must be a %s, so your policy has evicted a different key from ours.",
             request, key, hit ? "hit" : "miss");
       }
     }
 
-    System.out.printf(Locale.ROOT, "hit ratio %.1f %%%n", 100 * yours.hitRate());
+    System.out.printf(Locale.ROOT, "hit ratio %.1f %%%n", 100 * yours.stats().hitRate());
   }
 
   @Test
@@ -48,5 +47,14 @@ class EvictionPolicyTest {
     assertThat(cache.size())
         .withFailMessage("A cache for 100 entries holds %d with your policy.", cache.size())
         .isBetween(1L, 100L);
+  }
+
+  /** Requests a key, and adds it if it is absent. */
+  private static boolean isHit(LocalCache<Long, Long> cache, long key) {
+    boolean hit = cache.getIfPresent(key) != null;
+    if (!hit) {
+      cache.put(key, key);
+    }
+    return hit;
   }
 }

@@ -8,7 +8,6 @@ import com.sun.net.httpserver.HttpServer;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheMetrics;
 import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.update.WriteBehindCache;
 import io.ashlar.coordination.CoordinationMetrics;
 import io.ashlar.coordination.Coordinator;
 import io.ashlar.coordination.raft.RaftCoordinator;
@@ -103,12 +102,8 @@ final class ModuleWorkload implements AutoCloseable {
   private void addCaches() {
     LocalCache<Long, String> local =
         Cache.builder().name("local").maximumSize(10).build(Object::toString);
-    LocalCache<Long, String> unwritten = Cache.builder().name("behind").maximumSize(10).build();
-    WriteBehindCache<Long, String> behind =
-        own(WriteBehindCache.<Long, String>builder(unwritten, key -> null, changes -> {}).build());
     new CacheMetrics(local).bindTo(meters);
-    new CacheMetrics(behind).bindTo(meters);
-    work.add(() -> behind.put(1L, local.get(System.nanoTime() % 20)));
+    work.add(() -> local.get(System.nanoTime() % 20));
   }
 
   private void addCalls() {

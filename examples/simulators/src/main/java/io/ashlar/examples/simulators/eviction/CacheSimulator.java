@@ -60,10 +60,10 @@ public final class CacheSimulator implements Callable<Integer> {
       converter = PolicyNames.class,
       paramLabel = "NAME",
       description =
-          "Simulated: adaptive (the default policy of a cache), lru, lfu, 2q, arc, sieve, s3-fifo,"
-              + " w-tinylfu, optimal (Belady; at most 50 million requests). Real caches: ashlar,"
-              + " caffeine, guava. Default: all simulated ones.")
-  private List<Policy> policies = Policy.SIMULATED;
+          "Simulated: lru, lfu, arc, sieve, s3-fifo, optimal (Belady; at most 50 million requests)."
+              + " Real caches: ashlar (with its default policy), caffeine, guava. Default: ashlar"
+              + " and all simulated ones.")
+  private List<Policy> policies = Policy.DEFAULTS;
 
   @Mixin private TraceOptions options = new TraceOptions();
 

@@ -1,6 +1,5 @@
 package io.ashlar.examples.simulators.eviction;
 
-import io.ashlar.cache.policy.PolicySimulator;
 import io.ashlar.examples.simulators.eviction.HitRatios.Curve;
 import io.ashlar.examples.simulators.trace.Trace;
 import java.util.ArrayList;

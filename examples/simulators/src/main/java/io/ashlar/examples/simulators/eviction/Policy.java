@@ -10,20 +10,17 @@ import org.jspecify.annotations.Nullable;
 enum Policy {
   LRU("lru", PolicyFactory.LRU),
   LFU("lfu", PolicyFactory.LFU),
-  ADAPTIVE("adaptive", PolicyFactory.ADAPTIVE_TINY_LFU),
-  TWO_QUEUE("2q", PolicyFactory.TWO_QUEUE),
   ARC("arc", PolicyFactory.ARC),
   SIEVE("sieve", PolicyFactory.SIEVE),
   S3_FIFO("s3-fifo", PolicyFactory.S3_FIFO),
-  W_TINY_LFU("w-tinylfu", PolicyFactory.W_TINY_LFU),
   ASHLAR("ashlar", null),
   CAFFEINE("caffeine", null),
   GUAVA("guava", null),
   OPTIMAL("optimal", null);
 
   /** The policies of a run without options. They need no peer. */
-  static final List<Policy> SIMULATED =
-      List.of(ADAPTIVE, LRU, LFU, TWO_QUEUE, ARC, SIEVE, S3_FIFO, W_TINY_LFU, OPTIMAL);
+  static final List<Policy> DEFAULTS =
+      List.of(ASHLAR, LRU, LFU, ARC, SIEVE, S3_FIFO, OPTIMAL);
 
   final String label;
 

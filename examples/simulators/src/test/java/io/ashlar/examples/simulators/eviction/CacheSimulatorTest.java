@@ -58,7 +58,7 @@ class CacheSimulatorTest {
 
     assertThat(exit).isZero();
     assertThat(out.toString().lines().findFirst().orElse(""))
-        .endsWith("adaptive    lru    lfu     2q    arc  sieve  s3-fifo  w-tinylfu  optimal");
+        .endsWith("ashlar    lru    lfu    arc  sieve  s3-fifo  optimal");
   }
 
   @Test
@@ -97,7 +97,7 @@ class CacheSimulatorTest {
   @ParameterizedTest
   @CsvSource({
     "--sizes=0, '--sizes=0, must be from 1 to 2^28'",
-    "--policies=mru, 'policy=mru, must be one of lru, lfu, adaptive'",
+    "--policies=mru, 'policy=mru, must be one of lru, lfu, arc'",
     "--format=tape, 'format=tape, must be arc'",
   })
   void rejectsWrongUsageWithTheValue(String option, String message) {

@@ -2,7 +2,6 @@ package io.ashlar.examples.simulators.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.cache.policy.PolicySimulator;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.cache.policy.EvictionPolicy;
 import io.ashlar.cache.policy.PolicyFactory;
-import io.ashlar.cache.policy.PolicySimulator;
 import io.ashlar.examples.simulators.trace.Trace;
 import java.nio.file.Files;
 import java.nio.file.Path;

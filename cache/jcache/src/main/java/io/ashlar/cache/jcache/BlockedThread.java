@@ -1,0 +1,77 @@
+package io.ashlar.cache.jcache;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A thread that waits for a key lock or a load, as an edge in the waits-for graph of all caches.
+ * Loads detect their own cycles; this graph finds those that include a key lock.
+ */
+final class BlockedThread {
+  private static final Map<Thread, BlockedThread> ALL = new ConcurrentHashMap<>();
+  private static final Object CHOOSING_VICTIM = new Object();
+
+  private final Blocker blocker;
+
+  private BlockedThread(Blocker blocker) {
+    this.blocker = blocker;
+  }
+
+  /**
+   * Records that the current thread is about to wait.
+   *
+   * @param blocker finds the thread that it waits for
+   * @return the edge, which the same thread must {@linkplain #end end}
+   */
+  static BlockedThread begin(Blocker blocker) {
+    BlockedThread blocked = new BlockedThread(blocker);
+    ALL.put(Thread.currentThread(), blocked);
+    return blocked;
+  }
+
+  /** Records that the wait is over. */
+  void end() {
+    ALL.remove(Thread.currentThread(), this);
+  }
+
+  /** Returns true for exactly one thread of a cycle, which must then stop waiting. */
+  boolean isDeadlockVictim() {
+    List<BlockedThread> cycle = findCycle();
+    if (cycle.isEmpty()) {
+      return false;
+    }
+    synchronized (CHOOSING_VICTIM) {
+      // The edges were read one after another. Finding them again proves that they coexist.
+      if (!cycle.equals(findCycle())) {
+        return false;
+      }
+      end();
+      return true;
+    }
+  }
+
+  private List<BlockedThread> findCycle() {
+    List<BlockedThread> path = new ArrayList<>();
+    BlockedThread next = this;
+    while (next != null && !path.contains(next)) {
+      path.add(next);
+      Thread thread = next.blocker.thread();
+      next = thread == null ? null : ALL.get(thread);
+    }
+    return equals(next) ? path : List.of();
+  }
+
+  /** Finds the other end of an edge. */
+  @FunctionalInterface
+  interface Blocker {
+    /**
+     * Returns the thread that is being waited for.
+     *
+     * @return the thread, or null if the wait is about to end
+     */
+    @Nullable Thread thread();
+  }
+}

@@ -1,0 +1,171 @@
+package io.ashlar.cache.jcache;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides a lock per key. Only keys that are locked or waited for have one.
+ *
+ * <p>Striped locks would be simpler, but two keys in the same stripe would wait for each other's
+ * store operations. Here a lock is created by the first thread that needs it and removed by the
+ * last one that releases it. Its users are counted inside the map's atomic per-key operations, so
+ * no thread can acquire a lock that is being removed.
+ *
+ * @param <K> type of the keys
+ */
+final class KeyLocks<K> {
+  private static final long RECHECK_MILLIS = 10;
+  private static final long DEADLOCK_CHECK_MILLIS = 200;
+
+  private final ConcurrentHashMap<K, KeyLock> locks = new ConcurrentHashMap<>();
+
+  private static final class KeyLock extends ReentrantLock {
+    private static final long serialVersionUID = 1L;
+
+    /**
+     * The number of threads that hold or wait for the lock. Changed only inside the map's {@code
+     * compute}.
+     */
+    private int users;
+
+    @Nullable Thread holder() {
+      return getOwner();
+    }
+  }
+
+  /**
+   * Locks a key, waiting while another thread holds it. Reentrant.
+   *
+   * @param key the key
+   * @throws IllegalStateException if waiting would deadlock
+   */
+  void acquire(K key) {
+    lock(key, any -> false, DEADLOCK_CHECK_MILLIS);
+  }
+
+  /**
+   * Locks a key, unless a condition becomes true while another thread holds it. Like {@link
+   * #acquire}, it is reentrant and not interruptible.
+   *
+   * @param key the key
+   * @param givesUp tested before waiting, and then every 10 milliseconds; must not throw
+   * @return whether the key was locked
+   * @throws IllegalStateException if waiting would deadlock
+   */
+  boolean acquireUnless(K key, Predicate<K> givesUp) {
+    return lock(key, givesUp, RECHECK_MILLIS);
+  }
+
+  private boolean lock(K key, Predicate<K> givesUp, long intervalMillis) {
+    KeyLock lock = use(key);
+    boolean locked = false;
+    try {
+      locked = lock.tryLock() || await(lock, key, givesUp, intervalMillis);
+      return locked;
+    } finally {
+      if (!locked) {
+        endUse(key);
+      }
+    }
+  }
+
+  private boolean await(KeyLock lock, K key, Predicate<K> givesUp, long intervalMillis) {
+    boolean interrupted = false;
+    BlockedThread blocked = BlockedThread.begin(() -> givesUp.test(key) ? null : lock.holder());
+    try {
+      while (!givesUp.test(key)) {
+        try {
+          if (lock.tryLock(intervalMillis, TimeUnit.MILLISECONDS)) {
+            return true;
+          }
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+        if (blocked.isDeadlockVictim()) {
+          throw new IllegalStateException(
+              "Deadlock: the thread that has locked the key "
+                  + key
+                  + " is waiting for this thread. Do not use other keys from an entry processor or a writer");
+        }
+      }
+      return false;
+    } finally {
+      blocked.end();
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /**
+   * Locks several keys. It holds none of them while it waits, so it neither deadlocks with other
+   * such calls nor delays the keys that are free.
+   *
+   * @param keys the keys, each of which must be released
+   */
+  void acquireAll(List<K> keys) {
+    K busy = tryAll(keys);
+    while (busy != null) {
+      K awaited = busy;
+      acquire(awaited);
+      try {
+        busy = tryAll(keys);
+      } finally {
+        release(awaited);
+      }
+    }
+  }
+
+  /** Locks all keys and returns null, or locks none and returns one that is busy. */
+  private @Nullable K tryAll(List<K> keys) {
+    int locked = 0;
+    try {
+      for (K key : keys) {
+        if (!use(key).tryLock()) {
+          endUse(key);
+          return key;
+        }
+        locked++;
+      }
+      return null;
+    } finally {
+      if (locked < keys.size()) {
+        keys.subList(0, locked).forEach(this::release);
+      }
+    }
+  }
+
+  private KeyLock use(K key) {
+    return locks.compute(
+        key,
+        (k, present) -> {
+          KeyLock mine = present == null ? new KeyLock() : present;
+          mine.users++;
+          return mine;
+        });
+  }
+
+  /**
+   * Unlocks a key. Only for the thread that holds it.
+   *
+   * @param key the key
+   */
+  void release(K key) {
+    Objects.requireNonNull(locks.get(key)).unlock();
+    endUse(key);
+  }
+
+  private void endUse(K key) {
+    locks.computeIfPresent(key, (k, lock) -> --lock.users == 0 ? null : lock);
+  }
+
+  /** {@return the number of keys that currently have a lock} */
+  int size() {
+    return locks.size();
+  }
+}

@@ -1,0 +1,46 @@
+package io.ashlar.cache.redis;
+
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The meters of one object in one registry. Thread-safe. */
+final class MeterSet {
+  private static final Logger LOG = LoggerFactory.getLogger(MeterSet.class);
+
+  private final MeterRegistry registry;
+  private final Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
+  private boolean hasWarned;
+
+  MeterSet(MeterRegistry registry) {
+    this.registry = registry;
+  }
+
+  /** Registers a meter in place of its predecessor, which Micrometer would otherwise keep. */
+  synchronized void add(String name, Tags tags, Supplier<Meter> registration) {
+    Meter predecessor =
+        registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
+    if (predecessor != null && !hasWarned) {
+      hasWarned = true;
+      LOG.atWarn()
+          .addKeyValue("meter", predecessor.getId())
+          .log(
+              "{} replaces the meter of an object that is still open; to measure both,"
+                  + " give each a name of its own",
+              predecessor.getId());
+    }
+    own.add(registration.get());
+  }
+
+  /** Removes the meters, except those that a successor has replaced. */
+  synchronized void remove() {
+    registry.getMeters().stream().filter(own::contains).forEach(registry::remove);
+    own.clear();
+  }
+}

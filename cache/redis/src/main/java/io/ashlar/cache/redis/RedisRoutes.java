@@ -1,0 +1,58 @@
+package io.ashlar.cache.redis;
+
+import io.lettuce.core.api.async.RedisAsyncCommands;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Determines which server owns a key. */
+interface RedisRoutes {
+
+  /** Starts to connect. Returns a stage that completes when all links have tried once. */
+  CompletionStage<?> open();
+
+  /** Sends a request about a key to the server that owns it. */
+  <T> CompletionStage<T> send(
+      byte[] key, Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> request);
+
+  /** Returns one link for each server that owns keys. */
+  Collection<TrackingConnection> links();
+
+  /** Returns whether the owner of every key is known. */
+  default boolean isComplete() {
+    return true;
+  }
+
+  /** Stops opening connections. The client closes those that are open. */
+  void stop();
+
+  /**
+   * Returns routes that send every key to a single server, which may be the primary that Sentinel
+   * currently reports.
+   */
+  static RedisRoutes single(TrackingConnection link) {
+    return new RedisRoutes() {
+      @Override
+      public CompletionStage<?> open() {
+        return link.open();
+      }
+
+      @Override
+      public <T> CompletionStage<T> send(
+          byte[] key, Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> request) {
+        return link.send(request);
+      }
+
+      @Override
+      public Collection<TrackingConnection> links() {
+        return List.of(link);
+      }
+
+      @Override
+      public void stop() {
+        link.stop();
+      }
+    };
+  }
+}

@@ -1,0 +1,346 @@
+package io.ashlar.cache.redis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.KeyScanArgs;
+import io.lettuce.core.KeyScanCursor;
+import io.lettuce.core.MaintNotificationsConfig;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.ScanCursor;
+import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.SetArgs;
+import io.lettuce.core.SocketOptions;
+import io.lettuce.core.TimeoutOptions;
+import io.lettuce.core.api.async.RedisAsyncCommands;
+import io.lettuce.core.protocol.ProtocolVersion;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A second level in Redis 6 or newer: a single server, one managed by Sentinel, or a cluster.
+ *
+ * <pre>{@code
+ * RedisStore.connect("redis://localhost")
+ * RedisStore.connect("redis-sentinel://a,b,c/0#mymaster")
+ * RedisStore.builder("redis://a", "redis://b").cluster().prefix("users:").connect()
+ * }</pre>
+ *
+ * <p>Changes are reported by Redis's own tracking ({@code CLIENT TRACKING}, in RESP3), so other
+ * programs may change the keys with any command except {@code SWAPDB}, which Redis does not report.
+ * The time to live is that of Redis, to the millisecond. {@link TrackingConnection} explains how
+ * lost connections are handled, and {@link ClusterRoutes} how moved slots are. There is one case to
+ * prepare for: an old primary may be cut off from its Sentinels but not from this process, which
+ * then continues to use it until the Sentinels reach it again. Set {@code min-replicas-to-write},
+ * so that at least it accepts no writes meanwhile.
+ *
+ * <p>Thread-safe. Requires {@code io.lettuce:lettuce-core}, which is an optional dependency of this
+ * module.
+ */
+public final class RedisStore extends RemoteStore {
+  private static final Logger LOG = LoggerFactory.getLogger(RedisStore.class);
+
+  /**
+   * Longer than the timeout of a command, because a process that has just started is still
+   * compiling its code while it connects.
+   */
+  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
+
+  /** Compares a value and, if it matches, sets the new one, or removes the key if there is none. */
+  private static final String REPLACE =
+      """
+      if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
+      if ARGV[2] == 'remove' then redis.call('DEL', KEYS[1])
+      elseif ARGV[2] == '' then redis.call('SET', KEYS[1], ARGV[3])
+      else redis.call('SET', KEYS[1], ARGV[3], 'PX', ARGV[2]) end
+      return 1
+      """;
+
+  private final byte[] prefix;
+  private final ConnectionStateTracker states;
+  private final RedisRoutes routes;
+
+  /** Ends the connections and their threads, unless they belong to another store. */
+  private final Runnable disconnect;
+
+  private volatile boolean isClosed;
+
+  private RedisStore(RedisStore owner, byte[] prefix) {
+    this.prefix = prefix;
+    states = owner.states;
+    routes = owner.routes;
+    disconnect = () -> {};
+  }
+
+  RedisStore(RedisStoreBuilder options) {
+    prefix = options.prefix.getBytes(UTF_8);
+    states = new ConnectionStateTracker();
+    ScheduledExecutorService scheduler =
+        Executors.newSingleThreadScheduledExecutor(RedisStore::heartbeatThread);
+    RedisClient client = RedisClient.create();
+    client.setOptions(
+        withoutMaintenanceNotifications(ClientOptions.builder())
+            .protocolVersion(ProtocolVersion.RESP3)
+            .autoReconnect(false)
+            .sslOptions(options.ssl)
+            .timeoutOptions(TimeoutOptions.enabled(options.timeout))
+            .socketOptions(SocketOptions.builder().connectTimeout(CONNECT_LIMIT).build())
+            .build());
+    long heartbeatMillis = options.heartbeat.toMillis();
+    for (RedisURI uri : options.uris) {
+      uri.setTimeout(CONNECT_LIMIT);
+      uri.getSentinels().forEach(sentinel -> sentinel.setTimeout(CONNECT_LIMIT));
+    }
+    routes =
+        options.cluster
+            ? new ClusterRoutes(client, options.uris, scheduler, heartbeatMillis, states)
+            : RedisRoutes.single(
+                new TrackingConnection(
+                    client, options.uris.get(0), scheduler, heartbeatMillis, states));
+    disconnect =
+        () -> {
+          states.close();
+          routes.stop();
+          scheduler.shutdownNow();
+          client.shutdown(Duration.ZERO, Duration.ofSeconds(2));
+        };
+    awaitFirstAttempt();
+  }
+
+  private void awaitFirstAttempt() {
+    try {
+      routes.open().toCompletableFuture().get(CONNECT_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn("Redis is not reachable yet, retrying: {}", String.valueOf(e.getCause()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Connects to a single server, or to the primary that Sentinel reports.
+   *
+   * @param uri an address in Lettuce's format: {@code redis://}, {@code rediss://} or {@code
+   *     redis-sentinel://}
+   * @return a new store, for use by one cache
+   * @throws IllegalArgumentException if the address is invalid
+   */
+  public static RedisStore connect(String uri) {
+    return builder(uri).connect();
+  }
+
+  /**
+   * {@return a builder for a store with custom options}
+   *
+   * @param uris one address or, for a cluster, any number of addresses, one of which has to respond
+   * @throws IllegalArgumentException if there is no address, or one is invalid
+   */
+  public static RedisStoreBuilder builder(String... uris) {
+    return new RedisStoreBuilder(Arrays.stream(uris).map(RedisURI::create).toList());
+  }
+
+  /**
+   * {@return a builder for addresses that a string cannot express, such as Sentinels with a
+   * password}
+   *
+   * @param uris as for {@link #builder(String...)}; the store overwrites their timeouts
+   * @throws IllegalArgumentException if there is no address
+   */
+  public static RedisStoreBuilder builder(List<RedisURI> uris) {
+    return new RedisStoreBuilder(uris);
+  }
+
+  /**
+   * {@return a store for another cache, which shares this store's connections and threads} Closing
+   * it leaves them open. Close its cache before you close this store.
+   *
+   * @param prefix is appended to this store's {@linkplain RedisStoreBuilder#prefix prefix}
+   */
+  public RedisStore namespace(String prefix) {
+    return new RedisStore(this, prefixed(prefix.getBytes(UTF_8)));
+  }
+
+  private <T> CompletionStage<T> send(
+      byte[] redisKey, Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> request) {
+    return isClosed
+        ? CompletableFuture.failedFuture(new IllegalStateException("closed"))
+        : routes.send(redisKey, request);
+  }
+
+  @Override
+  void listen(RemoteListener listener) {
+    states.listen(this, prefix, listener);
+  }
+
+  @Override
+  CompletionStage<@Nullable RemoteValue> get(byte[] key) {
+    byte[] redisKey = prefixed(key);
+    return send(
+        redisKey,
+        commands ->
+            commands
+                .get(redisKey)
+                .thenCombine(commands.pttl(redisKey).exceptionally(e -> 0L), RedisStore::value));
+  }
+
+  /**
+   * Converts a response. Redis returns a remaining time of -1 for a value without expiration and -2
+   * if the key has disappeared meanwhile; 0 stands for unknown.
+   */
+  private static @Nullable RemoteValue value(byte @Nullable [] bytes, long lifeMillis) {
+    if (bytes == null) {
+      return null;
+    }
+    return new RemoteValue(
+        bytes, lifeMillis == -1 ? RemoteValue.FOREVER : Duration.ofMillis(lifeMillis));
+  }
+
+  @Override
+  CompletionStage<Void> put(byte[] key, byte[] value, Duration ttl) {
+    byte[] redisKey = prefixed(key);
+    return write(
+        redisKey, commands -> commands.set(redisKey, value, lasting(ttl)).thenApply(ok -> null));
+  }
+
+  private static SetArgs lasting(Duration ttl) {
+    SetArgs arguments = new SetArgs();
+    return isForever(ttl) ? arguments : arguments.px(millis(ttl));
+  }
+
+  private static boolean isForever(Duration ttl) {
+    return ttl.compareTo(Duration.ofDays(100 * 365)) > 0;
+  }
+
+  private static long millis(Duration ttl) {
+    return Math.max(1, ttl.toMillis());
+  }
+
+  @Override
+  CompletionStage<Void> remove(byte[] key) {
+    byte[] redisKey = prefixed(key);
+    return write(redisKey, commands -> commands.del(redisKey).thenApply(ok -> null));
+  }
+
+  @Override
+  CompletionStage<Boolean> replace(
+      byte[] key, byte @Nullable [] expected, byte @Nullable [] value, Duration ttl) {
+    byte[] redisKey = prefixed(key);
+    if (expected != null) {
+      String mode = value == null ? "remove" : isForever(ttl) ? "" : "" + millis(ttl);
+      byte[][] arguments = {expected, mode.getBytes(UTF_8), value == null ? new byte[0] : value};
+      return write(
+          redisKey,
+          commands ->
+              commands.eval(REPLACE, ScriptOutputType.BOOLEAN, new byte[][] {redisKey}, arguments));
+    }
+    if (value == null) {
+      throw new IllegalArgumentException("the expected and the new value are both null");
+    }
+    return write(
+        redisKey,
+        commands -> commands.set(redisKey, value, lasting(ttl).nx()).thenApply("OK"::equals));
+  }
+
+  /**
+   * Sends a write. Redis reports the change to this connection after the write's response, so a
+   * pipelined ping makes the caller wait for that report. It cannot then cancel the caller's next
+   * read.
+   */
+  private <T> CompletionStage<T> write(
+      byte[] redisKey, Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> command) {
+    return send(
+        redisKey,
+        commands -> command.apply(commands).thenCombine(commands.ping(), (result, pong) -> result));
+  }
+
+  /**
+   * Returns whether there is a prefix that ends with a delimiter, so that {@code user} does not
+   * cover {@code users}.
+   */
+  @Override
+  boolean ownsAllKeys() {
+    return new String(prefix, UTF_8).matches("(?s).*\\p{Punct}");
+  }
+
+  @Override
+  CompletionStage<List<byte[]>> keys(int most) {
+    if (isClosed) {
+      return CompletableFuture.failedFuture(new IllegalStateException("closed"));
+    }
+    CompletionStage<List<byte[]>> all = CompletableFuture.completedFuture(new ArrayList<>());
+    if (!routes.isComplete()) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException("some slots of the cluster have no known owner"));
+    }
+    for (TrackingConnection link : routes.links()) {
+      all = all.thenCompose(found -> scan(link, ScanCursor.INITIAL, most, found));
+    }
+    return all;
+  }
+
+  private CompletionStage<List<byte[]>> scan(
+      TrackingConnection link, ScanCursor cursor, int most, List<byte[]> found) {
+    if (found.size() >= most || cursor.isFinished()) {
+      return CompletableFuture.completedFuture(found);
+    }
+    return link.send(commands -> commands.scan(cursor, ofTexts()))
+        .thenCompose((KeyScanCursor<byte[]> next) -> {
+          next.getKeys().stream().limit(most - found.size()).forEach(key -> found.add(strip(key)));
+          return scan(link, next, most, found);
+        });
+  }
+
+  /** Returns arguments that select all string values whose key has the prefix. */
+  private KeyScanArgs ofTexts() {
+    String quoted = new String(prefix, UTF_8).replaceAll("([*?\\[\\]\\\\])", "\\\\$1");
+    return new KeyScanArgs().type("string").match(quoted + "*").limit(1_000);
+  }
+
+  private byte[] prefixed(byte[] key) {
+    byte[] redisKey = Arrays.copyOf(prefix, prefix.length + key.length);
+    System.arraycopy(key, 0, redisKey, prefix.length, key.length);
+    return redisKey;
+  }
+
+  private byte[] strip(byte[] redisKey) {
+    return Arrays.copyOfRange(redisKey, prefix.length, redisKey.length);
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    states.stopListening(this);
+    disconnect.run();
+  }
+
+  /** Lettuce 7 has this option and enables it by default. Lettuce 6 lacks its class. */
+  private static ClientOptions.Builder withoutMaintenanceNotifications(
+      ClientOptions.Builder options) {
+    try {
+      return options.maintNotificationsConfig(MaintNotificationsConfig.disabled());
+    } catch (NoClassDefFoundError lettuce6) {
+      return options;
+    }
+  }
+
+  /** The thread inherits no thread-locals, because it outlives the request that has connected. */
+  private static Thread heartbeatThread(Runnable task) {
+    Thread thread = new Thread(null, task, "redis-heartbeat", 0, false);
+    thread.setDaemon(true);
+    return thread;
+  }
+}

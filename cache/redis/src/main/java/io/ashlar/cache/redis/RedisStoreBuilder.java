@@ -1,0 +1,105 @@
+package io.ashlar.cache.redis;
+
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.SslOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/** A builder of {@link RedisStore} instances. Every option has a default. Not thread-safe. */
+public final class RedisStoreBuilder {
+  final List<RedisURI> uris;
+  boolean cluster;
+  String prefix = "";
+  Duration timeout = Duration.ofSeconds(1);
+  Duration heartbeat = Duration.ofSeconds(1);
+  SslOptions ssl = SslOptions.create();
+
+  RedisStoreBuilder(List<RedisURI> uris) {
+    if (uris.isEmpty()) {
+      throw new IllegalArgumentException("no address");
+    }
+    this.uris = List.copyOf(uris);
+  }
+
+  /**
+   * Declares that the addresses belong to a Redis Cluster. Default: a single server, or Sentinels
+   * that monitor it.
+   *
+   * @return this builder
+   */
+  public RedisStoreBuilder cluster() {
+    cluster = true;
+    return this;
+  }
+
+  /**
+   * Sets a prefix for all keys in Redis, so that several caches can share a server. Default: none.
+   * {@link TieredCache#invalidateAll} needs a prefix that ends with a delimiter. No cache's prefix
+   * may begin with the prefix of another.
+   *
+   * @param prefix the prefix, for example {@code "users:"}
+   * @return this builder
+   */
+  public RedisStoreBuilder prefix(String prefix) {
+    this.prefix = Objects.requireNonNull(prefix, "prefix");
+    return this;
+  }
+
+  /**
+   * Sets the longest time to wait for a response. Default: one second.
+   *
+   * @param duration a positive duration
+   * @return this builder
+   * @throws IllegalArgumentException if the duration is not positive
+   */
+  public RedisStoreBuilder timeout(Duration duration) {
+    DurationOptions.positive("timeout", duration);
+    timeout = duration;
+    return this;
+  }
+
+  /**
+   * Sets the interval at which connections are pinged and the topology of a cluster is read. A
+   * hanging connection is detected after one heartbeat plus one {@link #timeout}; until then
+   * changes may go unnoticed. Default: one second.
+   *
+   * @param duration at least one millisecond
+   * @return this builder
+   * @throws IllegalArgumentException if it is shorter
+   */
+  public RedisStoreBuilder heartbeat(Duration duration) {
+    if (duration.toMillis() < 1) {
+      throw new IllegalArgumentException("heartbeat=" + duration + ", must be >= 1 ms");
+    }
+    heartbeat = duration;
+    return this;
+  }
+
+  /**
+   * Sets the certificates for {@code rediss://} addresses. Default: the JVM's trust store.
+   *
+   * @param ssl Lettuce's TLS options
+   * @return this builder
+   */
+  public RedisStoreBuilder ssl(SslOptions ssl) {
+    this.ssl = Objects.requireNonNull(ssl, "ssl");
+    return this;
+  }
+
+  /**
+   * Connects to Redis. Waits for the first attempt, but at most ten seconds. If the attempt fails,
+   * the store is returned nevertheless and continues to try, so a service can start while its cache
+   * is down.
+   *
+   * @return a new store, for use by one cache
+   * @throws IllegalStateException if there are several addresses without {@link #cluster}
+   */
+  public RedisStore connect() {
+    if (uris.size() > 1 && !cluster) {
+      throw new IllegalStateException(
+          "several addresses need cluster(); for Sentinels, use one redis-sentinel:// address");
+    }
+    return new RedisStore(this);
+  }
+}

@@ -1,0 +1,620 @@
+package io.ashlar.cache.redis;
+
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.CacheBuilder;
+import io.ashlar.cache.CacheLoadException;
+import io.ashlar.cache.CacheLoader;
+import io.ashlar.cache.LocalCache;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A two-level cache: a near cache of local copies, in front of a remote store that several
+ * processes share.
+ *
+ * <pre>{@code
+ * TieredCache<Long, User> users =
+ *     TieredCache.of(
+ *         Cache.builder().maximumSize(10_000), RedisStore.connect("redis://localhost"), codec);
+ * User user = users.get(42L); // reads Redis once, then memory until the user changes
+ * }</pre>
+ *
+ * <p><b>Consistency.</b> A copy is dropped when any process changes its value, because the remote
+ * level sends a notification. Until that arrives, after about as long as a request takes, the old
+ * value may be returned. It is never returned indefinitely, whatever the order of events ({@code
+ * NearCache} explains why). A thread that has {@linkplain #put put} a value never gets an older
+ * one. While the connection is lost, there are no notifications. Copies are then served for {@link
+ * TieredCacheBuilder#staleWhenLost}, by default not at all, and all of them are dropped when the
+ * connection is restored.
+ *
+ * <p><b>Expiration.</b> A copy expires no later than the remote value.
+ *
+ * <p><b>Threads.</b> All methods are thread-safe, but they must not be called in the threads in
+ * which the remote store completes its stages, because that would deadlock. The codec is also
+ * called there, so it must be fast. Concurrent requests for one key share one remote request.
+ *
+ * <p><b>Cost.</b> A local hit costs as much as {@link LocalCache#getIfPresent} with a time to live,
+ * and allocates nothing. Everything else costs a round trip.
+ *
+ * @param <K> type of the keys
+ * @param <V> type of the values
+ */
+public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TieredCache.class);
+  private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final int MAX_IN_FLIGHT = 256;
+  private static final Duration LONGEST = Duration.ofNanos(DurationOptions.MAX_NANOS);
+
+  private final LocalCache<K, NearCacheEntry<V>> local;
+  private final NearCache<K, V> copies;
+
+  /** The time from which the next warning may be logged. */
+  private final AtomicLong nextWarningNanos;
+
+  private final SharedLoads<K, V> loads;
+
+  private final RemoteStore remote;
+  private final CacheCodec<K, V> codec;
+  private final TierCounts counts = new TierCounts();
+  private final TieredCacheBuilder<K, V> options;
+
+  /** Null if values come from the remote level only. */
+  private final @Nullable CacheLoader<? super K, ? extends @Nullable V> loader;
+
+  private volatile boolean closed;
+  private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
+
+  TieredCache(
+      TieredCacheBuilder<K, V> options,
+      @Nullable CacheLoader<? super K, ? extends @Nullable V> loader) {
+    this.options = options;
+    this.loader = loader;
+    this.remote = options.remote;
+    this.codec = options.codec;
+    if (options.maxLocalBytes >= 0) {
+      options
+          .local
+          .maximumWeight(options.maxLocalBytes)
+          .weigher((K key, NearCacheEntry<V> copy) -> copy.weight());
+    }
+    this.local = options.local.timeToLive((K key, NearCacheEntry<V> copy) -> copy.ttl()).build();
+    if (local.hasWeakKeys()) {
+      throw new IllegalStateException(
+          "cache=" + local.name() + ", weakKeys: no change would find the copy of its key");
+    }
+    this.copies = new NearCache<>(local, options.staleNanos, options.ticker);
+    this.loads = new SharedLoads<>(local.name());
+    nextWarningNanos = new AtomicLong(options.ticker.getAsLong());
+    remote.listen(new Changes());
+  }
+
+  /**
+   * {@return a two-level cache with the default options}
+   *
+   * @param local the builder of the local level, with its bound, name, policy and ticker. The time
+   *     to live comes from the remote level. Its weigher and listeners would see placeholders
+   *     instead of values, so use {@link TieredCacheBuilder#maxLocalBytes} to bound it by size. Do
+   *     not build another cache with this builder
+   * @param remote the level that several processes share; closed together with the cache
+   * @param codec converts keys and values to bytes and back
+   * @param <K> type of the keys
+   * @param <V> type of the values
+   * @throws IllegalStateException if the local level has no bound, has expiration rules of its own
+   *     or has weak keys, or if the store already has a listener
+   */
+  public static <K, V> TieredCache<K, V> of(
+      CacheBuilder<Object, @Nullable Object> local, RedisStore remote, CacheCodec<K, V> codec) {
+    return builder(local, remote, codec).build();
+  }
+
+  /**
+   * {@return a builder for a cache with custom options}
+   *
+   * @param local the builder of the local level, as in {@link #of}
+   * @param remote the level that several processes share; closed together with the cache
+   * @param codec converts keys and values to bytes and back
+   * @param <K> type of the keys
+   * @param <V> type of the values
+   */
+  public static <K, V> TieredCacheBuilder<K, V> builder(
+      CacheBuilder<Object, @Nullable Object> local, RedisStore remote, CacheCodec<K, V> codec) {
+    return new TieredCacheBuilder<>(local, remote, codec);
+  }
+
+  /**
+   * Returns the value for a key, from the local level or else from the remote one. If neither has
+   * it and the cache was built with a loader, it is loaded as {@link #get(Object, CacheLoader)}
+   * does.
+   *
+   * @param key the key
+   * @return the value, or null if there is none
+   * @throws RemoteStoreException if there is no local copy and the remote level fails, or if the
+   *     thread is interrupted while it waits (its interrupt flag is set); only without a loader
+   * @throws CacheLoadException if the loader failed
+   */
+  @Override
+  public @Nullable V get(K key) {
+    V copy = copies.find(Objects.requireNonNull(key, "key"));
+    if (copy != null) {
+      return copy;
+    }
+    return loader == null ? await(key, ask(key)) : get(key, loader);
+  }
+
+  /**
+   * Returns the value for a key from the local level, else from the remote level, else from {@code
+   * loader}. A loaded value is stored in the remote level, unless the key was changed since the
+   * loader was called. If the remote level fails, the loader is called and its result is not
+   * stored. A remote value that the codec cannot decode, perhaps one from an older version of the
+   * program, is replaced by the loaded one.
+   *
+   * <p>One thread of this process loads a key at a time and shares its result or failure. Loading
+   * otherwise works as in {@link LocalCache#get(Object, CacheLoader)}.
+   *
+   * @param key the key
+   * @param loader loads the value if neither level has it
+   * @return the value, or null if the loader returned null
+   * @throws CacheLoadException if the loader failed
+   */
+  @SuppressWarnings("NullAway") // a loader may return null, which is not stored here
+  public @Nullable V get(K key, CacheLoader<? super K, ? extends @Nullable V> loader) {
+    Objects.requireNonNull(loader, "loader");
+    V copy = copies.find(Objects.requireNonNull(key, "key"));
+    if (copy != null) {
+      return copy;
+    }
+    requireOpen();
+    return loads.get(key, missing -> load(missing, loader));
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // the caller need not wait for the last write
+  private @Nullable V load(K key, CacheLoader<? super K, ? extends @Nullable V> loader)
+      throws Exception {
+    byte[] lease = Lease.next(options.random);
+    boolean granted;
+    try {
+      V known = readOrClear(key);
+      if (known != null) {
+        return known;
+      }
+      granted = loads.acquire(key, () -> await(key, replace(key, null, lease, options.leaseTime)));
+      if (!granted) {
+        // The write that came first has ended the tracking of the key, and a read resumes it.
+        known = readOrClear(key);
+        if (known != null) {
+          return known;
+        }
+      }
+    } catch (RemoteStoreException e) {
+      return loader.load(key); // the failure has been counted
+    }
+    if (granted) {
+      watchOver(key, lease);
+    }
+    V loaded = null;
+    try {
+      loaded = loader.load(key);
+      return loaded;
+    } finally {
+      if (granted) {
+        byte[] value = loaded == null ? null : codec.encodeValue(loaded);
+        replace(key, lease, value, options.remoteTimeToLive);
+      }
+    }
+  }
+
+  /**
+   * Reads the remote value. Removes one that the codec cannot decode, which would otherwise prevent
+   * the loaded value from being stored.
+   */
+  private @Nullable V readOrClear(K key) {
+    try {
+      return await(key, ask(key));
+    } catch (RemoteStoreException e) {
+      if (e.getCause() instanceof UnreadableValueException unreadable) {
+        await(key, replace(key, unreadable.bytes, null, options.leaseTime));
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Reads this process's own lease back, so that the remote level tracks the key during the load. A
+   * caller that comes after a change must not share a load that began before it.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // a lost connection ends all loads
+  private void watchOver(K key, byte[] lease) {
+    remote
+        .get(codec.encodeKey(key))
+        .thenAccept(response -> {
+          if (response == null || !Arrays.equals(response.bytes(), lease)) {
+            forget(key); // it had changed before this read
+          }
+        });
+  }
+
+  /**
+   * Returns the values for many keys, requested from the remote level in pipelined batches. If the
+   * cache was built with a loader, it loads the values that neither level has, one after another.
+   * Can also warm up the cache with known keys.
+   *
+   * @param keys the keys
+   * @return a new map with the value of each key that has one, in the order of {@code keys}
+   * @throws RemoteStoreException if the remote level fails for one of the keys and there is no
+   *     loader, or if the thread is interrupted while it waits (its interrupt flag is set)
+   * @throws CacheLoadException if the loader failed for one of the keys
+   */
+  @Override
+  public Map<K, V> getAll(Collection<? extends K> keys) {
+    List<? extends K> all = List.copyOf(keys);
+    Map<K, V> found = new LinkedHashMap<>();
+    for (int from = 0; from < all.size(); from += MAX_IN_FLIGHT) {
+      found.putAll(
+          findTogether(all.subList(from, Math.min(all.size(), from + MAX_IN_FLIGHT))));
+    }
+    return found;
+  }
+
+  private Map<K, V> findTogether(List<? extends K> keys) {
+    Map<K, CompletableFuture<@Nullable V>> asked = new LinkedHashMap<>();
+    for (K key : keys) {
+      asked.computeIfAbsent(Objects.requireNonNull(key, "key"), this::findOrAsk);
+    }
+    Map<K, V> found = new LinkedHashMap<>();
+    asked.forEach((key, response) -> {
+      V value =
+          await(key, loader == null ? response : response.exceptionally(failure -> null));
+      if (value == null && loader != null) {
+        value = get(key, loader);
+      }
+      if (value != null) {
+        found.put(key, value);
+      }
+    });
+    return found;
+  }
+
+  /** Returns the value from the local or the remote level without blocking. */
+  CompletableFuture<@Nullable V> findOrAsk(K key) {
+    V copy = copies.find(key);
+    return copy != null ? CompletableFuture.completedFuture(copy) : ask(key);
+  }
+
+  private CompletableFuture<@Nullable V> ask(K key) {
+    requireOpen();
+    CompletableFuture<@Nullable V> token = new CompletableFuture<>();
+    CompletableFuture<@Nullable V> underWay = copies.begin(key, token);
+    if (underWay != null) {
+      return underWay;
+    }
+    long askedAt = options.ticker.getAsLong();
+    CompletionStage<@Nullable RemoteValue> question;
+    try {
+      question = remote.get(codec.encodeKey(key));
+    } catch (Throwable e) { // Even an undeclared checked exception must complete the token.
+      question = CompletableFuture.failedFuture(e);
+    }
+    question
+        .thenApply(response -> response == null ? null : take(key, token, response, askedAt))
+        .whenComplete((value, failure) -> {
+          copies.end(key, token);
+          if (failure != null) {
+            remoteFailed(failure);
+            token.completeExceptionally(failure);
+          } else {
+            (value == null ? counts.remoteMisses : counts.remoteHits).increment();
+            token.complete(value);
+          }
+        });
+    return token;
+  }
+
+  private @Nullable V take(
+      K key, CompletableFuture<@Nullable V> token, RemoteValue response, long askedAt) {
+    if (Lease.isLease(response.bytes())) {
+      return null; // another process is about to store the value
+    }
+    V value;
+    try {
+      value = codec.decodeValue(response.bytes());
+    } catch (Throwable e) { // an Error if a class is missing
+      throw new UnreadableValueException(response.bytes(), e);
+    }
+    long ttl = localTimeToLive(response.remainingTtl(), options.ticker.getAsLong() - askedAt);
+    if (ttl > 0 && canBeInvalidated(key)) {
+      copies.keep(key, token, value, ttl, response.bytes().length);
+    }
+    return value;
+  }
+
+  /**
+   * A notification finds a copy by decoding its key, so a key that does not survive the codec gets
+   * no copy.
+   */
+  private boolean canBeInvalidated(K key) {
+    Throwable failure = null;
+    try {
+      if (key.equals(codec.decodeKey(codec.encodeKey(key)))) {
+        return true;
+      }
+    } catch (Throwable e) {
+      failure = e;
+    }
+    warn(
+        "the codec does not decode a key to an equal one, so its value is not cached locally",
+        failure);
+    return false;
+  }
+
+  private void remoteFailed(Throwable failure) {
+    counts.remoteFailures.increment();
+    warn("a request to the remote level has failed", failure);
+  }
+
+  private void warn(String problem, @Nullable Throwable cause) {
+    long now = options.ticker.getAsLong();
+    long next = nextWarningNanos.get();
+    if (!closed
+        && now - next >= 0
+        && nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
+      LOG.atWarn()
+          .addKeyValue("cache", name())
+          .setCause(cause)
+          .log("cache={}, {}", name(), problem);
+    }
+  }
+
+  /**
+   * Returns how long a value is kept locally: no longer than it lives remotely, whenever that time
+   * was read.
+   */
+  private long localTimeToLive(Duration remoteTimeToLive, long passedNanos) {
+    boolean endsSomeDay = remoteTimeToLive.compareTo(LONGEST) < 0;
+    long ttl =
+        endsSomeDay
+            ? Math.min(options.localNanos, remoteTimeToLive.toNanos() - passedNanos)
+            : options.localNanos;
+    return options.jitter == 0 || ttl <= 0
+        ? ttl
+        : Math.max(1, (long) (ttl * (1 - options.jitter * options.random.nextDouble())));
+  }
+
+  /**
+   * Sets the value for a key remotely, for all processes. The next {@code get} reads it back, and
+   * changes are tracked from then on.
+   *
+   * @param key the key
+   * @param value the value
+   * @throws RemoteStoreException if the remote level fails; the change may still have taken effect
+   */
+  @Override
+  public void put(K key, V value) {
+    await(Objects.requireNonNull(key, "key"), write(key, Objects.requireNonNull(value, "value")));
+  }
+
+  /**
+   * Removes the value for a key from both levels, for all processes. Call this after the source has
+   * changed, not before.
+   *
+   * @param key the key
+   * @throws RemoteStoreException if the remote level fails; the value may still have been removed
+   */
+  @Override
+  public void invalidate(K key) {
+    await(Objects.requireNonNull(key, "key"), remove(key));
+  }
+
+  /**
+   * Removes all values from both levels: every key of the remote store, which for Redis means every
+   * key with its {@linkplain RedisStoreBuilder#prefix prefix}. Values that are put meanwhile may
+   * stay.
+   *
+   * @throws RemoteStoreException if the remote level fails; some values may have been removed
+   * @throws IllegalStateException if the store has no prefix that ends with a delimiter
+   */
+  public void invalidateAll() {
+    requireOpen();
+    if (!remote.ownsAllKeys()) {
+      throw new IllegalStateException(
+          "invalidateAll of cache "
+              + name()
+              + " could delete the keys of other applications; give its store a prefix that ends with a delimiter, such as \"users:\"");
+    }
+    try {
+      List<byte[]> keys = await("keys", remote.keys(Integer.MAX_VALUE).toCompletableFuture());
+      for (int from = 0; from < keys.size(); from += MAX_IN_FLIGHT) {
+        CompletableFuture<?>[] removals =
+            keys.subList(from, Math.min(keys.size(), from + MAX_IN_FLIGHT)).stream()
+                .map(key -> remote.remove(key).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        await("keys", CompletableFuture.allOf(removals));
+      }
+    } finally {
+      forgetAll();
+    }
+  }
+
+  private void requireOpen() {
+    if (closed) {
+      throw new IllegalStateException("the cache is closed: " + name());
+    }
+  }
+
+  CompletableFuture<Void> write(K key, V value) {
+    requireOpen();
+    return changed(
+        key,
+        remote.put(codec.encodeKey(key), codec.encodeValue(value), options.remoteTimeToLive),
+        this::forget);
+  }
+
+  CompletableFuture<Void> remove(K key) {
+    requireOpen();
+    return changed(key, remote.remove(codec.encodeKey(key)), this::forget);
+  }
+
+  /**
+   * Stores or replaces a lease. Does not invalidate the load that the lease belongs to, so that
+   * callers can continue to share it.
+   */
+  private CompletableFuture<Boolean> replace(
+      K key, byte @Nullable [] expected, byte @Nullable [] value, Duration ttl) {
+    return changed(
+        key, remote.replace(codec.encodeKey(key), expected, value, ttl), copies::invalidate);
+  }
+
+  /**
+   * Drops the copy after a change made by this process, before any caller learns that the change is
+   * complete. This also applies if the change failed, since it may have taken effect. It applies
+   * even though the new value is known: the remote level may have stopped tracking the key and
+   * would not report the next change.
+   */
+  private <T> CompletableFuture<T> changed(
+      K key, CompletionStage<T> change, Consumer<? super K> dropping) {
+    return change
+        .whenComplete((result, failure) -> {
+          dropping.accept(key);
+          if (failure != null) {
+            remoteFailed(failure);
+          }
+        })
+        .toCompletableFuture();
+  }
+
+  private void forget(K key) {
+    copies.invalidate(key);
+    loads.invalidate(key);
+  }
+
+  private void forgetAll() {
+    counts.flushes.increment();
+    copies.invalidateAll();
+    loads.invalidateAll();
+  }
+
+  private static <T extends @Nullable Object> T await(Object key, CompletableFuture<T> stage) {
+    try {
+      return stage.get();
+    } catch (ExecutionException e) {
+      throw new RemoteStoreException(key, Objects.requireNonNullElse(e.getCause(), e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new RemoteStoreException(key, e);
+    }
+  }
+
+  /**
+   * Returns how long changes may have gone unnoticed because the connection to the remote level is
+   * lost.
+   *
+   * @return the duration, or zero while changes are noticed
+   */
+  public Duration staleness() {
+    return Duration.ofNanos(copies.lostNanos());
+  }
+
+  /**
+   * Returns the number of local copies.
+   *
+   * @return the exact number at this instant
+   */
+  public long localSize() {
+    return local.size();
+  }
+
+  /** {@return the statistics since the cache was built} */
+  public TierStats stats() {
+    return counts.snapshot(local.stats().hits());
+  }
+
+  /** {@return the name given to the local level's builder} */
+  @Override
+  public String name() {
+    return local.name();
+  }
+
+  /** Closes the remote store and drops all copies. Later requests fail. Idempotent. */
+  @Override
+  public void close() {
+    closed = true;
+    remote.close();
+    copies.lost();
+    copies.invalidateAll();
+    closing.complete(true);
+  }
+
+  /**
+   * Adds an action that runs once when this cache is closed, or immediately if it is closed
+   * already.
+   *
+   * @param action for example the removal of meters; its exceptions are ignored
+   */
+  void onClose(Runnable action) {
+    CompletableFuture<?> unused = closing.whenComplete((nothing, failure) -> action.run());
+  }
+
+  @Override
+  public String toString() {
+    return "TieredCache[" + local + "]";
+  }
+
+  /** Reports a remote value that the codec cannot decode. */
+  private static final class UnreadableValueException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    final transient byte[] bytes;
+
+    UnreadableValueException(byte[] bytes, Throwable cause) {
+      super("the codec cannot decode the value, bytes=" + bytes.length, cause);
+      this.bytes = bytes;
+    }
+  }
+
+  /** Handles notifications of changes, in the thread that reads the connection. */
+  private final class Changes implements RemoteListener {
+    @Override
+    public void invalidated(byte[] key) {
+      counts.invalidations.increment();
+      try {
+        K decoded = codec.decodeKey(key);
+        copies.invalidate(decoded);
+        loads.reported(decoded);
+      } catch (Throwable e) {
+        forgetAll();
+        warn("the codec cannot decode a changed key, so all local copies are dropped", e);
+      }
+    }
+
+    @Override
+    public void invalidatedAll() {
+      forgetAll();
+    }
+
+    @Override
+    public void lost() {
+      copies.lost();
+    }
+
+    @Override
+    public void restored() {
+      counts.flushes.increment();
+      loads.invalidateAll();
+      copies.restored();
+    }
+  }
+}

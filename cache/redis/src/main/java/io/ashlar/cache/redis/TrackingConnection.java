@@ -1,0 +1,262 @@
+package io.ashlar.cache.redis;
+
+import io.lettuce.core.RedisChannelHandler;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisConnectionStateListener;
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.TrackingArgs;
+import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.api.async.RedisAsyncCommands;
+import io.lettuce.core.api.push.PushMessage;
+import io.lettuce.core.codec.ByteArrayCodec;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection to Redis with tracking enabled. A lost connection is replaced by a new one.
+ *
+ * <p><b>Why not Lettuce's own reconnect.</b> Lettuce resends in-flight commands as soon as it has
+ * reconnected, but tracking is off on a new connection. A value read at that moment would never be
+ * invalidated. This class never reconnects a connection. It opens a new one, enables tracking, has
+ * all earlier copies dropped, and only then uses the new connection.
+ *
+ * <p><b>Why not {@code NOLOOP}.</b> That option also suppresses the notifications for other keys
+ * that Redis evicts during a command of this connection. Their copies would stay forever.
+ *
+ * <p><b>Hanging connections.</b> A connection that hangs looks like one on which nothing changes.
+ * So it is pinged at every heartbeat and closed if there is no response within the command timeout.
+ * Invalidations arrive on the same connection and in order: a client that has received a response
+ * has also received every invalidation sent before it.
+ */
+final class TrackingConnection {
+  private static final Logger LOG = LoggerFactory.getLogger(TrackingConnection.class);
+  private static final long FIRST_PAUSE_MILLIS = 20;
+
+  /**
+   * Receives the events of a link. Calls of {@link #down} and {@link #up} alternate, beginning with
+   * {@link #down}, and never overlap.
+   */
+  interface Owner {
+    /** Called before the new connection is used for requests. */
+    void up(TrackingConnection link);
+
+    void down(TrackingConnection link);
+
+    /** Called when keys have changed. A null list means that all keys may have. */
+    void invalidated(@Nullable List<?> keys);
+  }
+
+  private final RedisClient client;
+  private final RedisURI uri;
+  private final long heartbeatMillis;
+  private final Owner owner;
+  private final ScheduledExecutorService scheduler;
+
+  /**
+   * The connection in use. The thread that removes it also reports that the link is down and opens
+   * the next connection.
+   */
+  private final AtomicReference<@Nullable StatefulRedisConnection<byte[], byte[]>> current =
+      new AtomicReference<>();
+
+  /**
+   * The connection that requests wait for. Pending only during the very first attempt, so that
+   * later requests fail immediately.
+   */
+  private volatile CompletableFuture<StatefulRedisConnection<byte[], byte[]>> ready =
+      new CompletableFuture<>();
+
+  /** Completes later than {@link #ready}, when {@link #isUp} is true as well. */
+  private final CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
+
+  /**
+   * Whether the server has rejected a write because it has become a replica. The next heartbeat
+   * then reconnects, since the address may lead to the new primary.
+   */
+  private volatile boolean isDemoted;
+
+  private volatile @Nullable ScheduledFuture<?> heartbeats;
+  private volatile boolean closed;
+
+  TrackingConnection(
+      RedisClient client,
+      RedisURI uri,
+      ScheduledExecutorService scheduler,
+      long heartbeatMillis,
+      Owner owner) {
+    this.client = client;
+    this.uri = uri;
+    this.scheduler = scheduler;
+    this.heartbeatMillis = heartbeatMillis;
+    this.owner = owner;
+  }
+
+  /** Starts to connect. Returns a stage that completes with the first attempt. */
+  CompletionStage<?> open() {
+    owner.down(this);
+    heartbeats =
+        scheduler.scheduleWithFixedDelay(
+            this::beat, heartbeatMillis, heartbeatMillis, TimeUnit.MILLISECONDS);
+    connect(FIRST_PAUSE_MILLIS);
+    return firstAttempt;
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // the result is handled in whenComplete
+  private void connect(long pauseMillis) {
+    if (closed) {
+      return;
+    }
+    client
+        .connectAsync(ByteArrayCodec.INSTANCE, uri)
+        .thenCompose(this::track)
+        .whenComplete((connection, failure) -> {
+          if (failure == null) {
+            use(connection);
+            firstAttempt.complete(true);
+            return;
+          }
+          fail(failure);
+          if (!closed) {
+            LOG.atDebug()
+                .addKeyValue("uri", uri)
+                .addKeyValue("delay_ms", pauseMillis)
+                .setCause(failure)
+                .log("no connection to {}, next attempt in {} ms", uri, pauseMillis);
+            long nextPause = Math.min(heartbeatMillis, 2 * pauseMillis);
+            scheduler.schedule(() -> connect(nextPause), pauseMillis, TimeUnit.MILLISECONDS);
+          }
+        });
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // no need to wait for a connection to close
+  private CompletionStage<StatefulRedisConnection<byte[], byte[]>> track(
+      StatefulRedisConnection<byte[], byte[]> connection) {
+    connection.addListener(this::pushed);
+    connection.addListener(
+        new RedisConnectionStateListener() {
+          @Override
+          public void onRedisDisconnected(RedisChannelHandler<?, ?> lost) {
+            drop(connection);
+          }
+        });
+    return connection
+        .async()
+        .clientTracking(TrackingArgs.Builder.enabled())
+        .thenApply(ok -> connection)
+        .whenComplete((ok, failure) -> {
+          if (failure != null) {
+            connection.closeAsync();
+          }
+        });
+  }
+
+  private void use(StatefulRedisConnection<byte[], byte[]> connection) {
+    isDemoted = false;
+    owner.up(this);
+    if (!ready.complete(connection)) {
+      ready = CompletableFuture.completedFuture(connection);
+    }
+    current.set(connection); // last: dropping it also reverts the writes above
+    if (closed || !connection.isOpen()) { // closed before it could be dropped
+      drop(connection);
+    }
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // no need to wait for a connection to close
+  private void drop(StatefulRedisConnection<byte[], byte[]> connection) {
+    if (current.compareAndSet(connection, null)) {
+      fail(new IllegalStateException("connection lost: " + uri));
+      if (!closed) {
+        LOG.atWarn()
+            .addKeyValue("uri", uri)
+            .log("The connection to {} is lost, and is opened again", uri);
+      }
+      owner.down(this);
+      if (connection.isOpen()) {
+        connection.closeAsync();
+      }
+      connect(FIRST_PAUSE_MILLIS);
+    }
+  }
+
+  private void fail(Throwable cause) {
+    if (!ready.completeExceptionally(cause)) {
+      ready = CompletableFuture.failedFuture(cause);
+    }
+    firstAttempt.completeExceptionally(cause);
+  }
+
+  private void beat() {
+    StatefulRedisConnection<byte[], byte[]> connection = current.get();
+    if (connection != null) {
+      connection
+          .async()
+          .ping()
+          .whenComplete((pong, failure) -> {
+            if (failure != null || isDemoted) {
+              drop(connection);
+            }
+          });
+    }
+  }
+
+  private void pushed(PushMessage message) {
+    if (message.getType().equals("invalidate")) {
+      List<Object> content = message.getContent(ByteArrayCodec.INSTANCE::decodeKey);
+      owner.invalidated((List<?>) content.get(1));
+    }
+  }
+
+  boolean isUp() {
+    return current.get() != null;
+  }
+
+  /** Sends a request, if there is a connection. */
+  <T> CompletionStage<T> send(
+      Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> request) {
+    return ready
+        .thenCompose(connection -> request.apply(connection.async()))
+        .whenComplete((response, failure) -> {
+          if (failure != null && String.valueOf(failure.getMessage()).contains("READONLY")) {
+            isDemoted = true;
+          }
+        });
+  }
+
+  /** Stops opening connections. */
+  void stop() {
+    closed = true;
+    ScheduledFuture<?> beats = heartbeats;
+    if (beats != null) {
+      beats.cancel(false);
+    }
+    fail(new IllegalStateException("closed"));
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Stops opening connections and closes the current one. */
+  void close() {
+    stop();
+    StatefulRedisConnection<byte[], byte[]> connection = current.get();
+    if (connection != null) {
+      drop(connection);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return uri.toString();
+  }
+}

@@ -1,0 +1,15 @@
+/**
+ * A near cache in front of Redis. See {@link io.ashlar.cache.redis.TieredCache}.
+ *
+ * <p>Micrometer is an optional dependency, which only {@link io.ashlar.cache.redis.TierMetrics}
+ * uses.
+ */
+module io.ashlar.cache.redis {
+  requires io.ashlar.cache;
+  requires lettuce.core;
+  requires org.slf4j;
+  requires static micrometer.core;
+  requires static org.jspecify;
+
+  exports io.ashlar.cache.redis;
+}

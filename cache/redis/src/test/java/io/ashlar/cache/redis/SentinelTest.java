@@ -1,0 +1,102 @@
+package io.ashlar.cache.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ashlar.cache.Cache;
+import io.ashlar.testkit.redis.RedisServer;
+import io.lettuce.core.RedisException;
+import io.lettuce.core.api.sync.RedisCommands;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Two levels with a primary, two replicas and three sentinels. */
+@Tag("ci")
+class SentinelTest {
+  private final List<RedisServer> servers = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    servers.forEach(RedisServer::close);
+  }
+
+  private RedisServer started(RedisServer server) {
+    servers.add(server);
+    return server;
+  }
+
+  @Test
+  void followsAFailoverAndDropsLocalCopies() {
+    RedisServer primary = started(RedisServer.startOrSkip());
+    List<RedisServer> replicas = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      replicas.add(
+          started(RedisServer.startOrSkip("--replicaof", "127.0.0.1", "" + primary.port())));
+    }
+    await()
+        .atMost(RedisServer.TIME_LIMIT)
+        .until(() ->
+            replicas.stream()
+                .allMatch(replica ->
+                    Commands.to(replica).info("replication").contains("link_status:up")));
+    String sentinels =
+        List.of(1, 2, 3).stream()
+            .map(i -> started(RedisServer.startSentinel(primary)))
+            .map(sentinel -> "127.0.0.1:" + sentinel.port())
+            .collect(Collectors.joining(","));
+    await()
+        .atMost(RedisServer.TIME_LIMIT)
+        .until(() ->
+            servers.subList(3, 6).stream()
+                .allMatch(sentinel -> {
+                  String known = Commands.to(sentinel).info("sentinel");
+                  return known.contains("slaves=2,sentinels=3");
+                }));
+
+    try (TieredCache<String, String> cache =
+        TieredCache.builder(
+                Cache.builder().maximumSize(100),
+                RedisStore.builder("redis-sentinel://" + sentinels + "/0#main")
+                    .heartbeat(Duration.ofMillis(100))
+                    .timeout(Duration.ofSeconds(5))
+                    .connect(),
+                new Texts())
+            .staleWhenLost(Duration.ofHours(1))
+            .build()) {
+      cache.put("a", "before");
+      assertThat(cache.get("a")).isEqualTo("before");
+      assertThat(Commands.to(primary).waitForReplication(2, 10_000)).isEqualTo(2);
+
+      primary.kill();
+
+      await().atMost(RedisServer.TIME_LIMIT).until(() -> !cache.staleness().isZero());
+      assertThat(cache.get("a")).isEqualTo("before"); // from here, no other thread is there
+      RedisCommands<String, String> promoted = awaitPromotion(replicas);
+      promoted.set("a", "after");
+      await().atMost(RedisServer.TIME_LIMIT).until(() -> "after".equals(cache.get("a")));
+      assertThat(cache.staleness()).isZero();
+      promoted.set("a", "later");
+      await().atMost(RedisServer.TIME_LIMIT).until(() -> "later".equals(cache.get("a")));
+    }
+  }
+
+  /** The sentinels end the connections of a replica while they promote it. */
+  private static RedisCommands<String, String> awaitPromotion(List<RedisServer> replicas) {
+    return await()
+        .atMost(RedisServer.TIME_LIMIT)
+        .ignoreExceptionsInstanceOf(RedisException.class)
+        .until(
+            () ->
+                replicas.stream()
+                    .map(Commands::to)
+                    .filter(commands -> commands.info("replication").contains("role:master"))
+                    .findFirst(),
+            found -> found.isPresent())
+        .orElseThrow();
+  }
+}

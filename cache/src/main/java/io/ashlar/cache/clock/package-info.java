@@ -1,9 +1,0 @@
-/**
- * The implementation of the default policy, internal to this module: entries that count their own
- * uses, queues with a hand, a sketch that estimates popularity, and miniature caches that try out
- * other window sizes. {@link io.ashlar.cache.clock.TinyLfuClocks} explains the algorithm.
- */
-@NullMarked
-package io.ashlar.cache.clock;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,203 @@
+package io.ashlar.cache.load;
+
+import io.ashlar.cache.CacheLoadException;
+import io.ashlar.cache.RecursiveLoadException;
+import io.ashlar.cache.store.PreparedValue;
+import io.ashlar.cache.table.Entry;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The right to write a key when a loader or a remapping function has returned.
+ *
+ * <p>Others join a claim only under the cache's lock, and it ends under that lock. So the latch and
+ * the future are created only if somebody waits, and an uncontended load needs neither. They
+ * publish the outcome, which the thread that runs the claim has written before.
+ *
+ * @param <K> type of the keys
+ * @param <V> type of the values
+ */
+final class Claim<K, V> {
+  enum Kind {
+    /** Loads an absent key for callers that wait. */
+    LOAD,
+    /** Loads a key in the background. No thread waits for it. */
+    REFRESH,
+    /** Runs a remapping function, which owns the key. */
+    UPDATE
+  }
+
+  /** The number of nested causes that are searched for an interrupt. */
+  private static final int MAX_CAUSES = 16;
+
+  final Kind kind;
+  final K key;
+  final int hash;
+
+  /** The node of this claim in {@link Claims}. */
+  final Entry<K, Claim<K, V>> node;
+
+  /** When the loader was called, by the ticker. */
+  long startNanos;
+
+  /** The thread that is running this claim, or null; see {@link WaitsForGraph}. */
+  @Nullable Thread runner;
+
+  private @Nullable PreparedValue<V> result;
+  private @Nullable Throwable failure;
+
+  /** Whether the failure says nothing about the key, so that other callers should try again. */
+  private boolean wasAborted;
+
+  // Guarded by the cache's lock until the claim has ended.
+  private boolean hasEnded;
+  private @Nullable CountDownLatch latch;
+  private @Nullable CompletableFuture<Claim<K, V>> future;
+
+  /**
+   * Creates a claim that the calling thread runs, unless it is a refresh.
+   *
+   * @param heldKey the form in which tables hold the key
+   */
+  Claim(Kind kind, K key, K heldKey, int hash) {
+    this.kind = kind;
+    this.key = key;
+    this.hash = hash;
+    node = new Entry<>(heldKey, hash, this);
+    runner = kind == Kind.REFRESH ? null : Thread.currentThread();
+  }
+
+  /** Records the loader's result, which is null if the key has no value. */
+  void succeed(@Nullable PreparedValue<V> loaded) {
+    result = loaded;
+  }
+
+  /** Records a failure. An earlier one is kept, because that is the loader's own. */
+  void fail(Throwable cause) {
+    if (failure == null) {
+      failure = cause;
+      result = null;
+    }
+  }
+
+  /** Records that a blocking loader has failed in the calling thread, perhaps by an interrupt. */
+  void failInThread(Throwable cause) {
+    if (cause instanceof InterruptedException) {
+      Thread.currentThread().interrupt();
+    }
+    wasAborted = Thread.currentThread().isInterrupted();
+    Throwable next = cause;
+    for (int i = 0; next != null && i < MAX_CAUSES; i++) {
+      wasAborted |= next instanceof InterruptedException;
+      next = next.getCause();
+    }
+    fail(cause);
+  }
+
+  /** Records that the stage of an asynchronous loader has failed or was cancelled. */
+  void failInStage(Throwable cause) {
+    // A stage that depends on another one wraps that one's failure.
+    Throwable unwrapped =
+        cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
+    wasAborted = unwrapped instanceof CancellationException;
+    fail(unwrapped);
+  }
+
+  @Nullable PreparedValue<V> result() {
+    return result;
+  }
+
+  @Nullable Throwable failure() {
+    return failure;
+  }
+
+  /** Returns whether a caller that has waited for this claim may use its outcome. */
+  boolean isShared() {
+    return kind != Kind.UPDATE && !wasAborted;
+  }
+
+  /** Returns the loaded value, or throws an exception of the caller's own. */
+  @Nullable V outcome() {
+    if (failure != null) {
+      throw new CacheLoadException(key, failure);
+    }
+    return result == null ? null : result.value();
+  }
+
+  /** Prepares for a thread that will wait. Called with the lock held. */
+  Claim<K, V> expectWaiter() {
+    if (latch == null) {
+      latch = new CountDownLatch(1);
+    }
+    return this;
+  }
+
+  /** Returns a future that completes when this claim has ended. Called with the lock held. */
+  CompletableFuture<Claim<K, V>> future() {
+    if (hasEnded) {
+      return CompletableFuture.completedFuture(this);
+    }
+    if (future == null) {
+      future = new CompletableFuture<>();
+    }
+    return future;
+  }
+
+  /** Returns whether a caller holds a future of this claim. Called with the lock held. */
+  boolean hasFuture() {
+    return future != null;
+  }
+
+  /** Ends this claim and wakes the threads that wait. Called with the lock held. */
+  void end() {
+    hasEnded = true;
+    runner = null;
+    if (latch != null) {
+      latch.countDown();
+    }
+  }
+
+  /** Runs the stages that depend on this claim. Called after {@link #end}, without the lock. */
+  void completeFuture() {
+    if (future != null) {
+      future.complete(this);
+    }
+  }
+
+  /**
+   * Waits until this claim has ended. Called after {@link #expectWaiter}, without the lock.
+   *
+   * @throws RecursiveLoadException if that would deadlock
+   */
+  void await() throws InterruptedException {
+    WaitsForGraph.addEdge(this);
+    try {
+      Objects.requireNonNull(latch).await();
+    } finally {
+      WaitsForGraph.removeEdge();
+    }
+  }
+
+  /** Waits as {@link #await} does, but keeps an interrupt for later, as a monitor would. */
+  void awaitUninterruptibly() {
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          await();
+          return;
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/** Request counts and meters. Internal to this module. */
-@NullMarked
-package io.ashlar.cache.statistics;
-
-import org.jspecify.annotations.NullMarked;

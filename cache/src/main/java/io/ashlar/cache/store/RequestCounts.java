@@ -1,0 +1,157 @@
+package io.ashlar.cache.store;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.lang.ref.WeakReference;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exact counts of hits and misses that avoid contention between threads.
+ *
+ * <p>An atomic increment costs about as much as a whole hit. A plain one is nearly free, but
+ * concurrent increments get lost. So each thread has a cell of its own, which it finds by its
+ * thread id. If the cell's owner is the current thread, a plain increment suffices. The cell of a
+ * terminated thread is taken over, counts included, by the next thread that maps to it (termination
+ * makes the last writes of the previous owner visible). A cell does not keep its owner from being
+ * garbage-collected. A thread whose cell belongs to another live thread uses a shared adder
+ * instead.
+ */
+public final class RequestCounts {
+  private static final int PLACES =
+      Integer.highestOneBit(
+          Math.max(4, Math.min(64, 4 * Runtime.getRuntime().availableProcessors())));
+
+  private static final VarHandle PLACE = MethodHandles.arrayElementVarHandle(Cell[].class);
+  private static final VarHandle SHARED;
+  private static final VarHandle HITS;
+  private static final VarHandle MISSES;
+
+  static {
+    try {
+      MethodHandles.Lookup lookup = MethodHandles.lookup();
+      SHARED = lookup.findVarHandle(RequestCounts.class, "shared", Shared.class);
+      HITS = lookup.findVarHandle(Cell.class, "hits", long.class);
+      MISSES = lookup.findVarHandle(Cell.class, "misses", long.class);
+    } catch (ReflectiveOperationException e) {
+      throw new ExceptionInInitializerError(e);
+    }
+  }
+
+  /**
+   * A cell written only by its owner. It is as large as two cache lines, which keeps other cells at
+   * a distance.
+   */
+  @SuppressWarnings("unused")
+  private static final class Cell extends WeakReference<Thread> {
+    long hits;
+    long misses;
+    long pad1;
+    long pad2;
+    long pad3;
+    long pad4;
+    long pad5;
+    long pad6;
+    long pad7;
+    long pad8;
+    long pad9;
+    long pad10;
+    long pad11;
+    long pad12;
+
+    Cell(Thread owner, long hits, long misses) {
+      super(owner);
+      this.hits = hits;
+      this.misses = misses;
+    }
+  }
+
+  /** The counts of all threads without a cell. */
+  private static final class Shared {
+    final LongAdder hits = new LongAdder();
+    final LongAdder misses = new LongAdder();
+  }
+
+  private final @Nullable Cell[] cells = new Cell[PLACES];
+
+  /** Created when the first thread finds its cell taken. */
+  private volatile @Nullable Shared shared;
+
+  public void hit() {
+    Cell cell = mine();
+    if (cell == null) {
+      shared().hits.increment();
+    } else {
+      HITS.setOpaque(cell, cell.hits + 1);
+    }
+  }
+
+  public void miss() {
+    Cell cell = mine();
+    if (cell == null) {
+      shared().misses.increment();
+    } else {
+      MISSES.setOpaque(cell, cell.misses + 1);
+    }
+  }
+
+  public long hits() {
+    Shared all = shared;
+    long sum = all == null ? 0 : all.hits.sum();
+    for (int i = 0; i < PLACES; i++) {
+      Cell cell = cell(i);
+      sum += cell == null ? 0 : (long) HITS.getOpaque(cell);
+    }
+    return sum;
+  }
+
+  public long misses() {
+    Shared all = shared;
+    long sum = all == null ? 0 : all.misses.sum();
+    for (int i = 0; i < PLACES; i++) {
+      Cell cell = cell(i);
+      sum += cell == null ? 0 : (long) MISSES.getOpaque(cell);
+    }
+    return sum;
+  }
+
+  private Shared shared() {
+    Shared there = shared;
+    if (there == null) {
+      Shared made = new Shared();
+      there = (Shared) SHARED.compareAndExchange(this, (Object) null, made);
+      there = there == null ? made : there;
+    }
+    return there;
+  }
+
+  @SuppressWarnings("ThreadIdUsage") // only selects the cell; the owner is compared by identity
+  private @Nullable Cell mine() {
+    Thread thread = Thread.currentThread();
+    int place = (int) thread.getId() & PLACES - 1;
+    Cell cell = cell(place);
+    return cell != null && cell.refersTo(thread) ? cell : claim(place, thread);
+  }
+
+  /** Claims the cell for a thread; returns null if another thread owns it. */
+  private @Nullable Cell claim(int place, Thread thread) {
+    Cell cell = cell(place);
+    Cell claimed;
+    if (cell == null) {
+      claimed = new Cell(thread, 0, 0);
+    } else if (hasEnded(cell.get())) {
+      claimed = new Cell(thread, cell.hits, cell.misses);
+    } else {
+      return null;
+    }
+    return PLACE.compareAndSet(cells, place, cell, claimed) ? claimed : null;
+  }
+
+  private static boolean hasEnded(@Nullable Thread owner) {
+    return owner == null || !owner.isAlive();
+  }
+
+  private @Nullable Cell cell(int place) {
+    return (Cell) PLACE.getAcquire(cells, place);
+  }
+}
