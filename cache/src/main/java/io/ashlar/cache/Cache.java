@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This is the type to depend on in code that reads and changes values. It does not matter to
  * that code whether the cache only keeps values ({@link LocalCache}), protects the store behind it
- * from overload ({@link io.ashlar.cache.protection.GuardedCache}), or has a second level that several processes share ({@code TieredCache} in {@code ashlar-cache-redis}).
+ * from overload ({@link io.ashlar.cache.protection.GuardedCache}), or has a second level that
+ * several processes share ({@code TieredCache} in {@code ashlar-cache-redis}).
  *
  * <pre>{@code
  * Cache<Long, User> users = Cache.builder().maximumSize(10_000).build(repository::find);

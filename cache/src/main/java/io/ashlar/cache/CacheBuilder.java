@@ -149,8 +149,9 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * after it returns.
    *
    * <p>Threads that evict wait for each other here. The listener must be fast, and it must not wait
-   * for another thread that uses the same cache: that thread may be waiting for the listener. So it must not write a key that a remapping function may own.
-   * Exceptions thrown by the listener are logged and otherwise ignored.
+   * for another thread that uses the same cache: that thread may be waiting for the listener. So it
+   * must not write a key that a remapping function may own. Exceptions thrown by the listener are
+   * logged and otherwise ignored.
    *
    * @param evictionListener the function
    * @param <K1> the key type of the returned builder
@@ -192,7 +193,8 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /**
    * Randomizes the time to live of each value, so that values that were loaded together do not
-   * expire together and cause a load spike at the store. Applies to {@link #expireAfterWrite} and {@link #timeToLive}. Default: 0.
+   * expire together and cause a load spike at the store. Applies to {@link #expireAfterWrite} and
+   * {@link #timeToLive}. Default: 0.
    *
    * @param share the maximum deviation in either direction, as a fraction of the duration, from 0
    *     to less than 1
@@ -206,12 +208,15 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /**
    * Reloads values in the background once they reach the given age. A {@link LocalCache#get(Object,
-   * CacheLoader)} that finds such a stale value returns it immediately, and starts a refresh with {@link CacheLoader#reload} of that call's loader. {@link LocalCache#getAll} reloads all values of this age with
-   * one call. Other callers also get the old value until the new one is stored.
+   * CacheLoader)} that finds such a stale value returns it immediately, and starts a refresh with
+   * {@link CacheLoader#reload} of that call's loader. {@link LocalCache#getAll} reloads all values
+   * of this age with one call. Other callers also get the old value until the new one is stored.
    *
    * <p>At most one refresh per key is in flight. If it fails, the failure is logged, the old value
    * stays and the next such {@code get} tries again. If it returns null, the entry is removed. A
-   * change of the key made meanwhile takes precedence. A miss never waits for a refresh, but loads the value itself. Give the loader a timeout: a refresh that hangs keeps the old value until that expires. Default: values are not refreshed.
+   * change of the key made meanwhile takes precedence. A miss never waits for a refresh, but loads
+   * the value itself. Give the loader a timeout: a refresh that hangs keeps the old value until
+   * that expires. Default: values are not refreshed.
    *
    * @param duration a positive duration, less than {@link #expireAfterWrite} if that is set
    * @return this builder
@@ -263,7 +268,8 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   /**
    * Sets the executor that refreshes values, and that reports removals if the {@link
    * RemovalListener} falls behind. Default: daemon threads that all caches share, one per processor
-   * but at least 16, with the caller's context class loader. It must run each task or reject it with an exception. The cache never shuts the executor down.
+   * but at least 16, with the caller's context class loader. It must run each task or reject it
+   * with an exception. The cache never shuts the executor down.
    *
    * @param executor runs these tasks; may run them in the calling thread
    * @return this builder
@@ -322,9 +328,8 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /**
    * Sets the time source used to time loads and to expire entries. Default: {@link
-   * System#nanoTime}. If entries expire, it is read once for each hit and twice for each load; otherwise only to time
-   * loads, and never on a hit. It is never read while the cache
-   * is locked. 
+   * System#nanoTime}. If entries expire, it is read once for each hit and twice for each load;
+   * otherwise only to time loads, and never on a hit. It is never read while the cache is locked.
    *
    * @param ticker monotonic nanoseconds from any origin
    * @return this builder
@@ -357,8 +362,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * @return a new cache
    * @throws IllegalStateException as for {@link #build()}
    */
-  public <K1 extends K, V1 extends V> LocalCache<K1, V1> build(
-      CacheLoader<? super K1, V1> loader) {
+  public <K1 extends K, V1 extends V> LocalCache<K1, V1> build(CacheLoader<? super K1, V1> loader) {
     return buildWith(Objects.requireNonNull(loader, "loader"));
   }
 
@@ -388,7 +392,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
       throw new IllegalStateException(
           "expireAfterWrite=" + expireAfterWrite + " contradicts timeToLive");
     }
-    
+
     if (refreshAfterWrite == null) {
       return;
     }
@@ -405,7 +409,11 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /** Returns the options of a new cache's entries. */
   StoreOptions<K, @NonNull V> storeOptions() {
-    return new StoreOptions<>(name, weigher == null ? maximumSize : maximumWeight, weigher, weakKeys,
+    return new StoreOptions<>(
+        name,
+        weigher == null ? maximumSize : maximumWeight,
+        weigher,
+        weakKeys,
         seed != null ? seed : SEED_SECRET ^ ThreadLocalRandom.current().nextLong(),
         policy,
         lifetimes(),
@@ -438,8 +446,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
     if (rule != null) {
       // The write time can be derived from the end only if all entries have the same time to live.
       // Otherwise each entry has to store when it becomes stale.
-      return new ExpirationPolicy<>(
-          ticker, rule, lifetime, idle, (key, value) -> refresh, 0);
+      return new ExpirationPolicy<>(ticker, rule, lifetime, idle, (key, value) -> refresh, 0);
     }
     // Caps the time to live so that "end minus time to live" is the write time even if entries do
     // not expire.

@@ -167,7 +167,8 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
     Objects.requireNonNull(value, "value");
     Objects.requireNonNull(function, "function");
-    return compute(key, (same, present) -> present == null ? value : function.apply(present, value));
+    return compute(
+        key, (same, present) -> present == null ? value : function.apply(present, value));
   }
 
   @Override

@@ -90,7 +90,7 @@ public final class CacheMetrics implements MeterBinder {
       bind(local, meters);
     } else if (cache instanceof GuardedCache<?, ?> guarded) {
       bind(guarded, meters);
-    
+
     } else {
       throw new IllegalArgumentException(
           "cache=" + cache.name() + ", has no statistics: " + cache.getClass().getName());

@@ -86,7 +86,8 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
 
   /**
    * Returns the value for {@code key} if it is present. Counts as a hit or a miss; a hit also
-   * counts as a use. Never loads and never waits for a load. It waits for a remapping function only if the value has expired while that function is running.
+   * counts as a use. Never loads and never waits for a load. It waits for a remapping function only
+   * if the value has expired while that function is running.
    *
    * @param key the key
    * @return the value, or null if the key is absent
@@ -141,7 +142,8 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
   /**
    * Loads a key again in the background, with the loader that the cache was built with. Callers get
    * the old value until the new one is stored. If the key is already being loaded, no second load
-   * starts. A key that is present is loaded by {@link CacheLoader#reload}. A loader must not wait for a refresh of its own key.
+   * starts. A key that is present is loaded by {@link CacheLoader#reload}. A loader must not wait
+   * for a refresh of its own key.
    *
    * @param key the key
    * @return completes with the new value, or null if there is none any more; fails with a {@link
@@ -174,7 +176,8 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
 
   /**
    * Removes the entry for {@code key}, if there is one, with cause {@link RemovalCause#EXPLICIT}.
-   * The result of an in-flight load of the key will not be stored. Waits for a remapping function of the key ({@link #asMap}), but never for a load.
+   * The result of an in-flight load of the key will not be stored. Waits for a remapping function
+   * of the key ({@link #asMap}), but never for a load.
    *
    * @param key the key
    */
@@ -198,7 +201,9 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
   void invalidateIf(Predicate<? super K> predicate);
 
   /**
-   * Removes every entry with cause {@link RemovalCause#EXPLICIT}. Results of in-flight loads will not be stored. O(n). All entries go at one instant, unless a remapping function is running: then this method works as {@link #invalidateIf} does.
+   * Removes every entry with cause {@link RemovalCause#EXPLICIT}. Results of in-flight loads will
+   * not be stored. O(n). All entries go at one instant, unless a remapping function is running:
+   * then this method works as {@link #invalidateIf} does.
    */
   void invalidateAll();
 
@@ -255,9 +260,10 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
 
   /**
    * Changes the maximum. If the cache exceeds it, the policy evicts entries with cause {@link
-   * RemovalCause#SIZE}, so the new bound holds when this method returns. If necessary, it waits for remapping functions to release their entries. The policy keeps its
-   * access statistics. O(1) plus O(1) for each evicted entry, all under the lock. The table shrinks
-   * only in {@link #invalidateAll}.
+   * RemovalCause#SIZE}, so the new bound holds when this method returns. If necessary, it waits for
+   * remapping functions to release their entries. The policy keeps its access statistics. O(1) plus
+   * O(1) for each evicted entry, all under the lock. The table shrinks only in {@link
+   * #invalidateAll}.
    *
    * @param maximum the maximum number of entries, or their maximum total weight if there is a
    *     weigher; with 0 only entries of weight 0 are kept

@@ -32,9 +32,9 @@ public final class RecursiveLoadException extends CacheException {
 
   /**
    * {@return the keys in the cycle, at least two keys, the first equal to the last; empty if this
-   * exception was deserialized} These are the keys that threads wait for; a key that
-   * a thread loads on its way from one of them to the next is not listed. The list begins and ends
-   * with a key of the thread that got the exception.
+   * exception was deserialized} These are the keys that threads wait for; a key that a thread loads
+   * on its way from one of them to the next is not listed. The list begins and ends with a key of
+   * the thread that got the exception.
    */
   @SuppressWarnings("NullAway") // a transient field is null after deserialization
   public List<Object> cycle() {

@@ -11,9 +11,9 @@ public interface Weigher<K, V> {
   /**
    * Returns the weight of an entry. Called once, when the value is stored, and without any lock.
    *
-   * <p>An entry of weight 0 takes up no space, so it is never evicted to make any,
-   * and stays until it expires or is invalidated or replaced. The maximum does not limit the number
-   * of such entries.
+   * <p>An entry of weight 0 takes up no space, so it is never evicted to make any, and stays until
+   * it expires or is invalidated or replaced. The maximum does not limit the number of such
+   * entries.
    *
    * @param key the key
    * @param value the value

@@ -13,8 +13,8 @@ class ArchitectureTest extends ModuleArchitecture {
   }
 
   /**
-   * {@code protection} builds on the cache, and {@code CacheMetrics} shows its statistics. The others are the engine, which calls loaders and
-   * listeners.
+   * {@code protection} builds on the cache, and {@code CacheMetrics} shows its statistics. The
+   * others are the engine, which calls loaders and listeners.
    */
   @Override
   protected Set<String> cyclesWithRoot() {

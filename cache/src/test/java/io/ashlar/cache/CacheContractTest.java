@@ -210,6 +210,6 @@ class CacheContractTest {
     assertThat(fake.getAll(List.of("a", "b"))).containsExactly(Map.entry("b", "2"));
     assertThat(fake.name()).isEqualTo("cache");
     assertThatThrownBy(() -> new CacheMetrics(fake).bindTo(new SimpleMeterRegistry()))
-.hasMessageStartingWith("cache=cache, has no statistics");
+        .hasMessageStartingWith("cache=cache, has no statistics");
   }
 }

@@ -40,7 +40,6 @@ class CacheExampleTest {
     assertThat(caches.get(2).stats().hitRate()).as("0.5 is the limit").isGreaterThan(0.35);
   }
 
-
   @Test
   void loadsEachUserOnce() {
     Users repository = new Users();

@@ -63,8 +63,8 @@ class CacheMapViewsTest {
   }
 
   /**
-   * The store changes, then the key is removed. A load that read the old value must not store it.
-   * A removal by value has seen nothing of the load, and leaves it alone.
+   * The store changes, then the key is removed. A load that read the old value must not store it. A
+   * removal by value has seen nothing of the load, and leaves it alone.
    */
   @ParameterizedTest(name = "{0}")
   @MethodSource("waysToRemoveThePrice")

@@ -123,7 +123,9 @@ class CacheStressTest {
     return requests;
   }
 
-  /** Whatever is counted ends up in exactly one place: drained, evicted, expired or still cached. */
+  /**
+   * Whatever is counted ends up in exactly one place: drained, evicted, expired or still cached.
+   */
   @Test
   void losesAndRepeatsNoUpdate() {
     AtomicLong nanos = new AtomicLong();
@@ -134,7 +136,8 @@ class CacheStressTest {
             .maximumSize(3)
             .expireAfterWrite(Duration.ofMillis(20))
             .ticker(nanos::get)
-            .evictionListener((Integer key, Long count, RemovalCause cause) -> saved.addAndGet(count))
+            .evictionListener(
+                (Integer key, Long count, RemovalCause cause) -> saved.addAndGet(count))
             .build();
     List<Background<Boolean>> workers = new ArrayList<>();
     for (int thread = 0; thread < THREADS; thread++) {
@@ -144,14 +147,20 @@ class CacheStressTest {
             for (int i = 0; i < OPERATIONS / 10; i++) {
               int key = random.nextInt(5);
               switch (random.nextInt(6)) {
-                case 0 -> saved.addAndGet(Objects.requireNonNullElse(counters.asMap().remove(key), 0L));
+                case 0 ->
+                    saved.addAndGet(Objects.requireNonNullElse(counters.asMap().remove(key), 0L));
                 case 1 -> assertThat(counters.size()).isLessThanOrEqualTo(3);
                 case 2 -> counters.get(key, same -> 0L);
-                default -> counters.asMap().compute(key, (same, count) -> {
-                  counted.incrementAndGet();
-                  nanos.addAndGet(random.nextLong(5_000_000));
-                  return count == null ? 1 : count + 1;
-                });
+                default ->
+                    counters
+                        .asMap()
+                        .compute(
+                            key,
+                            (same, count) -> {
+                              counted.incrementAndGet();
+                              nanos.addAndGet(random.nextLong(5_000_000));
+                              return count == null ? 1 : count + 1;
+                            });
               }
             }
             return true;

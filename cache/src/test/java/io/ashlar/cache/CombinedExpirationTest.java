@@ -108,8 +108,7 @@ class CombinedExpirationTest {
   @Test
   void shorterWriteDeadlineRequiresANewEntry() {
     ExpirationPolicy<Integer, String> lifetimes =
-        new ExpirationPolicy<>(
-            nanos::get, (key, value) -> Duration.ZERO, 0, 3 * SECOND, null, 0);
+        new ExpirationPolicy<>(nanos::get, (key, value) -> Duration.ZERO, 0, 3 * SECOND, null, 0);
     Entry<Integer, String> entry = new Entry.Capped<>(1, 0, "a");
     lifetimes.date(entry, 0, new Lifetime(3_600 * SECOND, Long.MAX_VALUE));
 

@@ -412,6 +412,5 @@ class ExpirationTest {
                 .build())
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("expireAfterWrite=PT1S contradicts timeToLive");
-    
   }
 }

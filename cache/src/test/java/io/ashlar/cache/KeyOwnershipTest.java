@@ -24,7 +24,8 @@ class KeyOwnershipTest {
           .maximumSize(1)
           .expireAfterWrite(Duration.ofNanos(10))
           .ticker(nanos::get)
-          .evictionListener((String key, Integer value, RemovalCause cause) -> evicted.add(key + "=" + value))
+          .evictionListener(
+              (String key, Integer value, RemovalCause cause) -> evicted.add(key + "=" + value))
           .build();
   private final ConcurrentMap<String, Integer> map = cache.asMap();
 
@@ -52,7 +53,8 @@ class KeyOwnershipTest {
   @Test
   void invalidationsWaitAndRemoveTheResult() {
     List<Runnable> invalidations =
-        List.of(cache::invalidateAll, () -> cache.invalidateIf("k"::equals), () -> cache.setMaximum(0));
+        List.of(
+            cache::invalidateAll, () -> cache.invalidateIf("k"::equals), () -> cache.setMaximum(0));
 
     for (Runnable invalidation : invalidations) {
       duringAnIncrement(Executors.callable(invalidation));
@@ -91,7 +93,8 @@ class KeyOwnershipTest {
     CompletableFuture<Integer> load = new CompletableFuture<>();
     CompletableFuture<Integer> loaded = cache.async().get("k", key -> load);
     Background<Integer> merging =
-        Background.run(() -> map.merge("k", 1, Integer::sum)).awaitBlockedIn("awaitUninterruptibly");
+        Background.run(() -> map.merge("k", 1, Integer::sum))
+            .awaitBlockedIn("awaitUninterruptibly");
 
     load.complete(100);
 

@@ -33,7 +33,12 @@ public class LoadLincheckTest {
 
   private final AtomicLong nanos = new AtomicLong();
   private final LocalCache<String, Integer> cache =
-      Cache.builder().seed(1).maximumSize(10).ticker(() -> 0).executor(Runnable::run).build(key -> source.get());
+      Cache.builder()
+          .seed(1)
+          .maximumSize(10)
+          .ticker(() -> 0)
+          .executor(Runnable::run)
+          .build(key -> source.get());
   private final GuardedCache<String, Integer> guarded =
       GuardedCache.builder()
           .maximumSize(10)
@@ -72,7 +77,13 @@ public class LoadLincheckTest {
 
   @Operation
   public boolean getAllAsynchronously() {
-    return isRecent(() -> cache.async().getAll(List.of(KEY), keys -> CompletableFuture.completedFuture(Map.of(KEY, source.get()))).join().get(KEY));
+    return isRecent(() ->
+        cache
+            .async()
+            .getAll(
+                List.of(KEY), keys -> CompletableFuture.completedFuture(Map.of(KEY, source.get())))
+            .join()
+            .get(KEY));
   }
 
   /** Whoever has joined this load has to load the key again. */

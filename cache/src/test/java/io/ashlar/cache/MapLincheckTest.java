@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that every single-key operation of the map view is linearizable, also while entries expire,
- * and that no function runs twice. The value 0 expires as soon as it is put, the initial value when
- * the clock advances, and other values never do.
+ * Checks that every single-key operation of the map view is linearizable, also while entries
+ * expire, and that no function runs twice. The value 0 expires as soon as it is put, the initial
+ * value when the clock advances, and other values never do.
  */
 @Tag("jdk")
 @Order(3)
@@ -35,7 +35,8 @@ public class MapLincheckTest {
           .seed(1)
           .maximumSize(100)
           .ticker(nanos::get)
-          .timeToLive((Integer key, Integer value) -> value == 0 ? NO_TIME : value == INITIAL ? Duration.ofNanos(1) : LONG)
+          .timeToLive((Integer key, Integer value) ->
+              value == 0 ? NO_TIME : value == INITIAL ? Duration.ofNanos(1) : LONG)
           .build();
 
   public MapLincheckTest() {
@@ -54,7 +55,9 @@ public class MapLincheckTest {
 
   @Operation
   public Integer computeIfPresent(@Param(name = "key") int key) {
-    return cache.asMap().computeIfPresent(key, (same, present) -> present == 2 ? null : present + 1);
+    return cache
+        .asMap()
+        .computeIfPresent(key, (same, present) -> present == 2 ? null : present + 1);
   }
 
   @Operation
@@ -86,10 +89,14 @@ public class MapLincheckTest {
   @Operation
   public List<Integer> compute(@Param(name = "key") int key, @Param(name = "value") int value) {
     List<Integer> seen = new ArrayList<>();
-    cache.asMap().compute(key, (same, present) -> {
-      seen.add(present);
-      return present == null ? value : present + 1;
-    });
+    cache
+        .asMap()
+        .compute(
+            key,
+            (same, present) -> {
+              seen.add(present);
+              return present == null ? value : present + 1;
+            });
     return seen;
   }
 
@@ -104,8 +111,8 @@ public class MapLincheckTest {
         .iterations(Tier.select(2, 12, 200))
         .invocationsPerIteration(Tier.select(8, 40, 1_000))
         .actorsBefore(0)
-.actorsAfter(2)
-.threads(2)
+        .actorsAfter(2)
+        .threads(2)
         .actorsPerThread(3)
         .check(getClass());
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
 import java.io.IOException;
@@ -25,7 +26,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -117,11 +117,18 @@ class OverlapModelTest {
       if (random.nextBoolean()) {
         builder.maximumSize(random.nextInt(KEYS + 2));
       } else {
-        builder.maximumWeight(random.nextInt(3 * KEYS)).weigher((Integer key, Integer value) -> value % 4);
+        builder
+            .maximumWeight(random.nextInt(3 * KEYS))
+            .weigher((Integer key, Integer value) -> value % 4);
       }
       if (random.nextBoolean()) {
         List<PolicyFactory> policies =
-            List.of(PolicyFactory.LRU, PolicyFactory.LFU, PolicyFactory.ARC, PolicyFactory.SIEVE, PolicyFactory.S3_FIFO);
+            List.of(
+                PolicyFactory.LRU,
+                PolicyFactory.LFU,
+                PolicyFactory.ARC,
+                PolicyFactory.SIEVE,
+                PolicyFactory.S3_FIFO);
         builder.policy(policies.get(random.nextInt(policies.size())));
       }
       if (random.nextBoolean()) {
@@ -192,7 +199,9 @@ class OverlapModelTest {
       Load known = registered.get(key);
       boolean joins = present == null && known != null && !known.isRefresh;
       boolean starts =
-          present == null ? !joins : known == null && now - values.get(key).writtenAt >= STALE_AFTER;
+          present == null
+              ? !joins
+              : known == null && now - values.get(key).writtenAt >= STALE_AFTER;
       Load load = joins ? known : new Load(key, present != null);
       List<Load> started = new ArrayList<>();
       Function<Object, CompletableFuture<Integer>> loader =
@@ -203,8 +212,14 @@ class OverlapModelTest {
       CompletableFuture<Integer> caller =
           random.nextBoolean()
               ? cache.async().get(key, loader::apply)
-              : cache.async()
-                  .getAll(List.of(key), keys -> loader.apply(keys).thenApply(value -> Collections.singletonMap(key, value)))
+              : cache
+                  .async()
+                  .getAll(
+                      List.of(key),
+                      keys ->
+                          loader
+                              .apply(keys)
+                              .thenApply(value -> Collections.singletonMap(key, value)))
                   .thenApply(found -> found.get(key));
 
       assertThat(started).hasSize(starts ? 1 : 0);
@@ -252,7 +267,15 @@ class OverlapModelTest {
       Integer value = ++lastValue;
       if (owned.contains(key)) {
         reached.add(Situation.WRITE_OF_OWNED_KEY);
-        assertThatThrownBy(() -> { if (random.nextBoolean()) { map.put(key, value); } else { map.remove(key); } }).isInstanceOf(RecursiveLoadException.class);
+        assertThatThrownBy(
+                () -> {
+                  if (random.nextBoolean()) {
+                    map.put(key, value);
+                  } else {
+                    map.remove(key);
+                  }
+                })
+            .isInstanceOf(RecursiveLoadException.class);
         return;
       }
       Integer before = live(key);

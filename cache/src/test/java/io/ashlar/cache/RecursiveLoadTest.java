@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Loads that would wait for themselves. Red (hanging until a limit) when {@code WaitsForGraph.addEdge}
- * adds an edge without checking for a cycle.
+ * Loads that would wait for themselves. Red (hanging until a limit) when {@code
+ * WaitsForGraph.addEdge} adds an edge without checking for a cycle.
  */
 @Tag("jdk")
 class RecursiveLoadTest {

@@ -431,7 +431,6 @@ class RefreshTest {
     Background.await(began);
     nanos.addAndGet(5);
 
-
     assertThat(get()).isEqualTo("v2");
     never.countDown();
     assertThat(hanging.result()).isTrue();
@@ -471,7 +470,6 @@ class RefreshTest {
 
     assertThat(get.apply(versions)).isEqualTo("v2");
 
-    
     never.countDown();
     hanging.result();
     assertThat(refresh).isCompletedWithValue("v1");
@@ -557,7 +555,8 @@ class RefreshTest {
             return oldValue + " again";
           }
         };
-    LocalCache<Integer, String> texts = Cache.builder().maximumSize(10).executor(Runnable::run).build(appending);
+    LocalCache<Integer, String> texts =
+        Cache.builder().maximumSize(10).executor(Runnable::run).build(appending);
 
     assertThat(texts.refresh(1)).isCompletedWithValue("loaded");
     assertThat(texts.refresh(1)).isCompletedWithValue("loaded again");

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> type of the keys
  * @param <V> type of the values
  */
-final class Claim<K, V> {
+final class Claim<K, V> implements Ticket<K, V> {
   enum Kind {
     /** Loads an absent key for callers that wait. */
     LOAD,
@@ -69,6 +69,11 @@ final class Claim<K, V> {
     this.hash = hash;
     node = new Entry<>(heldKey, hash, this);
     runner = kind == Kind.REFRESH ? null : Thread.currentThread();
+  }
+
+  @Override
+  public Claim<K, V> own() {
+    return this;
   }
 
   /** Records the loader's result, which is null if the key has no value. */

@@ -39,7 +39,9 @@ public final class Claims<K, V> {
     return find(owners, key, hash);
   }
 
-  /** Returns the claim that has to end before an absent key is loaded or a key is owned, or null. */
+  /**
+   * Returns the claim that has to end before an absent key is loaded or a key is owned, or null.
+   */
   @Nullable Claim<K, V> blockerOf(K key, int hash) {
     Claim<K, V> load = loadOf(key, hash);
     return load != null && load.kind == Kind.LOAD ? load : ownerOf(key, hash);

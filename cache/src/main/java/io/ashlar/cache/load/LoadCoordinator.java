@@ -70,15 +70,6 @@ public final class LoadCoordinator<K, V> {
     this.executor = executor;
   }
 
-  /**
-   * What a request has to do. At least one component is present.
-   *
-   * @param value the value to return, if the key is present
-   * @param own the load that the caller has to run; a refresh if there is a value
-   * @param other the claim to wait for, which only occurs alone
-   */
-  record Ticket<K, V>(@Nullable V value, @Nullable Claim<K, V> own, @Nullable Claim<K, V> other) {}
-
   /** Returns the value of a key, claims the key, or finds the claim that is in the way. */
   Ticket<K, V> claim(K key, int hash) {
     long start = ticker.getAsLong();
@@ -88,15 +79,15 @@ public final class LoadCoordinator<K, V> {
       if (entry != null) {
         boolean refreshes = reader.isStale(entry, now) && claims.loadOf(key, hash) == null;
         Claim<K, V> refresh = refreshes ? register(Kind.REFRESH, key, hash, start) : null;
-        return new Ticket<>(reader.use(entry, now), refresh, null);
+        return new Ticket.Hit<>(Objects.requireNonNull(reader.use(entry, now)), refresh);
       }
       Claim<K, V> other = claims.blockerOf(key, hash);
       if (other != null) {
-        return new Ticket<>(null, null, other.expectWaiter());
+        return new Ticket.Wait<>(other.expectWaiter());
       }
       // A refresh may be queued behind this very thread, or hang. So a miss never waits for one.
       claims.discardLoad(key, hash);
-      return new Ticket<>(null, register(Kind.LOAD, key, hash, start), null);
+      return register(Kind.LOAD, key, hash, start);
     } finally {
       store.lock.unlock();
     }
@@ -108,23 +99,29 @@ public final class LoadCoordinator<K, V> {
     return load;
   }
 
+  void complete(List<Claim<K, V>> batch) {
+    complete(batch.get(0), batch.subList(1, batch.size()));
+  }
+
   /**
    * Ends the loads of one call of a loader, whose outcomes are recorded. All values are stored
    * before any user code runs, because that code may read other keys of the batch.
+   *
+   * @param rest the other loads of a batch; separate so that a single load needs no list
    */
-  void complete(List<Claim<K, V>> batch) {
-    Claim<K, V> first = batch.get(0);
+  private void complete(Claim<K, V> first, List<Claim<K, V>> rest) {
     long end = first.startNanos;
     try {
       end = ticker.getAsLong();
     } catch (RuntimeException | Error e) {
-      batch.forEach(load -> load.fail(e));
+      first.fail(e);
+      rest.forEach(load -> load.fail(e));
     }
     long now = store.lockAt(store.timeOf(end));
     try {
-      for (Claim<K, V> load : batch) {
-        storeIfRegistered(load, now);
-        load.end();
+      storeAndEnd(first, now);
+      for (int i = 0; i < rest.size(); i++) {
+        storeAndEnd(rest.get(i), now);
       }
       totalNanos += end - first.startNanos;
       if (first.failure() == null) {
@@ -135,13 +132,19 @@ public final class LoadCoordinator<K, V> {
     } finally {
       store.lock.unlock();
     }
-    for (Claim<K, V> load : batch) {
-      load.completeFuture();
+    first.completeFuture();
+    for (int i = 0; i < rest.size(); i++) {
+      rest.get(i).completeFuture();
     }
     store.report();
     if (first.failure() != null) {
-      logFailedRefreshes(batch, first.failure());
+      logFailedRefreshes(Stream.concat(Stream.of(first), rest.stream()), first.failure());
     }
+  }
+
+  private void storeAndEnd(Claim<K, V> load, long now) {
+    storeIfRegistered(load, now);
+    load.end();
   }
 
   /** Called with the lock held. Throws nothing. */
@@ -172,8 +175,8 @@ public final class LoadCoordinator<K, V> {
   }
 
   /** The callers of a refresh have the old value, so only the log can show its failure. */
-  private void logFailedRefreshes(List<Claim<K, V>> batch, Throwable failure) {
-    List<K> keys = keysOf(batch.stream().filter(load -> load.kind == Kind.REFRESH).toList());
+  private void logFailedRefreshes(Stream<Claim<K, V>> batch, Throwable failure) {
+    List<K> keys = keysOf(batch.filter(load -> load.kind == Kind.REFRESH).toList());
     if (!keys.isEmpty()) {
       LOG.atWarn()
           .addKeyValue("cache", name)
@@ -186,19 +189,19 @@ public final class LoadCoordinator<K, V> {
   public @Nullable V get(K key, int hash, CacheLoader<? super K, V> loader) {
     store.removeIfExpired(key, hash);
     Ticket<K, V> ticket = count(claim(key, hash));
-    while (ticket.other != null) {
-      if (await(ticket.other)) {
-        return ticket.other.outcome();
+    while (ticket.other() != null) {
+      if (await(ticket.other())) {
+        return ticket.other().outcome();
       }
       ticket = claim(key, hash);
     }
-    if (ticket.value != null) {
-      if (ticket.own != null) {
-        submitRefresh(ticket.own, ticket.value, loader);
+    if (ticket.present() != null) {
+      if (ticket.own() != null) {
+        submitRefresh(ticket.own(), ticket.present(), loader);
       }
-      return ticket.value;
+      return ticket.present();
     }
-    Claim<K, V> load = Objects.requireNonNull(ticket.own);
+    Claim<K, V> load = Objects.requireNonNull(ticket.own());
     run(load, null, loader);
     if (load.failure() instanceof Error error) {
       throw error;
@@ -224,7 +227,7 @@ public final class LoadCoordinator<K, V> {
     } catch (Throwable e) {
       load.failInThread(e);
     }
-    complete(List.of(load));
+    complete(load, List.of());
   }
 
   /** Returns the values of several keys, in their order. */
@@ -262,12 +265,12 @@ public final class LoadCoordinator<K, V> {
     }
     List<K> unserved = new ArrayList<>();
     tickets.forEach((key, ticket) -> {
-      if (ticket.value != null) {
-        found.put(key, ticket.value);
-      } else if (ticket.own != null) {
-        putUnlessNull(found, key, ticket.own.outcome());
-      } else if (await(Objects.requireNonNull(ticket.other))) {
-        putUnlessNull(found, key, ticket.other.outcome());
+      if (ticket.present() != null) {
+        found.put(key, ticket.present());
+      } else if (ticket.own() != null) {
+        putUnlessNull(found, key, ticket.own().outcome());
+      } else if (await(Objects.requireNonNull(ticket.other()))) {
+        putUnlessNull(found, key, ticket.other().outcome());
       } else {
         unserved.add(key);
       }
@@ -302,7 +305,7 @@ public final class LoadCoordinator<K, V> {
       for (K key : distinct) {
         int hash = reader.hash(key);
         V value = reader.useIfFresh(key, hash);
-        tickets.put(key, value == null ? claim(key, hash) : new Ticket<>(value, null, null));
+        tickets.put(key, value == null ? claim(key, hash) : new Ticket.Hit<>(value, null));
       }
       return tickets;
     } catch (RuntimeException | Error e) { // thrown by the ticker or by a key's own methods
@@ -372,7 +375,7 @@ public final class LoadCoordinator<K, V> {
 
   /** Counts a request by its first ticket. */
   Ticket<K, V> count(Ticket<K, V> ticket) {
-    if (ticket.value == null) {
+    if (ticket.present() == null) {
       requests.miss();
     } else {
       requests.hit();
@@ -391,7 +394,7 @@ public final class LoadCoordinator<K, V> {
   }
 
   List<Claim<K, V>> ownClaims(Collection<Ticket<K, V>> tickets) {
-    return tickets.stream().flatMap(ticket -> Stream.ofNullable(ticket.own)).toList();
+    return tickets.stream().flatMap(ticket -> Stream.ofNullable(ticket.own())).toList();
   }
 
   Set<K> keySetOf(List<Claim<K, V>> batch) {

@@ -2,7 +2,6 @@ package io.ashlar.cache.load;
 
 import io.ashlar.cache.AsyncCache;
 import io.ashlar.cache.AsyncLoader;
-import io.ashlar.cache.load.LoadCoordinator.Ticket;
 import io.ashlar.cache.store.EntryReader;
 import io.ashlar.cache.store.EntryStore;
 import io.ashlar.cache.store.RequestCounts;
@@ -95,8 +94,8 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
   /** Returns a future of the caller's own, so that cancelling it affects nobody else. */
   private CompletableFuture<@Nullable V> outcomeOf(
       Ticket<K, V> ticket, K key, AsyncLoader<? super K, ? extends @Nullable V> loader) {
-    if (ticket.value() != null) {
-      return CompletableFuture.completedFuture(ticket.value());
+    if (ticket.present() != null) {
+      return CompletableFuture.completedFuture(ticket.present());
     }
     if (ticket.own() != null) {
       return store.withLock(ticket.own()::future).thenApply(Claim::outcome);

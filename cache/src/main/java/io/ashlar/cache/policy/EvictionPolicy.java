@@ -22,7 +22,8 @@ package io.ashlar.cache.policy;
  *
  * <p>The owner enforces the maximum; the policy only chooses the victims. A policy uses its
  * capacity to divide it among its queues. Weights are in the unit of the capacity, and all are 1 in
- * a cache bounded by count. The owner never passes entries of weight 0 to the policy. If it cannot evict the chosen entry right now, it adds that entry again afterwards.
+ * a cache bounded by count. The owner never passes entries of weight 0 to the policy. If it cannot
+ * evict the chosen entry right now, it adds that entry again afterwards.
  *
  * <p>Not thread-safe: the owner calls it under its lock. Every method is O(1), amortized where the
  * class comment of a policy says so. Calls that violate this protocol (adding an id twice, using

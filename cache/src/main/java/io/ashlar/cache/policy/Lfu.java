@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * LFU is optimal for requests sampled independently from a fixed distribution, and scans do not
  * harm it. But it never forgets: keys that were popular last week keep their place although they
- * are no longer requested, and new entries evict each other. The default policy, TinyLFU, corrects both.
+ * are no longer requested, and new entries evict each other. The default policy, TinyLFU, corrects
+ * both.
  */
 final class Lfu implements EvictionPolicy {
 

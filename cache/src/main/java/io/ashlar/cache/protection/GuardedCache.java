@@ -35,15 +35,16 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li><b>Breakdown</b> (stampede): a frequently requested value expires, and all callers request
  *       it at the same time. Only one of them loads it. {@linkplain
- *       GuardedCacheBuilder#staleWhileRevalidate The old value is served meanwhile}, so that no caller waits.
+ *       GuardedCacheBuilder#staleWhileRevalidate The old value is served meanwhile}, so that no
+ *       caller waits.
  *   <li><b>Avalanche</b>: many values expire at the same time, or the store is down and every
  *       request hangs. The remedies are {@linkplain GuardedCacheBuilder#jitter randomized
  *       lifetimes}, {@linkplain GuardedCacheBuilder#build a concurrency limit or a circuit breaker
  *       in the loader}, and {@linkplain GuardedCacheBuilder#staleIfError serving stale values while
  *       the store fails}.
  *   <li><b>Penetration</b>: keys that do not exist are requested repeatedly. {@linkplain
- *       GuardedCacheBuilder#negative Their absence is cached} for a short time. {@linkplain GuardedCacheBuilder#mightExist A filter} rejects most of them
- *       without querying the store.
+ *       GuardedCacheBuilder#negative Their absence is cached} for a short time. {@linkplain
+ *       GuardedCacheBuilder#mightExist A filter} rejects most of them without querying the store.
  * </ul>
  *
  * <p>The terms stale-while-revalidate and stale-if-error are HTTP's (Nottingham, RFC 5861, 2010).

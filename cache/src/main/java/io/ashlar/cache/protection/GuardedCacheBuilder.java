@@ -133,9 +133,9 @@ public final class GuardedCacheBuilder<K> {
   }
 
   /**
-   * Enables negative caching: the absence of a key is remembered in an entry of its own. It competes
-   * with the values for space, and the eviction policy favors the keys that are requested more
-   * often. Default: absences are not cached. When a key is created, {@linkplain
+   * Enables negative caching: the absence of a key is remembered in an entry of its own. It
+   * competes with the values for space, and the eviction policy favors the keys that are requested
+   * more often. Default: absences are not cached. When a key is created, {@linkplain
    * GuardedCache#invalidate invalidate} it; otherwise it may appear absent for up to {@code
    * duration}.
    *
@@ -167,7 +167,8 @@ public final class GuardedCacheBuilder<K> {
    * Sets the executor for background loads. Default: daemon threads that all caches share, one per
    * processor but at least 16, with the caller's context class loader.
    *
-   * @param executor runs each load or rejects it with an exception; may run it in the calling thread, which then waits
+   * @param executor runs each load or rejects it with an exception; may run it in the calling
+   *     thread, which then waits
    * @return this builder
    */
   public GuardedCacheBuilder<K> executor(Executor executor) {

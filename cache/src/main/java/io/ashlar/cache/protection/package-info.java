@@ -18,9 +18,9 @@
  * </table>
  *
  * <p>{@link io.ashlar.cache.protection.GuardedCache} combines all of these behind one {@code get}.
- *  {@code BlockedBloomFilter} and {@code
- * BloomSizing} explain the filter (Bloom 1970; Putze, Sanders and Singler 2009). A fourth problem,
- * pollution by scans, is handled by the eviction policy: {@link io.ashlar.cache.policy}.
+ * {@code BlockedBloomFilter} and {@code BloomSizing} explain the filter (Bloom 1970; Putze, Sanders
+ * and Singler 2009). A fourth problem, pollution by scans, is handled by the eviction policy:
+ * {@link io.ashlar.cache.policy}.
  */
 @NullMarked
 package io.ashlar.cache.protection;

@@ -102,7 +102,9 @@ public final class EntryReader<K, V> {
     return value;
   }
 
-  /** Returns the value of an entry without counting a use; null if it was removed or has expired. */
+  /**
+   * Returns the value of an entry without counting a use; null if it was removed or has expired.
+   */
   public @Nullable V peek(Entry<K, V> entry, long now) {
     // Reads the expiration before the value, since a writer sets them in the opposite order. This
     // way an old value is never seen with the expiration of a new one.

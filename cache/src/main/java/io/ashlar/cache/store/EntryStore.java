@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * {@link EvictionOrder}, {@link ExpirationPolicy}, and one lock.
  *
  * <p>Every change is one critical section: it makes room, changes the table and queues the removal
- * notifications. So no other thread ever observes more entries than the bound. The class has two parts: methods
- * that are called without the {@link #lock}, and methods that are called with it.
+ * notifications. So no other thread ever observes more entries than the bound. The class has two
+ * parts: methods that are called without the {@link #lock}, and methods that are called with it.
  *
  * <p>While a remapping function works on a value, its entry is <em>pinned</em>: eviction and
  * expiration pass over it. It still counts towards the bound, so a new entry that finds all space

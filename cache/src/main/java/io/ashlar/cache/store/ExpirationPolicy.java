@@ -107,7 +107,7 @@ public final class ExpirationPolicy<K, V> {
       return common;
     }
     return new Lifetime(
- nanos(rule, key, value, common.nanosToLive()), nanos(refreshRule, key, value, FOREVER));
+        nanos(rule, key, value, common.nanosToLive()), nanos(refreshRule, key, value, FOREVER));
   }
 
   private static <K, V> long nanos(

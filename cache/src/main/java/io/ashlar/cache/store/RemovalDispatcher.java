@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A reporting thread continues until the queue is empty, or until it has reported a number of
  * removals that it did not cause. If other threads queue notifications faster than the listener
- * processes them, it hands the rest over to the cache's executor and returns to its own work. 
+ * processes them, it hands the rest over to the cache's executor and returns to its own work.
  *
  * <p>The queue is unbounded. A removing thread cannot be made to wait for the listener, since the
  * listener may itself be waiting for that thread. A notification cannot be dropped either, since it
@@ -56,9 +56,7 @@ public final class RemovalDispatcher<K, V> {
   private final AtomicLong calls = new AtomicLong();
 
   public RemovalDispatcher(
-      String cacheName,
-      RemovalListener<? super K, ? super V> listener,
-      Executor executor) {
+      String cacheName, RemovalListener<? super K, ? super V> listener, Executor executor) {
     this.cacheName = cacheName;
     this.listener = listener;
     this.executor = executor;

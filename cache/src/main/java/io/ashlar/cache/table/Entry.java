@@ -1,7 +1,7 @@
 package io.ashlar.cache.table;
 
-import io.ashlar.cache.tinylfu.ClockNode;
 import io.ashlar.cache.expiry.Timed;
+import io.ashlar.cache.tinylfu.ClockNode;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;

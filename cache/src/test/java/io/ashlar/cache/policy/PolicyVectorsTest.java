@@ -73,10 +73,16 @@ class PolicyVectorsTest {
   @Test
   void policiesAndTheirFactoriesPrintTheStandardNames() {
     List<PolicyFactory> factories =
-        List.of(PolicyFactory.LRU, PolicyFactory.LFU, PolicyFactory.ARC, PolicyFactory.SIEVE, PolicyFactory.S3_FIFO);
+        List.of(
+            PolicyFactory.LRU,
+            PolicyFactory.LFU,
+            PolicyFactory.ARC,
+            PolicyFactory.SIEVE,
+            PolicyFactory.S3_FIFO);
 
     assertThat(factories).hasToString("[LRU, LFU, ARC, SIEVE, S3-FIFO]");
-    assertThat(factories).allSatisfy(factory -> assertThat(factory).hasToString(factory.create(1).name()));
+    assertThat(factories)
+        .allSatisfy(factory -> assertThat(factory).hasToString(factory.create(1).name()));
   }
 
   @Test

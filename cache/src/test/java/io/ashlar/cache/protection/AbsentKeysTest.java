@@ -103,8 +103,7 @@ class AbsentKeysTest {
 
   @Test
   void keepsNoAbsenceOfAKeyThatWasCreatedMeanwhile() {
-    GuardedCache<String, Integer> values =
-        builder().negative(Duration.ofDays(1)).build(this::find);
+    GuardedCache<String, Integer> values = builder().negative(Duration.ofDays(1)).build(this::find);
     whileLoading =
         () -> {
           store.put("x", 7);

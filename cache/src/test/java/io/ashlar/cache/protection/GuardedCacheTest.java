@@ -570,7 +570,8 @@ class GuardedCacheTest {
     assertThatThrownBy(() -> builder.jitter(1)).hasMessage("jitter=1.0, must be >= 0 and < 1");
     assertThatThrownBy(() -> builder.staleIfError(Duration.ofNanos(-1)))
         .hasMessage("staleIfError=PT-0.000000001S, must be >= 0");
-    assertThatThrownBy(() -> builder.negative(Duration.ZERO)).hasMessage("negative=PT0S, must be > 0");
+    assertThatThrownBy(() -> builder.negative(Duration.ZERO))
+        .hasMessage("negative=PT0S, must be > 0");
   }
 
   @Test
@@ -597,7 +598,8 @@ class GuardedCacheTest {
 
   @Test
   void changeDuringARevalidationTakesPrecedence() {
-    GuardedCache<String, Integer> values = builder().staleIfError(Duration.ofNanos(20)).build(this::find);
+    GuardedCache<String, Integer> values =
+        builder().staleIfError(Duration.ofNanos(20)).build(this::find);
     values.get("a");
     nanos.addAndGet(10);
     whileLoading =

@@ -125,7 +125,7 @@ class StampedeTest {
     BloomGuard<Integer> exists = BloomGuard.of(real, 0.01);
     GuardedCache<Integer, Integer> cache =
         GuardedCache.builder()
-.maximumSize(real + real / 5) // leaves space for the absences
+            .maximumSize(real + real / 5) // leaves space for the absences
             .freshFor(Duration.ofHours(1))
             .negative(Duration.ofMinutes(1))
             .mightExist(exists)

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * are exempt, since its caller knows of them. They may even end the tracking of the key, as they do
  * in Redis.
  *
- * <p>{@link RedisStore} is the only real implementation; tests substitute simulated ones. This is a class so that its methods need not be public.
+ * <p>{@link RedisStore} is the only real implementation; tests substitute simulated ones. This is a
+ * class so that its methods need not be public.
  *
  * <p>Thread-safe. No method blocks. Each stage completes within a bounded time, exceptionally if
  * necessary, and a method that cannot start its request returns a failed stage. A change that was

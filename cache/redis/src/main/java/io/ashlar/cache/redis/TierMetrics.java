@@ -34,7 +34,8 @@ import java.util.function.ToDoubleFunction;
  * set an alert on it</td></tr>
  * </table>
  *
- * <p>Requires {@code io.micrometer:micrometer-core}, which is an optional dependency of this module.
+ * <p>Requires {@code io.micrometer:micrometer-core}, which is an optional dependency of this
+ * module.
  */
 public final class TierMetrics implements MeterBinder {
   private final TieredCache<?, ?> cache;

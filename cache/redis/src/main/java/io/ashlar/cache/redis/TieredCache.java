@@ -264,8 +264,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     List<? extends K> all = List.copyOf(keys);
     Map<K, V> found = new LinkedHashMap<>();
     for (int from = 0; from < all.size(); from += MAX_IN_FLIGHT) {
-      found.putAll(
-          findTogether(all.subList(from, Math.min(all.size(), from + MAX_IN_FLIGHT))));
+      found.putAll(findTogether(all.subList(from, Math.min(all.size(), from + MAX_IN_FLIGHT))));
     }
     return found;
   }
@@ -277,8 +276,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     }
     Map<K, V> found = new LinkedHashMap<>();
     asked.forEach((key, response) -> {
-      V value =
-          await(key, loader == null ? response : response.exceptionally(failure -> null));
+      V value = await(key, loader == null ? response : response.exceptionally(failure -> null));
       if (value == null && loader != null) {
         value = get(key, loader);
       }

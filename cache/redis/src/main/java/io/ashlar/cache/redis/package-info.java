@@ -2,7 +2,8 @@
  * A two-level cache: a near cache of local copies, in front of a remote store that several
  * processes share.
  *
- * <p>Start with {@link io.ashlar.cache.redis.TieredCache}. {@link io.ashlar.cache.redis.RedisStore} is its connection to Redis, and {@link io.ashlar.cache.redis.TierMetrics} exports its statistics.
+ * <p>Start with {@link io.ashlar.cache.redis.TieredCache}. {@link io.ashlar.cache.redis.RedisStore}
+ * is its connection to Redis, and {@link io.ashlar.cache.redis.TierMetrics} exports its statistics.
  *
  * <h2>Why local copies are difficult</h2>
  *

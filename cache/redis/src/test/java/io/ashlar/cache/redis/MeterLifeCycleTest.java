@@ -9,7 +9,8 @@ class MeterLifeCycleTest extends MeterBinderContract {
   @Override
   protected AutoCloseable bindNew(MeterRegistry registry) {
     TieredCache<String, String> cache =
-        new TieredCacheBuilder<>(Cache.builder().maximumSize(1), new MapStore(), new Texts()).build();
+        new TieredCacheBuilder<>(Cache.builder().maximumSize(1), new MapStore(), new Texts())
+            .build();
     new TierMetrics(cache).bindTo(registry);
     return cache;
   }

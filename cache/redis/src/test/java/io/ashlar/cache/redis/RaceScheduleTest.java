@@ -38,7 +38,8 @@ class RaceScheduleTest {
     private final TieredCache<String, String> cache;
 
     TwoLevels(RemoteStore store) {
-      cache = new TieredCacheBuilder<>(Cache.builder().maximumSize(100), store, new Texts()).build();
+      cache =
+          new TieredCacheBuilder<>(Cache.builder().maximumSize(100), store, new Texts()).build();
     }
 
     @Override

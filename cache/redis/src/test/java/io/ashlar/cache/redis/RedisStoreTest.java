@@ -11,11 +11,10 @@ import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.KillArgs;
 import io.lettuce.core.SetArgs;
 import io.lettuce.core.api.sync.RedisCommands;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -320,22 +319,22 @@ class RedisStoreTest {
         .orElseThrow();
   }
 
+  /** The key is encoded once for the read that misses, and again for the lease. */
   @Test
   void readsAgainAfterLosingTheRaceForALease() {
-    RemoteStore actual = store(RedisServer.TIME_LIMIT);
-    InvocationHandler overtaken =
-        (proxy, method, arguments) -> {
-          if (method.getName().equals("replace")) {
-            others.set("words:a", "theirs");
+    AtomicInteger encodings = new AtomicInteger();
+    Texts overtaken =
+        new Texts() {
+          @Override
+          public byte[] encodeKey(String key) {
+            if (encodings.incrementAndGet() == 2) {
+              others.set("words:a", "theirs");
+            }
+            return super.encodeKey(key);
           }
-          return method.invoke(actual, arguments);
         };
-    RemoteStore slow =
-        (RemoteStore)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {RemoteStore.class}, overtaken);
     try (TieredCache<String, String> loser =
-        TieredCache.of(Cache.builder().maximumSize(100), slow, new Texts())) {
+        TieredCache.of(Cache.builder().maximumSize(100), store(RedisServer.TIME_LIMIT), overtaken)) {
       assertThat(loser.get("a", key -> "mine")).isEqualTo("theirs");
     }
   }

@@ -3,7 +3,7 @@ package io.ashlar.cache.redis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** A codec for string keys and values. */
-final class Texts implements CacheCodec<String, String> {
+class Texts implements CacheCodec<String, String> {
   /** A key that cannot be encoded. */
   static final String WITHOUT_BYTES = "without bytes";
 

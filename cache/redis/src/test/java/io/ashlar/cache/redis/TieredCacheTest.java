@@ -388,7 +388,8 @@ class TieredCacheTest {
   void letsAWaitingThreadBeInterrupted() {
     RemoteStore neverResponds = new SimulatedStore(new SimulatedRedis(), true);
     TieredCache<String, String> cache =
-        new TieredCacheBuilder<>(Cache.builder().maximumSize(1), neverResponds, new Texts()).build();
+        new TieredCacheBuilder<>(Cache.builder().maximumSize(1), neverResponds, new Texts())
+            .build();
 
     Thread.currentThread().interrupt();
 
@@ -400,8 +401,9 @@ class TieredCacheTest {
 
   @Test
   void rejectsALocalLevelWithWeakKeys() {
-    assertThatThrownBy(
-            () -> new TieredCacheBuilder<>(Cache.builder().maximumSize(1).weakKeys(), remote, new Texts()).build())
+    assertThatThrownBy(() ->
+            new TieredCacheBuilder<>(Cache.builder().maximumSize(1).weakKeys(), remote, new Texts())
+                .build())
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("cache=cache, weakKeys: no change would find the copy of its key");
   }
