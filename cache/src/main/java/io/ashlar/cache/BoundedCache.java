@@ -167,7 +167,7 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
   boolean removeKeysIf(Predicate<? super K> predicate) {
     Objects.requireNonNull(predicate, "predicate");
     boolean removed = false;
-    // The claims come first. What has been stored by the time they are listed, the iteration finds.
+    // The claims come first. A claim that has ended by now has left an entry for the iteration.
     for (Collection<K> keys : List.of(store.withLock(claims::keys), asMap().keySet())) {
       for (K key : keys) {
         removed |= predicate.test(key) && writes.put(key, null) != null;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The right to write a key when a loader or a remapping function has returned.
  *
  * <p>Others join a claim only under the cache's lock, and it ends under that lock. So the latch and
- * the future are created only if somebody waits, and an uncontended load needs neither. They
+ * the future are created only if a caller waits, and an uncontended load needs neither. They
  * publish the outcome, which the thread that runs the claim has written before.
  *
  * @param <K> type of the keys

@@ -348,7 +348,7 @@ public final class LoadCoordinator<K, V> {
     submit(List.of(refresh), () -> run(refresh, oldValue, loader));
   }
 
-  /** Lets the executor run refreshes, unless all of them have been discarded by then. */
+  /** Submits refreshes to the executor. They are skipped if all are discarded before they start. */
   private void submit(List<Claim<K, V>> refreshes, Runnable loading) {
     try {
       executor.execute(() -> {

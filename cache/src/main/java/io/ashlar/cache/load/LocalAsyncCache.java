@@ -91,7 +91,7 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
     return outcomeOf(ticket, key, loader);
   }
 
-  /** Returns a future of the caller's own, so that cancelling it affects nobody else. */
+  /** Returns a future of the caller's own, so that cancelling it affects no other caller. */
   private CompletableFuture<@Nullable V> outcomeOf(
       Ticket<K, V> ticket, K key, AsyncLoader<? super K, ? extends @Nullable V> loader) {
     if (ticket.present() != null) {

@@ -3,7 +3,7 @@ package io.ashlar.cache.load;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request has to do: return a value, run a load, or wait. A load is its own ticket, because
+ * The next step of a request: return a value, run a load, or wait. A load is its own ticket, because
  * allocation is the largest cost of a miss.
  *
  * @param <K> type of the keys

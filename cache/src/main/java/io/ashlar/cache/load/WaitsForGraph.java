@@ -20,7 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
  *   in another thread requests A            thread 1 -> B -> thread 2 -> A -> thread 1
  * </pre>
  *
- * <p>Only a thread that is about to block touches the graph, so a load that nobody waits for pays
+ * <p>Only a thread that is about to block touches the graph, so a load without waiters pays
  * nothing. The thread follows the edges and adds its own under one lock. So exactly the last thread
  * of a cycle finds it, and the graph itself never contains one.
  *

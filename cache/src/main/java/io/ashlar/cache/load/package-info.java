@@ -1,8 +1,7 @@
 /**
  * Decides who may write a key while user code runs without the lock. Internal to this module.
  *
- * <p>A thread that runs a loader or a remapping function registers a {@code Claim} on the key. What
- * happens when another operation meets that claim is the whole protocol:
+ * <p>A thread that runs a loader or a remapping function registers a {@code Claim} on the key. The whole protocol is in this table:
  *
  * <table>
  * <caption>An operation meets a claim on its key</caption>

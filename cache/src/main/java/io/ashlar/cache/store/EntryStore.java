@@ -14,7 +14,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.ReentrantLock;
@@ -89,7 +88,7 @@ public final class EntryStore<K, V> {
   // Guarded by the lock.
 
   /** The pinned entries, each with whether the timer wheel has given it up as expired. */
-  private final Map<Entry<K, V>, Boolean> pinned = new IdentityHashMap<>(1);
+  private final IdentityHashMap<Entry<K, V>, Boolean> pinned = new IdentityHashMap<>(1);
 
   private long pinnedWeight;
   private long maximum;
@@ -357,7 +356,7 @@ public final class EntryStore<K, V> {
     pinnedWeight += entry.weight();
   }
 
-  /** Lets an entry be evicted and expire again. */
+  /** Subjects an entry to eviction and expiration again. */
   public void unpin(Entry<K, V> entry) {
     pinnedWeight -= entry.weight();
     if (Objects.requireNonNull(pinned.remove(entry))) {

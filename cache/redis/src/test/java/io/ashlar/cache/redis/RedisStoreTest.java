@@ -334,7 +334,8 @@ class RedisStoreTest {
           }
         };
     try (TieredCache<String, String> loser =
-        TieredCache.of(Cache.builder().maximumSize(100), store(RedisServer.TIME_LIMIT), overtaken)) {
+        TieredCache.of(
+            Cache.builder().maximumSize(100), store(RedisServer.TIME_LIMIT), overtaken)) {
       assertThat(loser.get("a", key -> "mine")).isEqualTo("theirs");
     }
   }
