@@ -176,7 +176,6 @@ class ConventionsTest {
     LogReader reader =
         closing(closing(WriteAheadLog.open(folder, LogOptions.synced(), (b, o, l) -> {})).read(0));
 
-    
     assertThat(reader.next(Duration.ofMillis(1))).isFalse();
 
     Thread.currentThread().interrupt();

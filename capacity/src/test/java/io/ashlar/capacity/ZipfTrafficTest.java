@@ -77,12 +77,10 @@ class ZipfTrafficTest {
   @Test
   void edgesAndALargerShieldOffloadAsMuchAsTheShieldAlone() {
     int[] trace = trace(0.9);
-    List<IntPredicate> edges =
-        Stream.generate(() -> lruCache(1_000)).limit(40).toList();
+    List<IntPredicate> edges = Stream.generate(() -> lruCache(1_000)).limit(40).toList();
     IntPredicate shield = lruCache(5_000);
 
-    double simulated =
-        hitRatio(i -> edges.get(i % 40).test(trace[i]) || shield.test(trace[i]));
+    double simulated = hitRatio(i -> edges.get(i % 40).test(trace[i]) || shield.test(trace[i]));
 
     assertThat(new ZipfTraffic(OBJECTS, 0.9).lruHitRatio(5_000).fraction())
         .isCloseTo(simulated, within(2 * ONE_POINT));

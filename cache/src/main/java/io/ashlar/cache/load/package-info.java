@@ -1,7 +1,8 @@
 /**
  * Decides who may write a key while user code runs without the lock. Internal to this module.
  *
- * <p>A thread that runs a loader or a remapping function registers a {@code Claim} on the key. The whole protocol is in this table:
+ * <p>A thread that runs a loader or a remapping function registers a {@code Claim} on the key. The
+ * whole protocol is in this table:
  *
  * <table>
  * <caption>An operation meets a claim on its key</caption>

@@ -199,6 +199,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   }
 
   /** Waits for a new value, and returns the old one only if the load fails. */
+  @SuppressWarnings("NullAway") // it does not see that a loader may return null
   private @Nullable V revalidate(K key, State<V> old) {
     State<V> next;
     try {
@@ -242,6 +243,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   }
 
   /** Loads absent keys, and refreshes slightly stale ones in the background. */
+  @SuppressWarnings("NullAway") // it does not see that a loader may return null
   private final class StateLoader implements CacheLoader<K, @Nullable State<V>> {
     @Override
     public @Nullable State<V> load(K key) throws Exception {

@@ -101,7 +101,7 @@ class LoadingTest {
 
     assertThatThrownBy(() -> cache.get("a"))
         .isInstanceOf(CacheLoaderException.class)
-        .hasStackTraceContaining("b -> a -> b");
+        .hasStackTraceContaining("cycle=a -> a");
   }
 
   @ParameterizedTest

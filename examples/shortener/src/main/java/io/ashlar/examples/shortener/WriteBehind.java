@@ -44,7 +44,9 @@ final class WriteBehind<K, V> {
     dirty.put(key, value);
   }
 
-  /** Writes one batch at a time, so that no value overtakes a newer one. A failure loses nothing. */
+  /**
+   * Writes one batch at a time, so that no value overtakes a newer one. A failure loses nothing.
+   */
   synchronized void flush() {
     Map<K, V> batch = new HashMap<>(dirty);
     if (!batch.isEmpty()) {

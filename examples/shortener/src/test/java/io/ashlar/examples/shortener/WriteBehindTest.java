@@ -17,7 +17,8 @@ class WriteBehindTest {
 
   /** The cache keeps nothing, as if every entry were evicted immediately. */
   private final WriteBehind<String, Integer> counters =
-      new WriteBehind<>(Cache.builder().maximumSize(0).<String, Integer>build(rows::get), this::write);
+      new WriteBehind<>(
+          Cache.builder().maximumSize(0).<String, Integer>build(rows::get), this::write);
 
   private void write(Map<String, Integer> batch) {
     duringWrite.run();

@@ -101,13 +101,14 @@ class AshlarCacheAutoConfiguration {
       Tags tags = Tags.of("cache.manager", "cacheManager");
       return registry ->
           managers.ifAvailable(manager ->
-              manager.follow(cache ->
-                  meters(cache, tags.and("name", cache.getName())).bindTo(registry)));
+              manager.follow(
+                  cache -> meters(cache, tags.and("name", cache.getName())).bindTo(registry)));
     }
 
     private static MeterBinder meters(CacheAdapter cache, Tags tags) {
       return cache instanceof SharedCacheAdapter shared
- ? new TierMetrics(shared.getNativeCache(), tags) : new CacheMetrics(cache.getNativeCache(), tags);
+          ? new TierMetrics(shared.getNativeCache(), tags)
+          : new CacheMetrics(cache.getNativeCache(), tags);
     }
   }
 }

@@ -19,8 +19,7 @@ enum Policy {
   OPTIMAL("optimal", null);
 
   /** The policies of a run without options. They need no peer. */
-  static final List<Policy> DEFAULTS =
-      List.of(ASHLAR, LRU, LFU, ARC, SIEVE, S3_FIFO, OPTIMAL);
+  static final List<Policy> DEFAULTS = List.of(ASHLAR, LRU, LFU, ARC, SIEVE, S3_FIFO, OPTIMAL);
 
   final String label;
 

@@ -23,8 +23,7 @@ class PolicyAgreementTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
   void hitCountMatchesTheSimulator(String name, PolicyFactory policy) {
-    LocalCache<Long, Long> cache =
-        Cache.builder().policy(policy).maximumSize(CAPACITY).build();
+    LocalCache<Long, Long> cache = Cache.builder().policy(policy).maximumSize(CAPACITY).build();
     PolicySimulator alone = new PolicySimulator(policy, CAPACITY);
     KeyDistribution keys = KeyDistribution.scrambledZipf(10L * CAPACITY, 0.9);
     SeededRandom random = SeededRandom.of(7);

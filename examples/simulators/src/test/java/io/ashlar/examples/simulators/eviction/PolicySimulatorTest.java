@@ -34,6 +34,5 @@ class PolicySimulatorTest {
     assertThatThrownBy(() -> new PolicySimulator((PolicyFactory) null, 1))
         .isInstanceOf(NullPointerException.class)
         .hasMessage("factory");
-    
   }
 }
