@@ -39,14 +39,7 @@ class CaffeineDifferentialTest {
   @ParameterizedTest
   @ValueSource(strings = {"for ever", "write", "access", "write and access", "each"})
   void givesTheSameResultsAndCauses(String rule) {
-    Long only = Long.getLong("ashlar.cache.seed");
-    for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
-      try {
-        run(seed, rule);
-      } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError("seed " + seed + " (-Dashlar.cache.seed=" + seed + ")", e);
-      }
-    }
+    Seeds.forEach(SEEDS, seed -> run(seed, rule));
   }
 
   private void run(long seed, String rule) {

@@ -9,9 +9,15 @@ import org.jspecify.annotations.Nullable;
  * Runs a generated test with several seeds, which are fresh in the soak tier. A failure names its
  * seed, and {@code -Dashlar.cache.seed=N} runs that one alone.
  */
-final class Seeds {
+public final class Seeds {
   private static final @Nullable Long ONLY = Long.getLong("ashlar.cache.seed");
   private static final long FIRST = Tier.current() == Tier.SOAK ? new Random().nextLong() : 0;
+
+  static {
+    if (FIRST != 0) {
+      System.out.println("The seeds begin at " + FIRST);
+    }
+  }
 
   private Seeds() {}
 
@@ -19,7 +25,7 @@ final class Seeds {
     return ONLY == null ? FIRST : ONLY;
   }
 
-  static void forEach(int count, LongConsumer test) {
+  public static void forEach(int count, LongConsumer test) {
     for (int i = 0; i < (ONLY == null ? count : 1); i++) {
       long seed = first() + i;
       try {
