@@ -113,11 +113,10 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     if (!containsKey(key)) {
       return null;
     }
-    return writes.<@Nullable V>update(
+    return writes.updateIfPresent(
         key,
-        entry -> {
-          V present = entry.value();
-          if (present == null || !condition.test(present)) {
+        (entry, present) -> {
+          if (!condition.test(present)) {
             return null;
           }
           entry.set(next);
@@ -132,7 +131,7 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     if (present != null) {
       return present;
     }
-    return writes.<@Nullable V>update(
+    return writes.update(
         key,
         entry -> {
           if (entry.value() != null) {
@@ -150,8 +149,7 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     if (!containsKey(key)) {
       return null;
     }
-    return writes.<@Nullable V>update(
-        key, entry -> entry.value() == null ? null : entry.set(function.apply(key, entry.value())));
+    return writes.updateIfPresent(key, (entry, present) -> entry.set(function.apply(key, present)));
   }
 
   @Override
@@ -159,7 +157,7 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
       K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(function, "function");
-    return writes.<@Nullable V>update(key, entry -> entry.set(function.apply(key, entry.value())));
+    return writes.update(key, entry -> entry.set(function.apply(key, entry.value())));
   }
 
   @Override

@@ -215,7 +215,7 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    *   <li>A remapping function, that of {@code compute}, {@code computeIfAbsent}, {@code
    *       computeIfPresent}, {@code merge} or {@code replaceAll}, runs at most once for a key, and
    *       owns the key meanwhile. Other writers of that key wait, and eviction and expiration pass
-   *       over the entry. Readers get the old value, and other keys are not affected. The function
+   *       over the entry. The entry still counts towards the bound. Readers get the old value, and other keys do not wait. The function
    *       may change the value in place. If it throws, the caller gets that exception, and the
    *       entry stays.
    *   <li>A function starts when a load of its key has ended, and sees the loaded value. No method

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * values. Hand long-running work to an executor. {@link LocalCache#pendingRemovals} returns the
  * length of the queue.
  *
- * <p>Exceptions thrown by the listener are logged and otherwise ignored.
+ * <p>Exceptions thrown by the listener are logged and otherwise ignored. If a remapping function
+ * causes a removal by writing another key, the listener runs inside that function, and must not
+ * write the function's key either.
  *
  * @param <K> type of the keys; nullable for a cache with {@linkplain CacheBuilder#weakKeys weak
  *     keys}

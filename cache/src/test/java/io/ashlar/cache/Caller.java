@@ -4,39 +4,48 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 
 /**
- * A blocking call in a thread of its own. The test continues only when that thread has ended or is
- * waiting, so one thread runs at a time and a seed determines the schedule.
+ * A call in another thread. The test continues only when that call has returned or is waiting, so a
+ * seed determines the schedule. Threads are reused, as they are in a server.
  */
 record Caller<T>(Thread thread, CompletableFuture<T> result) {
-  private static final long TIMEOUT_NANOS = SECONDS.toNanos(30);
+  private static final long TIMEOUT_NANOS = SECONDS.toNanos(20);
+  private static final Executor THREADS =
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task);
+        thread.setDaemon(true);
+        return thread;
+      });
 
   static <T> Caller<T> start(Callable<T> call) {
+    CompletableFuture<Thread> thread = new CompletableFuture<>();
     CompletableFuture<T> result = new CompletableFuture<>();
-    Thread thread =
-        new Thread(() -> {
-          try {
-            result.complete(call.call());
-          } catch (Throwable e) {
-            result.completeExceptionally(e);
-          }
-        });
-    thread.setDaemon(true);
-    thread.start();
-    awaitIdle(thread);
-    return new Caller<>(thread, result);
+    THREADS.execute(() -> {
+      thread.complete(Thread.currentThread());
+      try {
+        result.complete(call.call());
+      } catch (Throwable e) {
+        result.completeExceptionally(e);
+      }
+    });
+    await("a call begins", thread::isDone);
+    awaitIdle(thread.join());
+    return new Caller<>(thread.join(), result);
   }
 
+  /** Waits until a running thread is parked, either in the cache or in its pool. */
   static void awaitIdle(Thread thread) {
     await(
-        "a thread ends or waits",
-        () -> !thread.isAlive() || thread.getState() == Thread.State.WAITING);
-  }
-
-  static void awaitEnd(Thread thread) {
-    await("a thread ends", () -> !thread.isAlive());
+        "a call returns or waits",
+        () ->
+            switch (thread.getState()) {
+              case RUNNABLE, BLOCKED -> false;
+              default -> true;
+            });
   }
 
   /** Polls without a pause, because a test does this thousands of times for microseconds. */
@@ -48,5 +57,10 @@ record Caller<T>(Thread thread, CompletableFuture<T> result) {
       }
       Thread.yield();
     }
+  }
+
+  T join() {
+    await("a call returns", result::isDone);
+    return result.join();
   }
 }

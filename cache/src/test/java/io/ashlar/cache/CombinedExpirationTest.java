@@ -110,10 +110,10 @@ class CombinedExpirationTest {
     ExpirationPolicy<Integer, String> lifetimes =
         new ExpirationPolicy<>(nanos::get, (key, value) -> Duration.ZERO, 0, 3 * SECOND, null, 0);
     Entry<Integer, String> entry = new Entry.Capped<>(1, 0, "a");
-    lifetimes.date(entry, 0, new Lifetime(3_600 * SECOND, Long.MAX_VALUE));
+    lifetimes.date(entry, 0, Lifetime.fixed(3_600 * SECOND));
 
     boolean sooner =
-        lifetimes.wouldEndSooner(entry, SECOND, new Lifetime(2 * SECOND + 1, Long.MAX_VALUE));
+        lifetimes.wouldEndSooner(entry, SECOND, Lifetime.fixed(2 * SECOND + 1));
 
     assertThat(entry.expiresAt()).isEqualTo(3 * SECOND);
     assertThat(sooner).isTrue();

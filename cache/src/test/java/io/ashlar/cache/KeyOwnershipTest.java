@@ -3,8 +3,11 @@ package io.ashlar.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
@@ -41,6 +44,30 @@ class KeyOwnershipTest {
         });
     assertThat(others).as("calls of the function").hasSize(1);
     return others.get(0).result();
+  }
+
+  @Test
+  void conditionalRemovalDoesNotWaitForALoadThatHasJustBegun() {
+    LocalCache<Object, Integer> values = Cache.builder().maximumSize(10).build();
+    Queue<Runnable> onHash = new ArrayDeque<>();
+    Object key =
+        new Object() {
+          @Override
+          public int hashCode() {
+            Optional.ofNullable(onHash.poll()).ifPresent(Runnable::run);
+            return 1;
+          }
+        };
+    values.put(key, 1);
+    // The removal hashes its key twice: to see that it is present, and to own it.
+    onHash.add(() -> {});
+    onHash.add(() -> {
+      values.invalidate(key);
+      values.async().get(key, same -> new CompletableFuture<>());
+    });
+
+    assertThat(Caller.start(() -> values.asMap().remove(key, 1)).join()).isFalse();
+    assertThat(onHash).isEmpty();
   }
 
   @Test

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.ashlar.cache.HeldBatch.Load;
+import io.ashlar.cache.PendingRequest.Method;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,12 +18,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Random operations that overlap, compared with a model of values, loads and owners. One thread
  * plays the whole schedule: loads stay in flight until a later step ends them, and a remapping
- * function or a bulk loader runs further steps before it returns. Calls that block get a {@link
- * Caller}. Each seed draws its own options.
+ * function runs further steps before it returns. Requests run in other threads, one at a time.
+ * Each seed draws its own options.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OverlapModelTest {
@@ -66,57 +65,20 @@ class OverlapModelTest {
     WAITER_TAKES_OVER_ABORTED_LOAD,
     WRITER_WAITS_FOR_OWNER,
     RELOAD_GETS_OLD_VALUE,
+    RELOAD_RETURNS_REMOVED_VALUE,
+    VALUE_AGES_WHILE_IT_WAITS,
     REFRESH_JOINS_LOAD,
     BATCH_IS_PARTLY_DISCARDED,
+    BATCH_HAS_LOADS_AND_REFRESHES,
+    EXECUTOR_REJECTS_REFRESH,
+    LOAD_ENDS_DURING_INVALIDATION,
+    MAXIMUM_CHANGES_WHILE_OWNED,
     CLEAR_DISCARDS_LOAD,
     WEIGHER_THROWS,
     LISTENER_THROWS
   }
 
   private record Stored(int value, long writtenAt) {}
-
-  /** A load or a refresh, and its loader, which returns when the test completes the stage. */
-  private static final class Load implements CacheLoader<Integer, Integer> {
-    final int key;
-    final boolean isRefresh;
-    final CompletableFuture<Integer> stage = new CompletableFuture<>();
-    final List<CompletableFuture<Integer>> callers = new ArrayList<>();
-
-    /** The callers that block in a thread, except for the one that runs the loader. */
-    final List<Caller<Integer>> waiters = new ArrayList<>();
-
-    final AtomicInteger starts = new AtomicInteger();
-
-    /** The thread of a blocking loader, or null if the loader is asynchronous. */
-    volatile @Nullable Thread runner;
-
-    volatile @Nullable Integer oldValue;
-    boolean isAwaitedByRefresh;
-
-    Load(int key, boolean isRefresh) {
-      this.key = key;
-      this.isRefresh = isRefresh;
-    }
-
-    @Override
-    public Integer load(Integer same) throws Exception {
-      runner = Thread.currentThread();
-      starts.incrementAndGet();
-      return stage.get();
-    }
-
-    @Override
-    public Integer reload(Integer same, Integer old) throws Exception {
-      oldValue = old;
-      return load(same);
-    }
-
-    CompletableFuture<Integer> loadAsync(Object keys) {
-      runner = null;
-      starts.incrementAndGet();
-      return stage;
-    }
-  }
 
   private final Set<Situation> reached = ConcurrentHashMap.newKeySet();
 
@@ -140,14 +102,16 @@ class OverlapModelTest {
     private final ConcurrentMap<Integer, Integer> map;
     private final Map<Integer, Stored> values = new HashMap<>();
     private final Map<Integer, Load> registered = new HashMap<>();
-    private final List<Load> inFlight = new ArrayList<>();
+    private final List<HeldBatch> inFlight = new ArrayList<>();
+    private final List<PendingRequest> requests = new ArrayList<>();
+    private final List<Caller<Object>> resizes = new ArrayList<>();
     private final Set<Integer> owned = new HashSet<>();
 
     /** The results of refreshes that have ended while their keys were owned. */
     private final Map<Integer, Runnable> deferred = new HashMap<>();
 
     /** The puts that wait for the owners of their keys, with their values. */
-    private final Map<Integer, Caller<Integer>> waitingPuts = new HashMap<>();
+    private final Map<Integer, Caller<Stored>> waitingPuts = new HashMap<>();
 
     private final Set<Integer> everStored = new HashSet<>();
     private final Set<Integer> reportedAsEvicted = new HashSet<>();
@@ -156,11 +120,14 @@ class OverlapModelTest {
     private final Set<Integer> reported = new HashSet<>();
     private final List<String> violations = new ArrayList<>();
     private final boolean isWeighted;
+    private final boolean hasLifetimeRule;
     private long now;
     private int lastValue;
 
-    /** What the cache's own loader does, which only {@code refresh} calls. */
-    private Load nextRefresh = new Load(0, true);
+    private volatile boolean isExecutorFull;
+
+    /** Supplies the cache's own loader, which only {@code refresh} calls. */
+    private volatile PendingRequest latestRequest;
 
     Run(long seed) {
       random = new Random(new SplittableRandom(seed).nextLong());
@@ -168,11 +135,16 @@ class OverlapModelTest {
           Cache.builder()
               .seed(seed)
               .ticker(() -> now)
-              .expireAfterWrite(Duration.ofNanos(LIFETIME))
               .refreshAfterWrite(Duration.ofNanos(STALE_AFTER))
-              .executor(task -> Caller.start(Executors.callable(task)))
+              .executor(this::execute)
               .removalListener(this::onRemoval)
               .evictionListener((key, value, cause) -> seenByEvictionListener.add(value));
+      hasLifetimeRule = random.nextBoolean();
+      if (hasLifetimeRule) {
+        builder.timeToLive((Integer key, Integer value) -> Duration.ofNanos(LIFETIME));
+      } else {
+        builder.expireAfterWrite(Duration.ofNanos(LIFETIME));
+      }
       isWeighted = random.nextBoolean();
       if (!isWeighted) {
         builder.maximumSize(random.nextInt(KEYS + 2));
@@ -194,8 +166,15 @@ class OverlapModelTest {
       if (random.nextBoolean()) {
         builder.weakKeys(); // small Integers are never collected, and equal ones are identical
       }
-      cache = (BoundedCache<Integer, Integer>) builder.<Integer, Integer>build(key -> nextRefresh.load(key));
+      cache = (BoundedCache<Integer, Integer>) builder.<Integer, Integer>build(key -> latestRequest.loader().load(key));
       map = cache.asMap();
+    }
+
+    private void execute(Runnable task) {
+      if (isExecutorFull) {
+        throw new RejectedExecutionException();
+      }
+      Caller.start(Executors.callable(task));
     }
 
     private int weightOf(int value) {
@@ -229,8 +208,9 @@ class OverlapModelTest {
         step();
       }
       while (!inFlight.isEmpty()) {
-        endLoad();
+        endBatch();
       }
+      assertThat(requests).isEmpty();
       assertThat(cache.loadsInFlight()).isZero();
       cache.invalidateAll();
       assertThat(reported).isEqualTo(everStored);
@@ -239,19 +219,19 @@ class OverlapModelTest {
 
     private void step() {
       int key = random.nextInt(KEYS);
-      switch (random.nextInt(21)) {
+      isExecutorFull = random.nextInt(8) == 0;
+      switch (random.nextInt(23)) {
         case 0, 1 -> now += TICK * random.nextInt(6);
-        case 2, 3, 4, 5 -> request(key);
-        case 6, 7, 8 -> endLoad();
-        case 9, 10 -> write(key);
-        case 11, 12, 13 -> remap(key);
-        case 14 -> sweep(key);
-        case 15 -> refresh(key);
-        case 16 -> loadBatch();
-        case 17 -> interruptWaiter(registered.get(key));
-        case 18 -> interruptLoader(registered.get(key));
-        case 19 -> changeAllKeys();
-        default -> assertThat(cache.weightedSize()).isLessThanOrEqualTo(cache.maximum());
+        case 2, 3, 4, 5, 6 -> request();
+        case 7, 8, 9, 10 -> endBatch();
+        case 11, 12, 13 -> write(key);
+        case 14, 15, 16 -> remap(key);
+        case 17 -> sweep(key);
+        case 18 -> interruptWaiter();
+        case 19 -> abortLoad(registered.get(key));
+        case 20 -> setMaximum();
+        case 21 -> invalidateAll();
+        default -> assertThat(cache.getIfPresent(key)).isEqualTo(live(key));
       }
       values.values().removeIf(stored -> evicted.contains(stored.value));
       evicted.clear();
@@ -259,6 +239,10 @@ class OverlapModelTest {
       assertThat(violations).isEmpty();
       for (int each = 0; each < KEYS; each++) {
         assertThat(cache.peek(each)).as("key %d", each).isEqualTo(live(each));
+      }
+      if (owned.isEmpty()) {
+        resizes.forEach(Caller::join);
+        resizes.clear();
       }
     }
 
@@ -269,235 +253,228 @@ class OverlapModelTest {
 
     /** Changes the model as every write does. */
     private void store(int key, @Nullable Integer value) {
+      store(key, value, now);
+    }
+
+    /** A lifetime that a rule has chosen counts from that moment, even if the write has waited. */
+    private void store(int key, @Nullable Integer value, long submittedAt) {
+      long writtenAt = hasLifetimeRule ? submittedAt : now;
+      reachedIf(writtenAt < now, Situation.VALUE_AGES_WHILE_IT_WAITS);
       registered.remove(key);
       deferred.remove(key);
       if (value != null) {
         everStored.add(value);
       }
-      values.compute(key, (same, old) -> value == null ? null : new Stored(value, now));
+      values.compute(key, (same, old) -> value == null ? null : new Stored(value, writtenAt));
     }
 
-    private void request(int key) {
-      Integer present = live(key);
-      if ((present == null && owned.contains(key)) || waitingPuts.containsKey(key)) {
-        return;
-      }
-      Load known = registered.get(key);
-      boolean joins = present == null && known != null && !known.isRefresh;
-      boolean starts =
-          present == null
-              ? !joins
-              : known == null && now - values.get(key).writtenAt >= STALE_AFTER;
-      Load load = joins ? known : new Load(key, present != null);
-      int startsBefore = load.starts.get();
-      CompletableFuture<Integer> caller;
-      if (random.nextInt(3) == 0) {
-        Caller<Integer> blocking = getBlocking(load);
-        caller = blocking.result();
-        if (joins) {
-          reached.add(Situation.THREAD_JOINS_LOAD);
-          load.waiters.add(blocking);
-        }
-      } else {
-        caller = getAsync(load);
-      }
-
-      assertThat(load.starts).hasValue(startsBefore + (starts ? 1 : 0));
-      if (starts && load.oldValue != null) {
-        reached.add(Situation.RELOAD_GETS_OLD_VALUE);
-        assertThat(load.oldValue).isEqualTo(present);
-      }
-      reachedIf(joins, Situation.MISS_JOINS_LOAD);
-      reachedIf(starts && known != null, Situation.MISS_REPLACES_REFRESH);
-      if (starts) {
-        registered.put(key, load);
-        inFlight.add(load);
-      }
-      if (present == null) {
-        assertThat(caller).isNotDone();
-        load.callers.add(caller);
-      } else {
-        assertThat(caller).isCompletedWithValue(present);
-      }
-    }
-
-    private Caller<Integer> getBlocking(Load load) {
-      int key = load.key;
-      return Caller.start(
-          random.nextBoolean()
-              ? () -> cache.get(key, load)
-              : () ->
-                  cache
-                      .getAll(List.of(key), keys -> Collections.singletonMap(key, load.load(key)))
-                      .get(key));
-    }
-
-    private CompletableFuture<Integer> getAsync(Load load) {
-      int key = load.key;
-      if (random.nextBoolean()) {
-        return cache.async().get(key, load::loadAsync);
-      }
-      return cache
-          .async()
-          .getAll(
-              List.of(key),
-              keys -> load.loadAsync(keys).thenApply(value -> Collections.singletonMap(key, value)))
-          .thenApply(found -> found.get(key));
-    }
-
-    private void refresh(int key) {
-      if (deferred.containsKey(key) || waitingPuts.containsKey(key)) {
-        return;
-      }
-      Load known = registered.get(key);
-      nextRefresh = new Load(key, true);
-      Load load = known == null ? nextRefresh : known;
-      load.callers.add(cache.refresh(key));
-      load.isAwaitedByRefresh = true;
-
-      assertThat(nextRefresh.starts).hasValue(known == null ? 1 : 0);
-      reachedIf(known != null, Situation.REFRESH_JOINS_LOAD);
-      if (known == null) {
-        registered.put(key, load);
-        inFlight.add(load);
-      }
-    }
-
-    /** Loads the absent keys in one batch, whose loader runs further steps before it returns. */
-    private void loadBatch() {
+    private void request() {
+      Method method = Method.values()[random.nextInt(Method.values().length)];
+      boolean isBulk = method == Method.GET_ALL || method == Method.ASYNC_GET_ALL;
       List<Integer> keys =
-          IntStream.range(0, KEYS)
-              .filter(key -> live(key) == null && !owned.contains(key) && !isLoading(key))
+          random
+              .ints(isBulk ? random.nextInt(1, KEYS) : 1, 0, KEYS)
+              .distinct()
+              .filter(key -> !waitingPuts.containsKey(key) && !deferred.containsKey(key))
+              .filter(key -> live(key) != null || !owned.contains(key) || method == Method.REFRESH)
               .boxed()
               .toList();
-      List<Load> batch = keys.stream().map(key -> new Load(key, false)).toList();
-      Map<Integer, Integer> loaded = new HashMap<>();
-      keys.stream().filter(key -> random.nextInt(4) > 0).forEach(key -> loaded.put(key, ++lastValue));
-      batch.forEach(load -> registered.put(load.key, load));
+      if (keys.isEmpty()) {
+        return;
+      }
+      PendingRequest request = new PendingRequest(method, keys);
+      keys.forEach(key -> expect(request, key));
+      requests.add(request);
+      latestRequest = request;
+      request.start(cache);
 
-      Map<Integer, Integer> found =
-          cache.getAll(keys, missing -> {
-            assertThat(new ArrayList<Integer>(missing)).isEqualTo(keys);
-            runNestedSteps();
-            long kept = batch.stream().filter(registered::containsValue).count();
-            reachedIf(kept > 0 && kept < batch.size(), Situation.BATCH_IS_PARTLY_DISCARDED);
-            return loaded;
-          });
+      expectLoaderCall(request.own);
+      expectRefreshes(request.refreshes);
+      if (method == Method.GET && request.refreshes.requested != null) {
+        reached.add(Situation.RELOAD_GETS_OLD_VALUE);
+        assertThat(request.reloadedValue).isEqualTo(request.present.get(keys.get(0)));
+        request.refreshes.loads.get(0).oldValue = request.reloadedValue;
+      }
+      requests.removeIf(PendingRequest::verify);
+    }
 
-      assertThat(found).isEqualTo(loaded);
-      batch.forEach(load -> recordEnd(load, false, loaded.get(load.key)));
-      batch.forEach(load -> checkCallers(load, false, loaded.get(load.key)));
+    /** Records what a request should do for one of its keys. */
+    private void expect(PendingRequest request, int key) {
+      Load known = registered.get(key);
+      HeldBatch refreshes = request.usesExecutor() ? request.refreshes : request.own;
+      if (request.method == Method.REFRESH) {
+        reachedIf(known != null, Situation.REFRESH_JOINS_LOAD);
+        request.awaited.add(registered.computeIfAbsent(key, same -> refreshes.add(key, true)));
+      } else if (live(key) != null) {
+        request.present.put(key, live(key));
+        if (known == null && now - values.get(key).writtenAt >= STALE_AFTER) {
+          reachedIf(!request.awaited.isEmpty(), Situation.BATCH_HAS_LOADS_AND_REFRESHES);
+          registered.put(key, refreshes.add(key, true));
+        }
+      } else if (isLoading(key)) {
+        reached.add(request.isBlocking() ? Situation.THREAD_JOINS_LOAD : Situation.MISS_JOINS_LOAD);
+        request.awaited.add(known);
+      } else {
+        reachedIf(known != null, Situation.MISS_REPLACES_REFRESH);
+        registered.put(key, request.own.add(key, false));
+        request.awaited.add(registered.get(key));
+      }
+    }
+
+    private void expectLoaderCall(HeldBatch batch) {
+      assertThat((Object) batch.requested).isEqualTo(batch.loads.isEmpty() ? null : batch.keys());
+      if (!batch.loads.isEmpty()) {
+        inFlight.add(batch);
+      }
+    }
+
+    private void expectRefreshes(HeldBatch batch) {
+      if (!isExecutorFull) {
+        expectLoaderCall(batch);
+        return;
+      }
+      reachedIf(!batch.loads.isEmpty(), Situation.EXECUTOR_REJECTS_REFRESH);
+      assertThat(batch.requested).isNull();
+      batch.loads.forEach(load -> recordEnd(load, null));
+    }
+
+    private List<PendingRequest> requestsOf(Load load) {
+      return requests.stream().filter(request -> request.awaited.contains(load)).toList();
     }
 
     private boolean isLoading(int key) {
       return registered.containsKey(key) && !registered.get(key).isRefresh;
     }
 
-    private void runNestedSteps() {
-      for (int steps = random.nextInt(6); steps > 0; steps--) {
-        step();
-      }
-    }
-
-    private void endLoad() {
+    private void endBatch() {
       if (inFlight.isEmpty()) {
         return;
       }
-      Load load = inFlight.remove(random.nextInt(inFlight.size()));
-      boolean fails = random.nextInt(6) == 0;
-      Integer value = random.nextInt(6) == 0 ? null : ++lastValue;
-      recordEnd(load, fails, value);
+      HeldBatch batch = inFlight.remove(random.nextInt(inFlight.size()));
+      Map<Integer, Integer> loaded = new HashMap<>();
+      batch.loads.stream()
+          .filter(load -> random.nextInt(6) > 0)
+          .forEach(load -> loaded.put(load.key, newOrOldValue(load)));
+      boolean fails = random.nextInt(5) == 0;
+      boolean failsInWeigher = fails && isWeighted && random.nextBoolean();
+      if (failsInWeigher) {
+        loaded.put(batch.loads.get(random.nextInt(batch.loads.size())).key, UNWEIGHABLE);
+      }
+      long kept = batch.loads.stream().filter(registered::containsValue).count();
+      reachedIf(kept > 0 && kept < batch.loads.size(), Situation.BATCH_IS_PARTLY_DISCARDED);
       reachedIf(fails, Situation.LOAD_FAILS);
-      if (!fails) {
-        load.stage.complete(value);
-      } else if (isWeighted && random.nextBoolean()) {
-        load.stage.complete(UNWEIGHABLE);
+      batch.loads.forEach(load -> recordEnd(load, fails ? null : loaded));
+
+      batch.release(fails && !failsInWeigher ? null : loaded);
+
+      requests.removeIf(PendingRequest::verify);
+    }
+
+    private Integer newOrOldValue(Load load) {
+      if (load.oldValue != null && random.nextBoolean()) {
+        return load.oldValue; // the same object, which a conditional expression would unbox
+      }
+      return ++lastValue;
+    }
+
+    /** Ends a load in the model. It has failed if there are no loaded values. */
+    private void recordEnd(Load load, @Nullable Map<Integer, Integer> loaded) {
+      load.hasEnded = true;
+      load.hasFailed = loaded == null;
+      load.value = loaded == null ? null : loaded.get(load.key);
+      if (!load.equals(registered.get(load.key))) {
+        return;
+      }
+      long endedAt = now;
+      if (load.hasFailed) {
+        registered.remove(load.key);
+      } else if (owned.contains(load.key)) {
+        reached.add(Situation.REFRESH_ENDS_WHILE_OWNED);
+        deferred.put(load.key, () -> storeLoaded(load, endedAt));
       } else {
-        load.stage.completeExceptionally(new IOException("down"));
-      }
-      checkCallers(load, fails, value);
-    }
-
-    private void recordEnd(Load load, boolean fails, @Nullable Integer value) {
-      Runnable effect = fails ? () -> registered.remove(load.key) : () -> store(load.key, value);
-      if (load.equals(registered.get(load.key))) {
-        if (owned.contains(load.key)) {
-          reached.add(Situation.REFRESH_ENDS_WHILE_OWNED);
-          deferred.put(load.key, effect);
-        } else {
-          effect.run();
-        }
+        storeLoaded(load, endedAt);
       }
     }
 
-    private void checkCallers(Load load, boolean fails, @Nullable Integer value) {
-      if (load.runner != null) {
-        Caller.awaitEnd(load.runner);
-      }
-      load.waiters.forEach(waiter -> Caller.awaitEnd(waiter.thread()));
-      for (CompletableFuture<Integer> caller : load.callers) {
-        if (fails) {
-          assertFailed(caller, CacheLoadException.class);
-        } else {
-          assertThat(caller).isCompletedWithValue(value);
-        }
-      }
-    }
-
-    private void assertFailed(CompletableFuture<Integer> caller, Class<? extends Exception> type) {
-      assertThat(caller).isDone();
-      assertThatThrownBy(caller::join).cause().isInstanceOf(type);
+    /** A value that has left the cache never returns, because a listener may have closed it. */
+    private void storeLoaded(Load load, long endedAt) {
+      boolean hasLeft =
+          load.value != null && load.value.equals(load.oldValue) && live(load.key) == null;
+      reachedIf(hasLeft, Situation.RELOAD_RETURNS_REMOVED_VALUE);
+      store(load.key, hasLeft ? null : load.value, endedAt);
     }
 
     /** The load and its other callers must not notice. */
-    private void interruptWaiter(@Nullable Load load) {
-      if (load == null || load.waiters.isEmpty()) {
+    private void interruptWaiter() {
+      List<PendingRequest> waiters =
+          requests.stream().filter(PendingRequest::isWaitingForOthers).toList();
+      if (waiters.isEmpty()) {
         return;
       }
       reached.add(Situation.WAITER_IS_INTERRUPTED);
-      Caller<Integer> waiter = load.waiters.remove(0);
-      load.callers.remove(waiter.result());
-      waiter.thread().interrupt();
-      Caller.awaitEnd(waiter.thread());
-      assertFailed(waiter.result(), LoadInterruptedException.class);
+      PendingRequest waiter = waiters.get(random.nextInt(waiters.size()));
+      requests.remove(waiter);
+      waiter.interrupt();
+      waiter.assertFails(LoadInterruptedException.class);
     }
 
-    /** Only the interrupted caller fails. If a second one waits, it loads the key itself. */
-    private void interruptLoader(@Nullable Load load) {
-      Thread runner = load == null ? null : load.runner;
-      if (runner == null || load.isRefresh || load.isAwaitedByRefresh || load.callers.size() > 2) {
-        return; // the last would let two threads race for the key
-      }
-      int startsBefore = load.starts.get();
-      runner.interrupt();
-      Caller.awaitEnd(runner);
-      assertFailed(load.callers.remove(0), CacheLoadException.class);
-      if (load.callers.isEmpty()) {
-        registered.remove(load.key);
-        inFlight.remove(load);
+    /** Only the aborted request fails. If a second one waits, it loads the key itself. */
+    private void abortLoad(@Nullable Load load) {
+      if (load == null || load.isRefresh) {
         return;
       }
-      reached.add(Situation.WAITER_TAKES_OVER_ABORTED_LOAD);
-      CompletableFuture<Integer> successor = load.callers.get(0);
-      Caller.await("the waiter loads", () -> load.starts.get() > startsBefore || successor.isDone());
-      assertThat(successor).isNotDone();
-      load.waiters.forEach(waiter -> Caller.awaitIdle(waiter.thread()));
-      load.waiters.clear();
+      List<PendingRequest> affected = requestsOf(load);
+      if (affected.size() > 2
+          || affected.stream().anyMatch(one -> one.keys.size() > 1 || one.method == Method.REFRESH)) {
+        return; // several threads would race for the key
+      }
+      registered.remove(load.key);
+      inFlight.remove(load.batch);
+      PendingRequest successor = affected.size() == 2 ? affected.get(1) : null;
+      if (successor != null) {
+        successor.awaited.clear();
+        expect(successor, load.key);
+      }
+
+      load.batch.abort(random.nextBoolean());
+
+      requests.remove(affected.get(0));
+      affected.get(0).assertFails(CacheLoadException.class);
+      if (successor != null) {
+        reached.add(Situation.WAITER_TAKES_OVER_ABORTED_LOAD);
+        Caller.await("the waiter loads", () -> successor.own.requested != null || successor.verify());
+        if (successor.own.runner != null) {
+          Caller.awaitIdle(successor.own.runner);
+        }
+        expectLoaderCall(successor.own);
+      }
     }
 
-    private void changeAllKeys() {
+    /** The call may wait for the functions whose entries exceed the new maximum. */
+    private void setMaximum() {
+      reachedIf(!owned.isEmpty(), Situation.MAXIMUM_CHANGES_WHILE_OWNED);
+      int maximum = random.nextInt(3 * KEYS);
+      Caller<Object> resize = Caller.start(Executors.callable(() -> cache.setMaximum(maximum)));
+      if (resize.result().isDone()) {
+        assertThat(cache.weightedSize()).isLessThanOrEqualTo(maximum);
+      }
+      resizes.add(resize);
+    }
+
+    private void invalidateAll() {
       if (!owned.isEmpty()) {
-        return; // these calls would wait for this thread
-      }
-      if (random.nextBoolean()) {
-        cache.setMaximum(random.nextInt(3 * KEYS));
-        return;
+        return; // it would wait for this thread
       }
       reachedIf(!registered.isEmpty(), Situation.CLEAR_DISCARDS_LOAD);
       if (random.nextBoolean()) {
         cache.invalidateAll();
       } else {
-        cache.invalidateIf(key -> true);
+        cache.invalidateIf(key -> {
+          reachedIf(!inFlight.isEmpty(), Situation.LOAD_ENDS_DURING_INVALIDATION);
+          endBatch();
+          store(key, null);
+          return true;
+        });
       }
       IntStream.range(0, KEYS).forEach(key -> store(key, null));
     }
@@ -505,13 +482,14 @@ class OverlapModelTest {
     /** Puts a value in an interrupted thread, which must wait for the owner all the same. */
     private void putInThread(int key, int value) {
       reached.add(Situation.WRITER_WAITS_FOR_OWNER);
+      Stored submitted = new Stored(value, now);
       waitingPuts.put(
           key,
           Caller.start(() -> {
             Thread.currentThread().interrupt();
             cache.put(key, value);
             assertThat(Thread.interrupted()).as("the interrupt is kept").isTrue();
-            return value;
+            return submitted;
           }));
       assertThat(waitingPuts.get(key).result()).isNotDone();
     }
@@ -540,19 +518,23 @@ class OverlapModelTest {
         return;
       }
       Integer before = live(key);
-      int kind = random.nextInt(6);
-      assertThat(
+      int kind = random.nextInt(before == null ? 5 : 9);
+      Integer previous =
               switch (kind) {
                 case 0 -> map.remove(key);
                 case 1 -> map.keySet().removeIf(other -> other == key) ? before : null;
                 case 2 -> map.putIfAbsent(key, value);
                 case 3 -> map.replace(key, value);
-                default -> map.put(key, value);
-              })
-          .isEqualTo(before);
+                case 4 -> map.put(key, value);
+                case 5 -> map.remove(key, before) ? before : null;
+                case 6 -> map.values().removeIf(before::equals) ? before : null;
+                case 7 -> map.replace(key, before, value) ? before : null;
+                default -> map.merge(key, value - before, Integer::sum) - value + before;
+              };
+      assertThat(previous).isEqualTo(before);
       if (kind != (before == null ? 3 : 2)) {
         reachedIf(registered.containsKey(key), Situation.WRITE_DISCARDS_LOAD);
-        store(key, kind < 2 ? null : value);
+        store(key, Set.of(0, 1, 5, 6).contains(kind) ? null : value);
       }
     }
 
@@ -568,7 +550,9 @@ class OverlapModelTest {
           present -> {
             seen.add(present);
             owned.add(key);
-            runNestedSteps();
+            for (int steps = random.nextInt(8); steps > 0; steps--) {
+              step();
+            }
             owned.remove(key);
             reachedIf(before != null && live(key) == null, Situation.OWNED_VALUE_EXPIRES);
             if (fails && !(isWeighted && random.nextBoolean())) {
@@ -596,10 +580,9 @@ class OverlapModelTest {
       if (refresh != null) {
         refresh.run();
       }
-      Caller<Integer> put = waitingPuts.remove(key);
+      Caller<Stored> put = waitingPuts.remove(key);
       if (put != null) {
-        Caller.awaitEnd(put.thread());
-        store(key, put.result().join());
+        store(key, put.join().value, put.join().writtenAt);
       }
     }
 

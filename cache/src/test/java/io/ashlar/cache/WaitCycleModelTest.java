@@ -61,8 +61,7 @@ class WaitCycleModelTest {
     Collections.shuffle(releases, random);
     releases.forEach(Runnable::run);
 
-    callers.forEach(caller -> Caller.awaitEnd(caller.thread()));
-    assertThat(callers).allSatisfy(caller -> assertThat(caller.result()).isCompletedWithValue(1));
+    assertThat(callers).map(Caller::join).containsOnly(1);
     assertThat(rejections)
         .hasValue((int) IntStream.range(0, KEYS).filter(key -> beginsCycle(needs, key)).count());
   }

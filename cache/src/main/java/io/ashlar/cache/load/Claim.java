@@ -47,6 +47,9 @@ final class Claim<K, V> implements Ticket<K, V> {
   /** The thread that is running this claim, or null; see {@link WaitsForGraph}. */
   @Nullable Thread runner;
 
+  /** The value that was passed to {@code reload}, or null. */
+  @Nullable V oldValue;
+
   private @Nullable PreparedValue<V> result;
   private @Nullable Throwable failure;
 
@@ -114,6 +117,12 @@ final class Claim<K, V> implements Ticket<K, V> {
 
   @Nullable PreparedValue<V> result() {
     return result;
+  }
+
+  /** Returns whether {@code reload} has returned the very object that it was given. */
+  @SuppressWarnings("ReferenceEquality")
+  boolean hasKeptOldValue() {
+    return result != null && result.value() == oldValue;
   }
 
   @Nullable Throwable failure() {

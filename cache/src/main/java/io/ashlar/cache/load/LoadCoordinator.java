@@ -152,16 +152,23 @@ public final class LoadCoordinator<K, V> {
   private void storeIfRegistered(Claim<K, V> load, long now) {
     try {
       Claim<K, V> owner = load.kind == Kind.REFRESH ? claims.ownerOf(load.key, load.hash) : null;
-      if (owner != null) {
+      if (load.failure() != null) {
+        claims.remove(load);
+      } else if (owner != null) {
         // The function either writes, which discards the refresh, or leaves the key to it.
         owner.future().thenRun(() -> storeLater(load, now));
-      } else if (claims.remove(load) && load.failure() == null) {
+      } else if (claims.remove(load) && !revivesOldValue(load, now)) {
         store.write(load.key, load.hash, load.result(), now);
       }
     } catch (RuntimeException | Error e) { // thrown by a key's equals, or for lack of memory
       claims.remove(load);
       load.fail(e);
     }
+  }
+
+  /** A value that was evicted or has expired must not return: a listener may have closed it. */
+  private boolean revivesOldValue(Claim<K, V> load, long now) {
+    return load.hasKeptOldValue() && store.findLive(load.key, load.hash, now) == null;
   }
 
   /** Runs in the thread of the function that owned the key, which then notifies the listeners. */
@@ -222,6 +229,7 @@ public final class LoadCoordinator<K, V> {
 
   /** Runs a blocking loader in the calling thread. */
   private void run(Claim<K, V> load, @Nullable V oldValue, CacheLoader<? super K, V> loader) {
+    load.oldValue = oldValue;
     try {
       succeed(load, oldValue == null ? loader.load(load.key) : loader.reload(load.key, oldValue));
     } catch (Throwable e) {
@@ -250,12 +258,12 @@ public final class LoadCoordinator<K, V> {
     List<Claim<K, V>> own = ownClaims(tickets.values());
     List<Claim<K, V>> loads = own.stream().filter(load -> load.kind == Kind.LOAD).toList();
     List<Claim<K, V>> refreshes = own.stream().filter(load -> load.kind == Kind.REFRESH).toList();
-    // Its own loads come first, because the threads that it will wait for may need them.
-    if (!loads.isEmpty()) {
-      runAll(loads, loader);
-    }
     if (!refreshes.isEmpty()) {
       submit(refreshes, () -> runAll(refreshes, loader));
+    }
+    // Its own loads come before any wait, because the threads that it waits for may need them.
+    if (!loads.isEmpty()) {
+      runAll(loads, loader);
     }
     Throwable failure = loads.isEmpty() ? null : loads.get(0).failure();
     if (failure instanceof Error error) {

@@ -7,6 +7,7 @@ import io.ashlar.cache.store.EntryStore;
 import io.ashlar.cache.store.PreparedValue;
 import io.ashlar.cache.table.Entry;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -117,14 +118,30 @@ public final class WriteCoordinator<K, V> {
   }
 
   /** Runs a function while it owns a key, and returns its result. */
-  public <R extends @Nullable Object> R update(K key, Function<OwnedEntry<K, V>, R> function) {
+  public @Nullable V update(K key, Function<OwnedEntry<K, V>, @Nullable V> function) {
+    return update(key, Claims::blockerOf, function);
+  }
+
+  /** Does the same, but returns null if the key is absent, and so need not wait for its load. */
+  public @Nullable V updateIfPresent(K key, BiFunction<OwnedEntry<K, V>, V, @Nullable V> function) {
+    return update(
+        key,
+        Claims::ownerOf,
+        entry -> entry.value() == null ? null : function.apply(entry, entry.value()));
+  }
+
+  private @Nullable V update(
+      K key, Obstacle<K, V> obstacle, Function<OwnedEntry<K, V>, @Nullable V> function) {
     int hash = reader.hash(key);
     store.removeIfExpired(key, hash);
     Claim<K, V> claim;
     Entry<K, V> entry;
     OwnedEntry<K, V> owned;
-    long now = lockWhenFree(key, hash, Claims::blockerOf);
+    long now = lockWhenFree(key, hash, obstacle);
     try {
+      if (claims.blockerOf(key, hash) != null) {
+        return null; // updateIfPresent has met a load, so the key is absent
+      }
       entry = store.findLive(key, hash, now);
       owned = new OwnedEntry<>(store, key, entry == null ? null : entry.value());
       claim = claims.add(Kind.UPDATE, key, hash);

@@ -82,7 +82,7 @@ final class Arc implements EvictionPolicy {
     int oldestOnce = lists.oldest(T1);
     int oldestAgain = lists.oldest(T2);
     long once = lists.weight(T1);
-    if (!seenBefore && once >= capacity && b1.weight() == 0) {
+    if (!seenBefore && once > 0 && once >= capacity && b1.weight() == 0) {
       // T1 fills the cache and B1 has no space, so this entry leaves no ghost (case IV A).
       lists.remove(oldestOnce);
       return oldestOnce;

@@ -74,7 +74,8 @@ public interface EvictionPolicy {
 
   /**
    * Changes the capacity. If the present entries exceed it, the owner calls {@link #evict} until
-   * they fit, before any other call.
+   * they fit, before any other call. If it evicts an entry that a remapping function owns, it adds
+   * that entry again, even beyond the capacity, and evicts it when the function has returned.
    *
    * <p>A policy that divides its capacity adjusts the parts. The default implementation does
    * nothing, for policies that do not depend on the capacity.

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * User user = users.get(42L); // null if there is no such user
  * }</pre>
  *
- * <p>It protects against three problems. One load per key at a time is always ensured; the other
- * measures are optional:
+ * <p>It protects against three problems. Callers that wait for the same key always share one load;
+ * the other measures are optional:
  *
  * <ul>
  *   <li><b>Breakdown</b> (stampede): a frequently requested value expires, and all callers request
@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
  *                         serve, and refresh          serve only if it fails
  * </pre>
  *
- * <p>A failed load stores the old value again, with a later next attempt. No load stores anything
+ * <p>A failed load keeps the old value, and postpones the next attempt. No load stores anything
  * if the key was changed meanwhile, and an invalidation never waits for a load. Give the loader a
  * timeout, because a refresh that hangs is replaced only when {@code staleWhileRevalidate} has run
  * out.
@@ -89,12 +89,12 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
     final long staleAt;
 
     /** The earliest time of the next load. Later than {@link #staleAt} only after a failure. */
-    final long nextAttemptAt;
+    volatile long nextAttemptAt;
 
-    State(@Nullable V value, long staleAt, long nextAttemptAt) {
+    State(@Nullable V value, long staleAt) {
       this.value = value;
       this.staleAt = staleAt;
-      this.nextAttemptAt = nextAttemptAt;
+      this.nextAttemptAt = staleAt;
     }
   }
 
@@ -222,16 +222,16 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
     return valueOf(next);
   }
 
-  /** Loads the successor of a state, or returns that state itself if it already has one. */
+  /** Loads the successor of a state, or returns that state itself if another caller was faster. */
   private @Nullable State<V> replace(K key, State<V> old) throws Exception {
-    if (!old.equals(states.getIfPresent(key))) {
+    if (!old.equals(states.getIfPresent(key)) || ticker.getAsLong() - old.nextAttemptAt < 0) {
       return old;
     }
     State<V> next;
     try {
       next = load(key);
     } catch (Exception | Error e) {
-      states.asMap().replace(key, old, backOff(old, e));
+      backOff(old, e);
       throw e;
     }
     if (next == null) {
@@ -258,7 +258,8 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
         if (e instanceof InterruptedException) {
           Thread.currentThread().interrupt();
         }
-        return backOff(old, e);
+        backOff(old, e);
+        return old; // storing it again schedules the next refresh
       }
     }
   }
@@ -278,12 +279,13 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
 
   private State<V> newState(@Nullable V value) {
     long staleAt = ticker.getAsLong() + (value == null ? absenceNanos : jitter.of(freshNanos));
-    return new State<>(value, staleAt, staleAt);
+    return new State<>(value, staleAt);
   }
 
-  /** Returns the old state with a later next attempt. */
-  private State<V> backOff(State<V> old, Throwable failure) {
+  /** Postpones the next attempt. The state stays the same, so another load can still replace it. */
+  private void backOff(State<V> old, Throwable failure) {
     long now = ticker.getAsLong();
+    old.nextAttemptAt = now + backoffNanos;
     // While a store is down, every key fails. A stack trace for each would flood the log.
     long due = nextWarningAt.get();
     if (now - due >= 0 && nextWarningAt.compareAndSet(due, now + WARNING_INTERVAL_NANOS)) {
@@ -292,7 +294,6 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
           .setCause(failure)
           .log("cache={}, a load failed, the old value stays", name());
     }
-    return new State<>(old.value, old.staleAt, now + backoffNanos);
   }
 
   private long expiresAt(State<V> state) {

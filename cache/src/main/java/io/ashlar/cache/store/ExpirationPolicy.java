@@ -76,7 +76,7 @@ public final class ExpirationPolicy<K, V> {
     this.idleNanos = idleNanos;
     this.refreshRule = refreshRule;
     this.refreshNanos = refreshNanos;
-    common = new Lifetime(lifetimeNanos, FOREVER);
+    common = Lifetime.fixed(lifetimeNanos);
     boolean writesCount = rule != null || lifetimeNanos != FOREVER;
     boolean two = writesCount && idleNanos != FOREVER;
     ends =
@@ -106,8 +106,9 @@ public final class ExpirationPolicy<K, V> {
     if (rule == null && refreshRule == null) {
       return common;
     }
-    return new Lifetime(
-        nanos(rule, key, value, common.nanosToLive()), nanos(refreshRule, key, value, FOREVER));
+    long now = now();
+    long nanosToLive = nanos(rule, key, value, common.nanosToLive());
+    return new Lifetime(nanosToLive, nanos(refreshRule, key, value, FOREVER), now);
   }
 
   private static <K, V> long nanos(
@@ -123,10 +124,10 @@ public final class ExpirationPolicy<K, V> {
 
   /** Sets the expiration times of an entry when it is written. */
   public void date(Entry<K, V> entry, long now, Lifetime lifetime) {
-    long latest = expiry(now, lifetime.nanosToLive());
+    long latest = expiry(lifetime.start(now), lifetime.nanosToLive());
     entry.capAt(latest);
     if (refreshRule != null) {
-      entry.refreshAt(expiry(now, lifetime.nanosToRefresh()));
+      entry.refreshAt(expiry(lifetime.start(now), lifetime.nanosToRefresh()));
     }
     entry.expireAt(firstEnd(now, latest));
   }
@@ -137,7 +138,7 @@ public final class ExpirationPolicy<K, V> {
    * to extend the entry's lifetime.
    */
   public boolean wouldEndSooner(Entry<K, V> entry, long now, Lifetime lifetime) {
-    long latest = expiry(now, lifetime.nanosToLive());
+    long latest = expiry(lifetime.start(now), lifetime.nanosToLive());
     return firstEnd(now, latest) < entry.expiresAt()
         || (ends != ExpiryLayout.ONE && latest < entry.latestEnd());
   }

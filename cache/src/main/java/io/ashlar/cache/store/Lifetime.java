@@ -5,7 +5,22 @@ package io.ashlar.cache.store;
  *
  * @param nanosToLive the time to live; {@link Long#MAX_VALUE} if the value does not expire
  * @param nanosToRefresh the time until the value becomes stale; used only if each value has its own
+ * @param chosenAt when a user's rule chose these durations, or {@link Long#MAX_VALUE} if they are
+ *     the same for all values
  */
-public record Lifetime(long nanosToLive, long nanosToRefresh) {
-  public static final Lifetime FOREVER = new Lifetime(Long.MAX_VALUE, Long.MAX_VALUE);
+public record Lifetime(long nanosToLive, long nanosToRefresh, long chosenAt) {
+  public static final Lifetime FOREVER = fixed(Long.MAX_VALUE);
+
+  /** Returns a lifetime that begins at the write. */
+  public static Lifetime fixed(long nanosToLive) {
+    return new Lifetime(nanosToLive, Long.MAX_VALUE, Long.MAX_VALUE);
+  }
+
+  /**
+   * Returns when this lifetime begins. A rule may have derived it from a deadline, so it must not
+   * end later because its write had to wait.
+   */
+  long start(long writtenAt) {
+    return Math.min(writtenAt, chosenAt);
+  }
 }

@@ -43,12 +43,13 @@ class GuardedCacheModelTest {
     STALE_ON_ERROR,
     REFRESH_FAILS,
     REFRESH_IS_DISCARDED,
+    REFRESH_FAILS_DURING_REVALIDATION,
     CHANGE_DURING_LOAD
   }
 
   private record State(@Nullable Integer value, long staleAt, long nextAttemptAt) {}
 
-  private record Refresh(int key, State old, Runnable task) {}
+  private record Refresh(int key, Runnable task) {}
 
   private final Set<Situation> reached = EnumSet.noneOf(Situation.class);
 
@@ -86,6 +87,10 @@ class GuardedCacheModelTest {
     private @Nullable Integer inStore;
     private boolean wasChangedDuringLoad;
     private int loads;
+    private boolean isFailingRefresh;
+
+    /** A refresh that fails while the next load is running. */
+    private @Nullable Refresh overtaken;
 
     Run(long seed) {
       random = new Random(new SplittableRandom(seed).nextLong());
@@ -111,7 +116,13 @@ class GuardedCacheModelTest {
     }
 
     private @Nullable Integer load(Integer key) throws IOException {
+      if (isFailingRefresh) {
+        throw new IOException("timed out");
+      }
       loads++;
+      if (overtaken != null) {
+        failRefresh(overtaken);
+      }
       wasChangedDuringLoad = random.nextInt(5) == 0;
       if (wasChangedDuringLoad) {
         reached.add(Situation.CHANGE_DURING_LOAD);
@@ -121,6 +132,17 @@ class GuardedCacheModelTest {
         throw new IOException("down");
       }
       return inStore;
+    }
+
+    private void failRefresh(Refresh refresh) {
+      reached.add(Situation.REFRESH_FAILS_DURING_REVALIDATION);
+      overtaken = null;
+      isFailingRefresh = true;
+      queued.remove(refresh);
+      refresh.task.run();
+      isFailingRefresh = false;
+      registered.remove(refresh.key);
+      backOff(refresh.key);
     }
 
     void play() {
@@ -177,18 +199,24 @@ class GuardedCacheModelTest {
         expect(Situation.STALE_WHILE_REVALIDATING, key, state.value, 0);
         if (now >= state.nextAttemptAt && !registered.containsKey(key)) {
           assertThat(submitted).as("refreshes").hasSize(1);
-          registered.put(key, new Refresh(key, state, submitted.remove(0)));
+          registered.put(key, new Refresh(key, submitted.remove(0)));
           queued.add(registered.get(key));
         }
       } else if (now < state.nextAttemptAt) {
         expect(Situation.BACKING_OFF, key, state.value, 0);
-      } else if (isDown) {
+      } else {
+        revalidate(key, state);
+      }
+    }
+
+    private void revalidate(int key, State state) {
+      overtaken = random.nextBoolean() ? registered.get(key) : null;
+      if (isDown) {
         expect(Situation.STALE_ON_ERROR, key, state.value, 1);
-        endLoad(key, state);
       } else {
         expect(Situation.REVALIDATED, key, inStore, 1);
-        endLoad(key, state);
       }
+      endLoad(key);
     }
 
     private void miss(int key) {
@@ -200,7 +228,7 @@ class GuardedCacheModelTest {
       } else {
         expect(Situation.MISS, key, inStore, 1);
       }
-      endLoad(key, null);
+      endLoad(key);
     }
 
     private void expect(Situation situation, int key, @Nullable Integer value, int expectedLoads) {
@@ -225,18 +253,23 @@ class GuardedCacheModelTest {
       if (isDown) {
         reached.add(Situation.REFRESH_FAILS);
       }
-      endLoad(refresh.key, refresh.old);
+      registered.remove(refresh.key);
+      endLoad(refresh.key);
     }
 
-    private void endLoad(int key, @Nullable State old) {
+    private void endLoad(int key) {
       if (wasChangedDuringLoad) {
         return;
       }
-      if (!isDown) {
+      if (isDown) {
+        backOff(key);
+      } else {
         store(key, loaded(inStore));
-      } else if (old != null) {
-        store(key, new State(old.value, old.staleAt, now + backoff));
       }
+    }
+
+    private void backOff(int key) {
+      states.computeIfPresent(key, (same, old) -> new State(old.value, old.staleAt, now + backoff));
     }
 
     private State loaded(@Nullable Integer value) {
