@@ -271,7 +271,9 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * but at least 16, with the caller's context class loader. It must run each task or reject it
    * with an exception. The cache never shuts the executor down.
    *
-   * @param executor runs these tasks; may run them in the calling thread
+   * @param executor runs these tasks. If it runs them in the calling thread, a {@code getAll}
+   *     refreshes its stale keys before it loads its absent ones, and listeners must not request
+   *     the latter
    * @return this builder
    */
   public CacheBuilder<K, V> executor(Executor executor) {

@@ -146,7 +146,8 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    * for a refresh of its own key.
    *
    * @param key the key
-   * @return completes with the new value, or null if there is none any more; fails with a {@link
+   * @return completes with the loader's result even if that is not stored, or with null if the key
+   *     has no value any more; fails with a {@link
    *     CacheLoadException} if the load failed, in which case the old value stays
    * @throws IllegalStateException if the cache was built without a loader
    */

@@ -11,20 +11,27 @@ import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OverlapModelTest {
-  private static final int SEEDS = Tier.select(30, 300, 10_000);
+  private static final int SEEDS = Tier.select(40, 300, 10_000);
   private static final int STEPS = 300;
   private static final int KEYS = 5;
   private static final long TICK = 1L << 22;
@@ -47,6 +54,25 @@ class OverlapModelTest {
 
   /** A value for which the weigher throws. */
   private static final int UNWEIGHABLE = -7;
+
+  private static final List<PolicyFactory> POLICIES =
+      List.of(
+          PolicyFactory.LRU,
+          PolicyFactory.LFU,
+          PolicyFactory.ARC,
+          PolicyFactory.SIEVE,
+          PolicyFactory.S3_FIFO);
+
+  private enum Option {
+    WEIGHTS,
+    POLICY,
+    WEAK_KEYS,
+    TIME_TO_LIVE,
+    TIME_TO_REFRESH,
+    IDLE_TIME,
+    JITTER,
+    SCHEDULER
+  }
 
   /** The situations that the seeds together must reach. */
   private enum Situation {
@@ -81,6 +107,7 @@ class OverlapModelTest {
   private record Stored(int value, long writtenAt) {}
 
   private final Set<Situation> reached = ConcurrentHashMap.newKeySet();
+  private final Set<List<Option>> optionPairs = new HashSet<>();
 
   @Test
   void agreesWithTheModel() {
@@ -94,6 +121,7 @@ class OverlapModelTest {
     }
 
     assertThat(reached).containsExactlyInAnyOrder(Situation.values());
+    assertThat(optionPairs).hasSize(Option.values().length * Option.values().length);
   }
 
   private final class Run {
@@ -104,6 +132,7 @@ class OverlapModelTest {
     private final Map<Integer, Load> registered = new HashMap<>();
     private final List<HeldBatch> inFlight = new ArrayList<>();
     private final List<PendingRequest> requests = new ArrayList<>();
+    private final Queue<Runnable> timerTasks = new ConcurrentLinkedQueue<>();
     private final List<Caller<Object>> resizes = new ArrayList<>();
     private final Set<Integer> owned = new HashSet<>();
 
@@ -131,43 +160,74 @@ class OverlapModelTest {
 
     Run(long seed) {
       random = new Random(new SplittableRandom(seed).nextLong());
+      Set<Option> options = EnumSet.allOf(Option.class);
+      options.removeIf(option -> random.nextBoolean());
+      options.forEach(one -> options.forEach(other -> optionPairs.add(List.of(one, other))));
+      isWeighted = options.contains(Option.WEIGHTS);
+      hasLifetimeRule =
+          Stream.of(Option.TIME_TO_LIVE, Option.TIME_TO_REFRESH, Option.JITTER)
+              .anyMatch(options::contains);
+      cache = (BoundedCache<Integer, Integer>) build(seed, options);
+      map = cache.asMap();
+    }
+
+    private LocalCache<Integer, Integer> build(long seed, Set<Option> options) {
       CacheBuilder<Integer, Integer> builder =
           Cache.builder()
               .seed(seed)
               .ticker(() -> now)
-              .refreshAfterWrite(Duration.ofNanos(STALE_AFTER))
               .executor(this::execute)
               .removalListener(this::onRemoval)
               .evictionListener((key, value, cause) -> seenByEvictionListener.add(value));
-      hasLifetimeRule = random.nextBoolean();
-      if (hasLifetimeRule) {
-        builder.timeToLive((Integer key, Integer value) -> Duration.ofNanos(LIFETIME));
-      } else {
-        builder.expireAfterWrite(Duration.ofNanos(LIFETIME));
+      Duration lifetime = Duration.ofNanos(LIFETIME);
+      if (options.contains(Option.JITTER)) {
+        builder.jitter(0.05); // less than half a tick, so the model still knows the tick
+        lifetime = lifetime.minusNanos(TICK / 2);
       }
-      isWeighted = random.nextBoolean();
-      if (!isWeighted) {
+      if (options.contains(Option.TIME_TO_LIVE)) {
+        builder.timeToLive(always(lifetime));
+      } else {
+        builder.expireAfterWrite(lifetime);
+      }
+      if (options.contains(Option.TIME_TO_REFRESH)) {
+        builder.timeToRefresh(always(Duration.ofNanos(STALE_AFTER)));
+      } else {
+        builder.refreshAfterWrite(Duration.ofNanos(STALE_AFTER));
+      }
+      if (options.contains(Option.IDLE_TIME)) {
+        builder.expireAfterAccess(Duration.ofNanos(LIFETIME)); // never the earlier of the two
+      }
+      if (isWeighted) {
+        builder.maximumWeight(random.nextInt(3 * KEYS)).weigher((key, value) -> weightOf(value));
+      } else {
         builder.maximumSize(random.nextInt(KEYS + 2));
-      } else {
-        builder
-            .maximumWeight(random.nextInt(3 * KEYS))
-            .weigher((Integer key, Integer value) -> weightOf(value));
       }
-      if (random.nextBoolean()) {
-        List<PolicyFactory> policies =
-            List.of(
-                PolicyFactory.LRU,
-                PolicyFactory.LFU,
-                PolicyFactory.ARC,
-                PolicyFactory.SIEVE,
-                PolicyFactory.S3_FIFO);
-        builder.policy(policies.get(random.nextInt(policies.size())));
+      if (options.contains(Option.POLICY)) {
+        builder.policy(POLICIES.get(random.nextInt(POLICIES.size())));
       }
-      if (random.nextBoolean()) {
+      if (options.contains(Option.WEAK_KEYS)) {
         builder.weakKeys(); // small Integers are never collected, and equal ones are identical
       }
-      cache = (BoundedCache<Integer, Integer>) builder.<Integer, Integer>build(key -> latestRequest.loader().load(key));
-      map = cache.asMap();
+      if (options.contains(Option.SCHEDULER)) {
+        builder.scheduler(
+            new ScheduledThreadPoolExecutor(0) {
+              @Override
+              public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                timerTasks.add(task);
+                return null;
+              }
+            });
+      }
+      return builder.build(key -> latestRequest.loader().load(key));
+    }
+
+    private TimeToLive<Integer, Integer> always(Duration duration) {
+      return (key, value) -> duration;
+    }
+
+    private void advanceTime() {
+      now += TICK * random.nextInt(6);
+      Optional.ofNullable(timerTasks.poll()).ifPresent(Runnable::run);
     }
 
     private void execute(Runnable task) {
@@ -221,7 +281,7 @@ class OverlapModelTest {
       int key = random.nextInt(KEYS);
       isExecutorFull = random.nextInt(8) == 0;
       switch (random.nextInt(23)) {
-        case 0, 1 -> now += TICK * random.nextInt(6);
+        case 0, 1 -> advanceTime();
         case 2, 3, 4, 5, 6 -> request();
         case 7, 8, 9, 10 -> endBatch();
         case 11, 12, 13 -> write(key);
