@@ -139,8 +139,8 @@ class OverlapModelTest {
     /** The results of refreshes that have ended while their keys were owned. */
     private final Map<Integer, Runnable> deferred = new HashMap<>();
 
-    /** The puts that wait for the owners of their keys, with their values. */
-    private final Map<Integer, Caller<Stored>> waitingPuts = new HashMap<>();
+    /** For each write that waits for the owner of its key, how to check it afterwards. */
+    private final Map<Integer, Runnable> waitingWrites = new HashMap<>();
 
     private final Set<Integer> everStored = new HashSet<>();
     private final Set<Integer> reportedAsEvicted = new HashSet<>();
@@ -293,7 +293,7 @@ class OverlapModelTest {
         case 21 -> invalidateAll();
         default -> assertThat(cache.getIfPresent(key)).isEqualTo(live(key));
       }
-      values.values().removeIf(stored -> evicted.contains(stored.value));
+      dropEvicted();
       evicted.clear();
       cache.verify();
       assertThat(violations).isEmpty();
@@ -335,7 +335,7 @@ class OverlapModelTest {
           random
               .ints(isBulk ? random.nextInt(1, KEYS) : 1, 0, KEYS)
               .distinct()
-              .filter(key -> !waitingPuts.containsKey(key) && !deferred.containsKey(key))
+              .filter(key -> !waitingWrites.containsKey(key) && !deferred.containsKey(key))
               .filter(key -> live(key) != null || !owned.contains(key) || method == Method.REFRESH)
               .boxed()
               .toList();
@@ -539,19 +539,35 @@ class OverlapModelTest {
       IntStream.range(0, KEYS).forEach(key -> store(key, null));
     }
 
-    /** Puts a value in an interrupted thread, which must wait for the owner all the same. */
-    private void putInThread(int key, int value) {
+    /** Writes a value in an interrupted thread, which must wait for the owner all the same. */
+    private void writeInThread(int key, int value) {
       reached.add(Situation.WRITER_WAITS_FOR_OWNER);
-      Stored submitted = new Stored(value, now);
-      waitingPuts.put(
-          key,
+      boolean isConditional = !values.containsKey(key) && random.nextBoolean();
+      long submittedAt = now;
+      Caller<Integer> writer =
           Caller.start(() -> {
             Thread.currentThread().interrupt();
-            cache.put(key, value);
+            Integer result =
+                isConditional ? map.computeIfAbsent(key, same -> value) : map.put(key, value);
             assertThat(Thread.interrupted()).as("the interrupt is kept").isTrue();
-            return submitted;
-          }));
-      assertThat(waitingPuts.get(key).result()).isNotDone();
+            return result;
+          });
+      assertThat(writer.result()).isNotDone();
+      waitingWrites.put(key, () -> {
+        Integer result = writer.join();
+        dropEvicted();
+        if (!isConditional) {
+          store(key, value, submittedAt);
+        } else if (live(key) == null) {
+          store(key, value);
+        } else {
+          assertThat(result).isEqualTo(live(key));
+        }
+      });
+    }
+
+    private void dropEvicted() {
+      values.values().removeIf(stored -> evicted.contains(stored.value));
     }
 
     private void write(int key) {
@@ -560,8 +576,8 @@ class OverlapModelTest {
         assertThatThrownBy(() -> map.put(key, UNWEIGHABLE)).isInstanceOf(ArithmeticException.class);
         return;
       }
-      if (owned.contains(key) && !registered.containsKey(key) && !waitingPuts.containsKey(key)) {
-        putInThread(key, value);
+      if (owned.contains(key) && !registered.containsKey(key) && !waitingWrites.containsKey(key)) {
+        writeInThread(key, value);
         return;
       }
       if (owned.contains(key)) {
@@ -636,14 +652,8 @@ class OverlapModelTest {
         reached.add(Situation.FUNCTION_THROWS);
       }
       assertThat(seen).containsExactly(before);
-      Runnable refresh = deferred.remove(key);
-      if (refresh != null) {
-        refresh.run();
-      }
-      Caller<Stored> put = waitingPuts.remove(key);
-      if (put != null) {
-        store(key, put.join().value, put.join().writtenAt);
-      }
+      Optional.ofNullable(deferred.remove(key)).ifPresent(Runnable::run);
+      Optional.ofNullable(waitingWrites.remove(key)).ifPresent(Runnable::run);
     }
 
     /** Operations that change nothing. */

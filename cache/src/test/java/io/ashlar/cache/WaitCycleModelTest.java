@@ -46,11 +46,17 @@ class WaitCycleModelTest {
     for (int key = 0; key < KEYS; key++) {
       int needed = needs[key];
       CompletableFuture<Void> released = new CompletableFuture<>();
+      boolean isInterruptedWriter = random.nextBoolean();
       Runnable userCode =
           () -> {
             released.join();
             try {
-              caches.get(needed % 2).get(needed, same -> 0);
+              if (isInterruptedWriter) {
+                Thread.currentThread().interrupt();
+                caches.get(needed % 2).asMap().merge(needed, 0, Math::max);
+              } else {
+                caches.get(needed % 2).get(needed, same -> 0);
+              }
             } catch (RecursiveLoadException e) {
               rejections.incrementAndGet();
             }
