@@ -30,8 +30,8 @@ public interface CacheLoader<K, V extends @Nullable Object> {
    *
    * @param key the key
    * @param oldValue the value that the key had when the refresh was requested
-   * @return the new value, or null to remove the key. It may be the old one, which is then
-   *     stored only if it is still in the cache
+   * @return the new value, or null to remove the key. It may be the old one, which is then stored
+   *     only if it is still in the cache
    * @throws Exception if the load fails, in which case the old value stays
    */
   default V reload(K key, @NonNull V oldValue) throws Exception {

@@ -147,8 +147,8 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    *
    * @param key the key
    * @return completes with the loader's result even if that is not stored, or with null if the key
-   *     has no value any more; fails with a {@link
-   *     CacheLoadException} if the load failed, in which case the old value stays
+   *     has no value any more; fails with a {@link CacheLoadException} if the load failed, in which
+   *     case the old value stays
    * @throws IllegalStateException if the cache was built without a loader
    */
   CompletableFuture<V> refresh(K key);
@@ -216,9 +216,9 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    *   <li>A remapping function, that of {@code compute}, {@code computeIfAbsent}, {@code
    *       computeIfPresent}, {@code merge} or {@code replaceAll}, runs at most once for a key, and
    *       owns the key meanwhile. Other writers of that key wait, and eviction and expiration pass
-   *       over the entry. The entry still counts towards the bound. Readers get the old value, and other keys do not wait. The function
-   *       may change the value in place. If it throws, the caller gets that exception, and the
-   *       entry stays.
+   *       over the entry. The entry still counts towards the bound. Readers get the old value, and
+   *       other keys do not wait. The function may change the value in place. If it throws, the
+   *       caller gets that exception, and the entry stays.
    *   <li>A function starts when a load of its key has ended, and sees the loaded value. No method
    *       of this view reacts to an interrupt.
    *   <li>A function may use other keys, but must not write its own. That, and any other cycle of

@@ -10,9 +10,9 @@ import java.time.Duration;
  *
  * <p>Called by the thread that puts or loads, once for each value, before the value is stored and
  * without any lock. An exception it throws reaches the caller of {@code put}, or fails the load.
- * The duration counts from this call, so it can be derived from a deadline in the value. In a
- * cache with such a function or with jitter, all lifetimes count from the start of a write, even if
- * that write then waits for a remapping function.
+ * The duration counts from this call, so it can be derived from a deadline in the value. In a cache
+ * with such a function or with jitter, all lifetimes count from the start of a write, even if that
+ * write then waits for a remapping function.
  *
  * @param <K> type of the keys
  * @param <V> type of the values

@@ -112,8 +112,7 @@ class CombinedExpirationTest {
     Entry<Integer, String> entry = new Entry.Capped<>(1, 0, "a");
     lifetimes.date(entry, 0, Lifetime.fixed(3_600 * SECOND));
 
-    boolean sooner =
-        lifetimes.wouldEndSooner(entry, SECOND, Lifetime.fixed(2 * SECOND + 1));
+    boolean sooner = lifetimes.wouldEndSooner(entry, SECOND, Lifetime.fixed(2 * SECOND + 1));
 
     assertThat(entry.expiresAt()).isEqualTo(3 * SECOND);
     assertThat(sooner).isTrue();

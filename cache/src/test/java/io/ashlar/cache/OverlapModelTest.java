@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Random operations that overlap, compared with a model of values, loads and owners. One thread
  * plays the whole schedule: loads stay in flight until a later step ends them, and a remapping
- * function runs further steps before it returns. Requests run in other threads, one at a time.
- * Each seed draws its own options.
+ * function runs further steps before it returns. Requests run in other threads, one at a time. Each
+ * seed draws its own options.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OverlapModelTest {
@@ -485,7 +485,8 @@ class OverlapModelTest {
       }
       List<PendingRequest> affected = requestsOf(load);
       if (affected.size() > 2
-          || affected.stream().anyMatch(one -> one.keys.size() > 1 || one.method == Method.REFRESH)) {
+          || affected.stream()
+              .anyMatch(one -> one.keys.size() > 1 || one.method == Method.REFRESH)) {
         return; // several threads would race for the key
       }
       registered.remove(load.key);
@@ -502,7 +503,8 @@ class OverlapModelTest {
       affected.get(0).assertFails(CacheLoadException.class);
       if (successor != null) {
         reached.add(Situation.WAITER_TAKES_OVER_ABORTED_LOAD);
-        Caller.await("the waiter loads", () -> successor.own.requested != null || successor.verify());
+        Caller.await(
+            "the waiter loads", () -> successor.own.requested != null || successor.verify());
         if (successor.own.runner != null) {
           Caller.awaitIdle(successor.own.runner);
         }
@@ -553,17 +555,19 @@ class OverlapModelTest {
             return result;
           });
       assertThat(writer.result()).isNotDone();
-      waitingWrites.put(key, () -> {
-        Integer result = writer.join();
-        dropEvicted();
-        if (!isConditional) {
-          store(key, value, submittedAt);
-        } else if (live(key) == null) {
-          store(key, value);
-        } else {
-          assertThat(result).isEqualTo(live(key));
-        }
-      });
+      waitingWrites.put(
+          key,
+          () -> {
+            Integer result = writer.join();
+            dropEvicted();
+            if (!isConditional) {
+              store(key, value, submittedAt);
+            } else if (live(key) == null) {
+              store(key, value);
+            } else {
+              assertThat(result).isEqualTo(live(key));
+            }
+          });
     }
 
     private void dropEvicted() {
@@ -596,17 +600,17 @@ class OverlapModelTest {
       Integer before = live(key);
       int kind = random.nextInt(before == null ? 5 : 9);
       Integer previous =
-              switch (kind) {
-                case 0 -> map.remove(key);
-                case 1 -> map.keySet().removeIf(other -> other == key) ? before : null;
-                case 2 -> map.putIfAbsent(key, value);
-                case 3 -> map.replace(key, value);
-                case 4 -> map.put(key, value);
-                case 5 -> map.remove(key, before) ? before : null;
-                case 6 -> map.values().removeIf(before::equals) ? before : null;
-                case 7 -> map.replace(key, before, value) ? before : null;
-                default -> map.merge(key, value - before, Integer::sum) - value + before;
-              };
+          switch (kind) {
+            case 0 -> map.remove(key);
+            case 1 -> map.keySet().removeIf(other -> other == key) ? before : null;
+            case 2 -> map.putIfAbsent(key, value);
+            case 3 -> map.replace(key, value);
+            case 4 -> map.put(key, value);
+            case 5 -> map.remove(key, before) ? before : null;
+            case 6 -> map.values().removeIf(before::equals) ? before : null;
+            case 7 -> map.replace(key, before, value) ? before : null;
+            default -> map.merge(key, value - before, Integer::sum) - value + before;
+          };
       assertThat(previous).isEqualTo(before);
       if (kind != (before == null ? 3 : 2)) {
         reachedIf(registered.containsKey(key), Situation.WRITE_DISCARDS_LOAD);

@@ -61,8 +61,8 @@ import org.slf4j.LoggerFactory;
  *                         serve, and refresh          serve only if it fails
  * </pre>
  *
- * <p>A failed load keeps the old value, and postpones the next attempt. No load stores anything
- * if the key was changed meanwhile, and an invalidation never waits for a load. Give the loader a
+ * <p>A failed load keeps the old value, and postpones the next attempt. No load stores anything if
+ * the key was changed meanwhile, and an invalidation never waits for a load. Give the loader a
  * timeout, because a refresh that hangs is replaced only when {@code staleWhileRevalidate} has run
  * out.
  *
