@@ -88,7 +88,7 @@ public interface Bucket<K, V> {
    * @param value the value
    * @throws NotEnoughReplicasException if too few replicas can be reached; nothing was written
    * @throws UnknownWriteOutcomeException if too few replicas acknowledge; the write may exist
-   * @throws OverloadedException if there are too many calls, or a memory budget is exhausted;
+   * @throws OverloadedException if there are too many calls, or a memory budget or a disk is full;
    *     nothing was written
    * @throws ClockSkewException if the bucket uses last-write-wins and the local clock is skewed;
    *     nothing was written

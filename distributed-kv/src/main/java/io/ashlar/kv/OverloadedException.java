@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * This process has reached its limit of concurrent calls, or it or a replica has reached its memory
- * budget. The call had no effect.
+ * budget, or a replica's disk is full. The call had no effect.
  */
 public final class OverloadedException extends CallRejectedException {
   private static final long serialVersionUID = 1L;

@@ -43,6 +43,14 @@ class KvSimulationTest {
   }
 
   @Test
+  void guaranteesHoldWhileDisksFillUp() {
+    System.out.println(
+        SimulatedCluster.checkOnFullDisks()
+            .demanding("one disk full", "all disks full", "OverloadedException")
+            .sweep(SweepPlan.ofProperties(FIRST + 3_000, Tier.select(1, 2, 500))));
+  }
+
+  @Test
   void sameSeedGivesTheSameTrace() {
     System.out.println(SimulatedCluster.check().checkReproducible(FIRST));
   }

@@ -305,7 +305,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
-  void nodeWithAFullDiskReportsItAndCatchesUpAfterARestart() {
+  void nodeThatCannotWriteReportsItAndCatchesUpAfterARestart() {
     try (LoggedLines log = new LoggedLines("io.ashlar")) {
       Scripts.run(
           BucketStorage.SYNC,

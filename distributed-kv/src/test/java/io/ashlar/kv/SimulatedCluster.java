@@ -46,21 +46,32 @@ final class SimulatedCluster {
           FaultKind.CLOCK_DRIFT,
           FaultKind.CLOCK_JUMP);
 
+  private enum Disks {
+    NORMAL,
+    SLOW,
+    FILLING
+  }
+
   /** Returns the check of one seed, which also determines the {@link SwarmConfiguration}. */
   static SimulationCheck check() {
-    return check(false);
+    return check(Disks.NORMAL);
   }
 
   /** Returns a check with synced buckets on disks that are slow and often lose power. */
   static SimulationCheck checkOnSlowDisks() {
-    return check(true);
+    return check(Disks.SLOW);
   }
 
-  private static SimulationCheck check(boolean hasSlowDisks) {
-    return SimulationCheck.of(simulation -> new SimulatedCluster(simulation, hasSlowDisks).run())
+  /** Returns a check in which the disks of one node or of all nodes are full now and then. */
+  static SimulationCheck checkOnFullDisks() {
+    return check(Disks.FILLING);
+  }
+
+  private static SimulationCheck check(Disks disks) {
+    return SimulationCheck.of(simulation -> new SimulatedCluster(simulation, disks).run())
         .withOptions(builder -> {
           builder.disk(node -> CrashFileSystem.create());
-          if (hasSlowDisks) {
+          if (disks == Disks.SLOW) {
             builder.diskTime(Latency.exponential(Duration.ofMillis(10), Duration.ofMillis(40)));
           }
         });
@@ -68,6 +79,7 @@ final class SimulatedCluster {
 
   private final Simulation simulation;
   private final SwarmConfiguration configuration;
+  private final boolean hasFullDisks;
   private final BucketStorage storage;
   private final SeededRandom random;
   private final SimulatedNodes nodes;
@@ -80,9 +92,12 @@ final class SimulatedCluster {
 
   private boolean isClockWrong;
 
-  private SimulatedCluster(Simulation simulation, boolean hasSlowDisks) {
+  private SimulatedCluster(Simulation simulation, Disks disks) {
     this.simulation = simulation;
-    this.configuration = SwarmConfiguration.draw(simulation.random("configuration"), hasSlowDisks);
+    this.hasFullDisks = disks == Disks.FILLING;
+    SwarmConfiguration drawn =
+        SwarmConfiguration.draw(simulation.random("configuration"), disks == Disks.SLOW);
+    this.configuration = hasFullDisks ? drawn.onDisk() : drawn;
     this.random = simulation.random("operator");
     this.storage = configuration.storage();
     this.nodes = new SimulatedNodes(simulation, configuration.founders(), storage);
@@ -106,10 +121,14 @@ final class SimulatedCluster {
       started.addAll(nodes.founders);
       nodes.add(SimulatedNodes.CLIENT, nodes.founders);
       ColdKeys coldKeys = writeColdKeys();
-      simulation.always(
-          "no replicas diverge",
-          () -> nodes.servers().values().stream().allMatch(server -> server.divergedShards() == 0));
       Workload workload = new Workload(simulation, nodes);
+      if (hasFullDisks) {
+        // A replica that has no room for what it lacks raises the alarm of divergence meanwhile.
+        workload.expectFullDisks();
+        repeat(this::fillOrFreeDisks, 6_000);
+      } else {
+        simulation.always("no replicas diverge", this::hasNoDivergence);
+      }
       workload.start();
       beginFaults();
       Duration end = simulation.elapsed().plus(FAULTS);
@@ -118,6 +137,7 @@ final class SimulatedCluster {
         moveWithFault();
       }
       isOperating = false;
+      nodes.freeSpace.clear();
       simulation.faults().cease();
       simulation.network().heal();
       simulation.runFor(Duration.ofSeconds(2));
@@ -131,6 +151,27 @@ final class SimulatedCluster {
       throw new AssertionError(e.getMessage() + "\nwith " + configuration, e);
     } finally {
       nodes.release();
+    }
+  }
+
+  private boolean hasNoDivergence() {
+    return nodes.servers().values().stream().allMatch(server -> server.divergedShards() == 0);
+  }
+
+  /** Takes turns: all disks are full, then one of them, and then none. */
+  private void fillOrFreeDisks() {
+    // The larger amount still has room for repairs, and the smaller one does not.
+    long freeBytes = any(List.of(13L << 20, 5L << 20));
+    List<String> full =
+        switch (nodes.freeSpace.size()) {
+          case 0 -> started;
+          case 1 -> List.of();
+          default -> List.of(any(started));
+        };
+    nodes.freeSpace.clear();
+    full.forEach(name -> nodes.freeSpace.put(name, directory -> freeBytes));
+    if (!full.isEmpty()) {
+      simulation.reached(full.size() == 1 ? "one disk full" : "all disks full");
     }
   }
 

@@ -40,6 +40,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -81,6 +82,9 @@ final class SimulatedNodes implements NodeProgram {
 
   /** The nodes whose disk thread never runs again, as if it were stuck in a system call. */
   final Set<String> hungDisks = new HashSet<>();
+
+  /** The free space that some disks report. The others are unlimited. */
+  final Map<String, ToLongFunction<Path>> freeSpace = new HashMap<>();
 
   /** The partition count with which the cluster forms. */
   int partitions = 4;
@@ -213,9 +217,14 @@ final class SimulatedNodes implements NodeProgram {
                         : threadOf(node, purpose),
                 () -> "boot " + boots.getOrDefault(node.name(), 0),
                 (path, lsm) -> open(path, lsm, node),
+                path -> usableBytes(node.name(), path),
                 group -> tuned(group, node)));
     options.accept(builder);
     return builder;
+  }
+
+  private long usableBytes(String name, Path directory) {
+    return freeSpace.getOrDefault(name, path -> Long.MAX_VALUE).applyAsLong(directory);
   }
 
   private Executor threadOf(SimulatedNode node, String purpose) {
@@ -250,8 +259,7 @@ final class SimulatedNodes implements NodeProgram {
     lsm.executor(Runnable::run)
         .ticker(node.clock().ticker())
         .random(node.random())
-        .memTableBytes(1 << 18)
-        .reserveBytes(0);
+        .memTableBytes(1 << 18);
     LsmStore store = LsmStore.open(path, lsm.build());
     stores.add(store);
     return store;

@@ -52,6 +52,21 @@ record SwarmConfiguration(
         faults.isEmpty() ? List.of(MoveFault.WIPE) : faults);
   }
 
+  /** Returns this configuration with buckets on disk. */
+  SwarmConfiguration onDisk() {
+    return new SwarmConfiguration(
+        founders,
+        storage == BucketStorage.MEMORY ? BucketStorage.SYNC : storage,
+        partitions,
+        coldModel,
+        coldKeys,
+        valueBytes,
+        repairBytesPerSecond,
+        hasSlowDisks,
+        wrongClockOffset,
+        faults);
+  }
+
   static <T> T any(SeededRandom random, List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }

@@ -50,6 +50,7 @@ final class Workload {
 
   private @Nullable String violation;
   private boolean isCalling = true;
+  private boolean expectsFullDisks;
   private int written;
   private int calls;
   private int successes;
@@ -63,6 +64,10 @@ final class Workload {
 
   void start() {
     IntStream.range(0, CALLERS).forEach(caller -> callLater());
+  }
+
+  void expectFullDisks() {
+    expectsFullDisks = true;
   }
 
   void stop() {
@@ -125,12 +130,15 @@ final class Workload {
     return call.whenComplete((result, failure) -> {
       successes += failure == null ? 1 : 0;
       simulation.reached(failure == null ? kind : causeOf(failure).getClass().getSimpleName());
-      if (failure != null
-          && !(causeOf(failure) instanceof KvException known
-              && known.getClass() != KvException.class)) {
+      if (failure != null && !isExpected(causeOf(failure))) {
         violation = "a call has failed with " + failure;
       }
     });
+  }
+
+  private boolean isExpected(Throwable failure) {
+    return (failure instanceof KvException && failure.getClass() != KvException.class)
+        || (expectsFullDisks && failure instanceof OverloadedException);
   }
 
   private static Throwable causeOf(Throwable failure) {

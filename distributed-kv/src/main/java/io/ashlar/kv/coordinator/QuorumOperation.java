@@ -302,6 +302,8 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     }
     if (reason == Rejection.BELOW_FLOOR) {
       onBelowFloor(response.number);
+    } else if (reason == Rejection.DISK_FULL) {
+      onDiskFull();
     }
     if (round == Round.ONCE
         && open == 0
@@ -314,6 +316,9 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
 
   /** A replica has sealed its shard up to a counter, which the cell does not exceed. */
   void onBelowFloor(long floor) {}
+
+  /** A replica has no room for the cell on its disk. */
+  void onDiskFull() {}
 
   private boolean failIfHopeless() {
     boolean isHopeless =
@@ -376,7 +381,9 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
                       circumstance,
                       coordinator.describe(replicas),
                       reason)));
-    } else if (rejection == Rejection.FULL || rejection == Rejection.BUSY) {
+    } else if (rejection == Rejection.FULL
+        || rejection == Rejection.DISK_FULL
+        || rejection == Rejection.BUSY) {
       fail(new OverloadedException(rejecter, RETRY_AFTER, subject + " had no effect" + reason));
     } else if (rejection == Rejection.TOO_LARGE
         || rejection == Rejection.INVALID_CONTEXT

@@ -39,6 +39,7 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
 
   private boolean hasRequestedCell;
   private boolean isStale;
+  private boolean isUrgent;
   private int reserved;
   private @Nullable Cell merged;
   private byte[] value = NO_VALUE;
@@ -120,7 +121,8 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
 
   private void store(Neighbor replica, long call) {
     Cell cell = Objects.requireNonNull(merged).withValue(value);
-    Message.write(to(replica, cell.length), MessageType.STORE, call, key, 1, cell);
+    int urgency = isUrgent && round == Round.UPDATE ? Message.URGENT_STORE : 1;
+    Message.write(to(replica, cell.length), MessageType.STORE, call, key, urgency, cell);
   }
 
   @Override
@@ -216,6 +218,16 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
   @Override
   void onBelowFloor(long sealed) {
     isStale = true;
+  }
+
+  /**
+   * Repeats the read with a write-back that may take the last space, unless the other replicas
+   * complete it first. If every write-back could, reads would fill the disk of a lagging replica.
+   */
+  @Override
+  void onDiskFull() {
+    isStale |= !isUrgent;
+    isUrgent = true;
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.ashlar.kv.memory;
 
 /**
- * How much of a {@link MemoryBudget} each kind of cell may fill. Each kind gets more than the one
- * before, so that a replica can always copy what a peer with the same budget has accepted.
+ * How much of a {@link MemoryBudget} or a disk each kind of cell may fill. Each kind gets more than
+ * the one before, so that a replica can always copy what a peer with the same budget has accepted.
  */
 public enum Watermark {
   /** A value that no replica has yet. */
@@ -15,7 +15,8 @@ public enum Watermark {
   PULLED(15),
 
   /**
-   * A tombstone in a shard that cannot hold all values of the other replicas. It is the way out.
+   * A tombstone in a shard that cannot hold all values of the other replicas. It is the way out. On
+   * disk, also a value that a read must write back although the disks are full.
    */
   RECOVERY(16);
 

@@ -8,8 +8,10 @@ import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Outbox;
 import io.ashlar.kv.protocol.Progress;
+import io.ashlar.kv.protocol.Rejection;
 import io.ashlar.kv.replica.Replica;
 import io.ashlar.kv.replica.ReplicaSettings;
+import io.ashlar.kv.storage.DiskSpace;
 import io.ashlar.kv.storage.DiskStore;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.bytes.ByteInput;
@@ -52,6 +54,10 @@ import org.slf4j.LoggerFactory;
 final class DiskLane implements Outbox {
   private static final Logger LOG = LoggerFactory.getLogger(DiskLane.class);
   private static final int MAX_COMMIT_BYTES = 1 << 20;
+  private static final int MEMTABLES_PER_DISK = 64;
+  private static final int MEMTABLES_PER_MEMORY = 16;
+  private static final int MIN_MEMTABLE_BYTES = 1 << 16;
+  private static final int MAX_MEMTABLE_BYTES = 1 << 26;
   private static final long CLOSE_SECONDS = 10;
 
   /** The disk counts as stalled once a tick has been queued for this many heartbeat intervals. */
@@ -70,6 +76,7 @@ final class DiskLane implements Outbox {
 
   private final String name;
   private final LsmStore lsm;
+  private final DiskSpace space;
   private final DiskStore store;
   private final MemoryBudget budget;
   private final Links links;
@@ -81,7 +88,9 @@ final class DiskLane implements Outbox {
   private final AtomicBoolean isAwake = new AtomicBoolean();
   private final AtomicBoolean isTickDue = new AtomicBoolean();
   private final AtomicLong queuedBytes = new AtomicLong();
+  private final AtomicBoolean isCompactingGarbage = new AtomicBoolean();
   private volatile State state;
+  private volatile boolean isFull;
 
   /** Confined to the event loop. */
   private long missedTicks;
@@ -115,14 +124,26 @@ final class DiskLane implements Outbox {
     StoreKind.NODE.requireNoOtherIn(parent);
     Path directory = parent.resolve("kv");
     long cacheBytes = memoryBytes / 4;
+    space = new DiskSpace(parent, () -> settings.machine().usableBytes().applyAsLong(parent));
     LsmOptionsBuilder options =
-        LsmOptions.builder().memoryBytes(memoryBytes - cacheBytes).clock(settings.clock());
+        LsmOptions.builder()
+            .memoryBytes(memoryBytes - cacheBytes)
+            .reserveBytes(0) // It would reject tombstones, so DiskSpace takes its place.
+            .clock(settings.clock());
+    // The engine keeps the logs of several memtables for reuse, which must not fill a small disk.
+    long diskShare = Machine.diskBytes(parent) / MEMTABLES_PER_DISK;
+    if (diskShare >= MIN_MEMTABLE_BYTES
+        && diskShare
+            < Math.min((memoryBytes - cacheBytes) / MEMTABLES_PER_MEMORY, MAX_MEMTABLE_BYTES)) {
+      options.memTableBytes(diskShare);
+    }
     LsmStore opened = null;
     try {
       opened = settings.machine().stores().apply(directory, options);
       requireCurrentFormat(opened, directory);
       store =
-          new DiskStore(opened, settings.cluster(), settings.machine().bootId().get(), cacheBytes);
+          new DiskStore(
+              opened, space, settings.cluster(), settings.machine().bootId().get(), cacheBytes);
       byte[] topology = store.topology();
       stored = topology == null ? Topology.NONE : Topology.read(Fields.input(topology));
     } catch (RuntimeException | Error e) {
@@ -202,6 +223,7 @@ final class DiskLane implements Outbox {
     if (isTickDue.compareAndSet(false, true)) {
       submit(() -> {
         isTickDue.set(false);
+        checkSpace();
         replica.tick();
         isSweeping = true;
         tombstones = replica.tombstones();
@@ -210,6 +232,19 @@ final class DiskLane implements Outbox {
     } else {
       missedTicks++;
     }
+  }
+
+  private void checkSpace() {
+    store.measure();
+    if (space.isFull() && !isFull) {
+      LOG.atWarn().addKeyValue("name", name).log("{} {}", name, Rejection.DISK_FULL.text);
+    }
+    isFull = space.isFull();
+  }
+
+  /** Returns whether the disk had no room for new values at the last tick. Called by any thread. */
+  boolean isFull() {
+    return isFull;
   }
 
   /** Returns whether the lane's thread has been stuck for a while. Called in the event loop. */
@@ -275,6 +310,9 @@ final class DiskLane implements Outbox {
       if (compaction != null) {
         compactions.execute(() -> compact(compaction));
       }
+      if (isFull) {
+        compactGarbage();
+      }
       writeFailure = null;
     } catch (RuntimeException e) {
       if (writeFailure == null) {
@@ -285,7 +323,9 @@ final class DiskLane implements Outbox {
         released = List.of(); // Later turns produce only rejections.
       }
       writeFailure =
-          "cannot write to its disk: free space, and restart it (" + e.getMessage() + ")";
+          "cannot write to its disk: free space, and restart it if it does not recover ("
+              + e.getMessage()
+              + ")";
     }
     replica.setWritable(writeFailure == null);
     State last = state;
@@ -300,6 +340,18 @@ final class DiskLane implements Outbox {
     }
   }
 
+  /** Frees the space of deleted values now, which the engine would do only after more writes. */
+  private void compactGarbage() {
+    Runnable compaction = isCompactingGarbage.get() ? null : store.takeGarbageCompaction();
+    if (compaction != null) {
+      isCompactingGarbage.set(true);
+      compactions.execute(() -> {
+        compact(compaction);
+        isCompactingGarbage.set(false);
+      });
+    }
+  }
+
   private void compact(Runnable compaction) {
     try {
       compaction.run();
@@ -307,7 +359,7 @@ final class DiskLane implements Outbox {
       LOG.atInfo()
           .addKeyValue("name", name)
           .addKeyValue("cause", e.getMessage())
-          .log("{} frees the space of deleted partitions later: {}", name, e.getMessage());
+          .log("{} frees the space of deleted data later: {}", name, e.getMessage());
     }
   }
 

@@ -4,13 +4,16 @@ import io.ashlar.raft.RaftNodeBuilder;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStore;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +24,14 @@ import org.jspecify.annotations.Nullable;
  * @param threads returns the thread for a purpose; null for threads of the node's own
  * @param bootId identifies the time since the machine was started; empty if unknown
  * @param stores opens the store of a directory
+ * @param usableBytes returns the free space of a directory's disk
  * @param groupOptions changes the options of the metadata group
  */
 public record Machine(
     @Nullable Function<String, Executor> threads,
     Supplier<String> bootId,
     BiFunction<Path, LsmOptionsBuilder, LsmStore> stores,
+    ToLongFunction<Path> usableBytes,
     UnaryOperator<RaftNodeBuilder> groupOptions) {
   /** The machine on which this process runs. */
   public static final Machine LOCAL =
@@ -34,7 +39,25 @@ public record Machine(
           null,
           Machine::readBootId,
           (path, options) -> LsmStore.open(path, options.build()),
+          Machine::readUsableBytes,
           UnaryOperator.identity());
+
+  /** A disk of unknown size counts as unlimited. */
+  private static long readUsableBytes(Path directory) {
+    return diskBytes(directory) == 0 ? Long.MAX_VALUE : existing(directory).getUsableSpace();
+  }
+
+  /** Returns the size of the disk that a directory is or will be on, or 0 if it is unknown. */
+  static long diskBytes(Path directory) {
+    boolean isLocal = directory.getFileSystem().equals(FileSystems.getDefault());
+    return isLocal ? existing(directory).getTotalSpace() : 0;
+  }
+
+  private static File existing(Path directory) {
+    File file = directory.toFile().getAbsoluteFile();
+    File parent = file.getParentFile();
+    return parent == null || file.exists() ? file : existing(parent.toPath());
+  }
 
   private static String readBootId() {
     try {

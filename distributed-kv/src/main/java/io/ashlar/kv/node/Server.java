@@ -379,6 +379,7 @@ public final class Server implements Controller.Environment {
       default ->
           "is serving"
               + (health() == Heartbeat.Health.STALLED ? " with a stalled disk" : "")
+              + (disk != null && disk.isFull() ? ", but its disk is too full for new values" : "")
               + (progress.toCopy() == 0
                   ? ""
                   : ", and has " + progress.toCopy() + " shards left to copy")

@@ -20,6 +20,10 @@ public final class Message {
   public static final int MAX_CELL = 48 << 20;
 
   private static final MessageType[] TYPES = MessageType.values();
+
+  /** The number of a {@code STORE} that a read waits for, and that a full disk has rejected. */
+  public static final int URGENT_STORE = 2;
+
   private static final Rejection[] REJECTIONS = Rejection.values();
   private static final byte[] NONE = {};
 

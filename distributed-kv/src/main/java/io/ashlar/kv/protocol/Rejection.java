@@ -20,7 +20,10 @@ public enum Rejection {
       false, "rejects the context, which cannot come from a read of this key: read the key again"),
   UNREADABLE(false, "has an unreadable cell for this key: overwrite it, using an empty context"),
   MALFORMED(false, "cannot decode the request"),
-  SEALED_SIBLING(true, "has yet to copy an older sibling of this key from the other replicas");
+  SEALED_SIBLING(true, "has yet to copy an older sibling of this key from the other replicas"),
+  DISK_FULL(
+      false,
+      "has a full disk: delete values, drop a bucket, free or add disk space, or add nodes. Writes then resume without a restart");
 
   /** Whether the same request can succeed a moment later. */
   public final boolean isTransient;

@@ -6,7 +6,6 @@ import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
 import io.ashlar.kv.protocol.Outbox;
-import io.ashlar.kv.protocol.Rejection;
 import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.network.bytes.ByteInput;
@@ -75,7 +74,7 @@ final class AntiEntropy {
   /** Starts at random, so that a response to an earlier start of the node matches no request. */
   private long lastCall;
 
-  private boolean hasWarnedOfMemory;
+  private boolean hasWarnedOfSpace;
 
   AntiEntropy(LocalShards local, Outbox outbox, CatchUp catchUp) {
     this.local = local;
@@ -269,7 +268,7 @@ final class AntiEntropy {
     if (step == null) {
       if (pull.isStoreFull()) {
         pull.source.isOverBudget = true;
-        warnOfMemory();
+        warnOfSpace();
       } else if (pull.divergedKey() != null) {
         diverged(pull);
       } else {
@@ -288,15 +287,15 @@ final class AntiEntropy {
     send(new Transfer(transfer.peer, local.nanos(), transfer.pull), step);
   }
 
-  private void warnOfMemory() {
-    if (!hasWarnedOfMemory) {
-      hasWarnedOfMemory = true;
+  private void warnOfSpace() {
+    if (!hasWarnedOfSpace) {
+      hasWarnedOfSpace = true;
       LOG.atWarn()
           .addKeyValue("name", local.settings.name())
           .log(
               "{} cannot copy its buckets in memory: it {}",
               local.settings.name(),
-              Rejection.FULL.text);
+              local.full().text);
     }
   }
 

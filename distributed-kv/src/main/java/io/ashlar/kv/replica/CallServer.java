@@ -74,7 +74,7 @@ final class CallServer {
     boolean isCaughtUp = local.isServing() && held.isCurrent;
     // A replica that has lost its seal, or never had one, could not recognize a delayed write.
     if (request.type == MessageType.STORE && (isCaughtUp || held.knowsSeal)) {
-      store(held, keyOf(request), request.cell(), request.number != 0);
+      store(held, keyOf(request), request.cell(), watermarkOf(request));
     } else if (request.type == MessageType.PROBE && local.isServing()) {
       probe(held.shard, request.number);
     } else if (!isCaughtUp) {
@@ -94,6 +94,13 @@ final class CallServer {
       throw new CodecException("a key of " + request.key.length + " bytes is malformed");
     }
     return request.key;
+  }
+
+  private static Watermark watermarkOf(Message store) {
+    if (store.number == Message.URGENT_STORE) {
+      return Watermark.RECOVERY;
+    }
+    return store.number == 0 ? Watermark.NEW_VALUE : Watermark.ADMITTED;
   }
 
   private boolean isFromClient() {
@@ -131,7 +138,7 @@ final class CallServer {
   /** Reports a full store already now, so that the write fails before it has any effect. */
   private void probe(Shard shard, long size) {
     if (size > 0 && !local.store.fits(size, Watermark.NEW_VALUE)) {
-      reject(Rejection.FULL);
+      reject(local.full());
     } else {
       Message.write(response(0), MessageType.OK, call, null, shard.high());
     }
@@ -158,10 +165,10 @@ final class CallServer {
   /**
    * Merges a cell.
    *
-   * @param isAdmitted whether the cell exists elsewhere or has passed a probe, so that rejecting it
-   *     would only make the replicas differ
+   * @param watermark higher if the cell exists elsewhere or has passed a probe, so that rejecting
+   *     it would only make the replicas differ
    */
-  private void store(HeldShard held, byte[] key, Cell cell, boolean isAdmitted) {
+  private void store(HeldShard held, byte[] key, Cell cell, Watermark watermark) {
     if (cell.hasSiblings() != (held.bucket.model() == Model.SIBLINGS) || !cell.isReadable()) {
       throw new CodecException("a cell does not fit the bucket " + held.bucket.name());
     }
@@ -184,10 +191,8 @@ final class CallServer {
       } else if (merged != null && addsSealedSibling(shard, stored, merged)) {
         reject(Rejection.SEALED_SIBLING);
         return;
-      } else if (merged != null
-          && !local.fits(
-              held, stored, merged, isAdmitted ? Watermark.ADMITTED : Watermark.NEW_VALUE)) {
-        reject(Rejection.FULL);
+      } else if (merged != null && !local.fits(held, stored, merged, watermark)) {
+        reject(local.full());
         return;
       }
       shard.replace(key, stored, merged);
@@ -277,7 +282,7 @@ final class CallServer {
     if (next.length > (isFromClient() ? Message.MAX_CLIENT_BODY : maxSiblingBytes(held))) {
       reject(Rejection.TOO_LARGE);
     } else if (!local.fits(held, stored, next, Watermark.NEW_VALUE)) {
-      reject(Rejection.FULL);
+      reject(local.full());
     } else if (admits(next.length)) {
       shard.replace(key, stored, next);
       Message.write(response(next.length), MessageType.OK, call, null, 0, next);

@@ -30,7 +30,7 @@ final class HeldShard {
     /** Whether the last pull found a difference that anti-entropy cannot repair. */
     boolean isDiverged;
 
-    /** Whether the last pull has left out cells, because they exceed the memory budget. */
+    /** Whether the last pull has left out cells, because the memory budget or the disk is full. */
     boolean isOverBudget;
 
     Source(int member) {

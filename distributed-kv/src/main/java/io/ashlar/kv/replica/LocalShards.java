@@ -3,6 +3,7 @@ package io.ashlar.kv.replica;
 import io.ashlar.kv.memory.Watermark;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;
+import io.ashlar.kv.protocol.Rejection;
 import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.storage.ShardStore;
 import io.ashlar.kv.topology.BucketDefinition;
@@ -10,6 +11,7 @@ import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.ReplicaSet;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.kv.version.Cell;
+import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.loadbalancer.hash.Murmur3;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -172,11 +174,29 @@ final class LocalShards {
 
   /** Returns whether the store has room to replace a cell of a shard. */
   boolean fits(HeldShard held, @Nullable Cell stored, Cell next, Watermark watermark) {
+    if (lane == Lane.DISK) {
+      // An overwritten cell keeps its space until a compaction, so even a smaller one needs room.
+      return store.fits(next.length, watermark) || !addsValue(stored, next);
+    }
     int growth = next.length - (stored == null ? 0 : stored.length);
     return growth <= 0
         || store.fits(growth, watermark)
         || (next.isTombstone()
             && store.fits(growth, held.isOverBudget() ? Watermark.RECOVERY : Watermark.ADMITTED));
+  }
+
+  private static boolean addsValue(@Nullable Cell stored, Cell next) {
+    if (next.isTombstone() || !next.hasSiblings()) {
+      return !next.isTombstone();
+    }
+    SiblingSet known = SiblingSet.tryRead(stored);
+    SiblingSet set = SiblingSet.tryRead(next);
+    return known == null || set == null || set.addsValueUpTo(Long.MAX_VALUE, known);
+  }
+
+  /** Returns the rejection of a cell that does not fit. */
+  Rejection full() {
+    return lane == Lane.DISK ? Rejection.DISK_FULL : Rejection.FULL;
   }
 
   /**

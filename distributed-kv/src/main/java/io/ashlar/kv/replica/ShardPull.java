@@ -107,7 +107,7 @@ final class ShardPull {
     return leaves.isEmpty() ? null : diff();
   }
 
-  /** Returns whether the pull has left out cells, because the memory budget is exhausted. */
+  /** Returns whether the pull has left out cells, because the memory budget or the disk is full. */
   boolean isStoreFull() {
     return isStoreFull;
   }

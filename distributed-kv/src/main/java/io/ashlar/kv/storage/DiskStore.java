@@ -9,6 +9,7 @@ import io.ashlar.kv.version.Cell;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.ReadOptions;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,9 +50,21 @@ public final class DiskStore implements ShardStore {
   private static final int MAX_REUSED_BYTES = 1 << 20;
 
   private static final int MIN_COMPACTED_BYTES = 1 << 22;
+
+  /** The disk is measured again after this many bytes, and at each heartbeat. */
+  private static final int MEASURE_INTERVAL_BYTES = 1 << 20;
+
+  /** A full disk is compacted in ranges of about this size, so that each copy fits. */
+  private static final long RANGE_BYTES = DiskSpace.MAX_COMPACTION_BYTES / 4;
+
+  /** A range is worth compacting once one part in this many has been deleted or overwritten. */
+  private static final int GARBAGE_RATIO = 32;
+
+  private static final int MIN_GARBAGE_BYTES = 1 << 16;
   private static final byte[] REMOVED = {};
 
   private final LsmStore store;
+  private final DiskSpace space;
   private final RecentCells recent;
   private final SortedMap<byte[], DiskShard> shards = new TreeMap<>(Arrays::compareUnsigned);
   private DirectoryRecord record;
@@ -62,6 +76,7 @@ public final class DiskStore implements ShardStore {
   /** The bytes that each bucket has lost, and that no compaction was requested for. */
   private final Map<Integer, Long> deleted = new TreeMap<>();
 
+  private long unmeasuredBytes;
   private boolean needsSync;
   private boolean hasDeletedShards;
 
@@ -74,8 +89,10 @@ public final class DiskStore implements ShardStore {
    *
    * @throws KvException if the store belongs to another node
    */
-  public DiskStore(LsmStore store, Cluster cluster, String bootId, long cacheBytes) {
+  public DiskStore(
+      LsmStore store, DiskSpace space, Cluster cluster, String bootId, long cacheBytes) {
     this.store = store;
+    this.space = space;
     this.recent = new RecentCells(cacheBytes);
     byte[] stored = store.get(RECORD);
     DirectoryRecord last =
@@ -93,6 +110,9 @@ public final class DiskStore implements ShardStore {
                   cluster.name()));
     }
     readTrees();
+    // What the last run has left to be compacted is unknown, so it counts as enough.
+    shards.values().forEach(shard -> shard.garbageBytes = RANGE_BYTES);
+    measure();
     record = last.started(bootId);
     writeRecord();
     commit();
@@ -171,10 +191,8 @@ public final class DiskStore implements ShardStore {
       if (!kept.contains(shard)) {
         shards.remove(shard.prefix);
         changed.remove(shard);
-        byte[] end =
-            KeyLayout.prefix(KeyLayout.bucket(shard.prefix), KeyLayout.partition(shard.prefix) + 1);
         if (shard.bytes() > 0) {
-          batch.deleteRange(shard.prefix, end);
+          batch.deleteRange(shard.prefix, endOf(shard));
           deleted.merge(KeyLayout.bucket(shard.prefix), shard.bytes(), Long::sum);
         }
         batch.delete(concat(SHARDS, shard.prefix));
@@ -185,7 +203,14 @@ public final class DiskStore implements ShardStore {
 
   @Override
   public boolean fits(long bytes, Watermark watermark) {
-    return true;
+    return bytes <= Integer.MAX_VALUE
+        && space.fits(bytes + unmeasuredBytes + batch.sizeBytes(), watermark);
+  }
+
+  /** Looks at the free space of the disk. */
+  public void measure() {
+    space.measure(shards.values().stream().mapToLong(Shard::bytes).sum());
+    unmeasuredBytes = 0;
   }
 
   @Override
@@ -222,7 +247,7 @@ public final class DiskStore implements ShardStore {
     if (batch.count() == 0) {
       return;
     }
-    store.write(batch, needsSync ? WriteOptions.sync() : WriteOptions.ofDefaults());
+    write();
     if (hasDeletedShards) {
       recent.clear();
     } else {
@@ -237,6 +262,56 @@ public final class DiskStore implements ShardStore {
     } else {
       batch.clear();
     }
+  }
+
+  private void write() {
+    WriteOptions options = needsSync ? WriteOptions.sync() : WriteOptions.ofDefaults();
+    try {
+      store.write(batch, options);
+    } catch (StorageException e) {
+      // The disk may have filled up since it was measured.
+      if (!space.releaseReserve()) {
+        throw e;
+      }
+      store.write(batch, options);
+    }
+    unmeasuredBytes += batch.sizeBytes();
+    if (unmeasuredBytes >= MEASURE_INTERVAL_BYTES) {
+      measure();
+    }
+  }
+
+  /**
+   * Returns a blocking task that frees the space of deleted and overwritten values in one range of
+   * shards, or null if that is not worthwhile or has no room. Call this after a commit.
+   */
+  public @Nullable Runnable takeGarbageCompaction() {
+    List<DiskShard> range = new ArrayList<>();
+    long liveBytes = 0;
+    long garbageBytes = 0;
+    for (Iterator<DiskShard> rest = shards.values().iterator(); rest.hasNext(); ) {
+      DiskShard shard = rest.next();
+      range.add(shard);
+      liveBytes += shard.bytes();
+      garbageBytes += shard.garbageBytes;
+      if (liveBytes >= RANGE_BYTES || !rest.hasNext()) {
+        if (garbageBytes >= Math.max(MIN_GARBAGE_BYTES, liveBytes / GARBAGE_RATIO)
+            && space.hasRoomFor(liveBytes)) {
+          range.forEach(compacted -> compacted.garbageBytes = 0);
+          byte[] from = range.get(0).prefix;
+          byte[] to = endOf(shard);
+          return () -> store.compactRange(from, to);
+        }
+        range.clear();
+        liveBytes = 0;
+        garbageBytes = 0;
+      }
+    }
+    return null;
+  }
+
+  private static byte[] endOf(Shard shard) {
+    return KeyLayout.prefix(KeyLayout.bucket(shard.prefix), KeyLayout.partition(shard.prefix) + 1);
   }
 
   /**

@@ -28,6 +28,9 @@ public abstract class Shard {
   public final byte[] prefix;
   public final MerkleTree tree = new MerkleTree();
 
+  /** The size of the entries that were replaced since a store on disk last compacted this shard. */
+  long garbageBytes;
+
   private long high;
   private long sealed;
   private long purged;
@@ -75,6 +78,7 @@ public abstract class Shard {
     if (stored != null) {
       change -= MerkleTree.hash(keyHash, stored);
       count(key, stored, -1);
+      garbageBytes += key.length + stored.length;
     }
     if (next != null) {
       change += MerkleTree.hash(keyHash, next);

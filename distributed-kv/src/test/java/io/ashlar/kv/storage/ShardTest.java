@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Both kinds of shards against a sorted map. */
 class ShardTest {
+  private static final DiskSpace UNLIMITED = new DiskSpace(Path.of("unused"), () -> Long.MAX_VALUE);
   private static final Cluster CLUSTER = Cluster.of("a", "a=localhost:1");
 
   private static byte[] key(int number) {
@@ -86,7 +87,7 @@ class ShardTest {
       SeededRandom random, @TempDir Path directory) {
     SortedMap<byte[], Cell> model = new TreeMap<>(Arrays::compareUnsigned);
     try (LsmStore lsm = LsmStore.open(directory)) {
-      DiskStore store = new DiskStore(lsm, CLUSTER, "boot", 1 << 14);
+      DiskStore store = new DiskStore(lsm, UNLIMITED, CLUSTER, "boot", 1 << 14);
       Shard shard = store.open(1, 0, BucketStorage.OS_BUFFERED);
       store.markComplete(7);
       for (int i = 0; i < 8_500; i++) {
@@ -94,12 +95,12 @@ class ShardTest {
         store.commit();
       }
 
-      DiskStore restarted = new DiskStore(lsm, CLUSTER, "boot", 1 << 14);
+      DiskStore restarted = new DiskStore(lsm, UNLIMITED, CLUSTER, "boot", 1 << 14);
       assertSame(restarted.open(1, 0, BucketStorage.OS_BUFFERED), model);
       assertThat(restarted.completeSince(BucketStorage.OS_BUFFERED)).isEqualTo(7);
 
       lsm.deletePrefix(shard.prefix);
-      DiskStore rebooted = new DiskStore(lsm, CLUSTER, "another boot", 1 << 14);
+      DiskStore rebooted = new DiskStore(lsm, UNLIMITED, CLUSTER, "another boot", 1 << 14);
       assertThat(rebooted.open(1, 0, BucketStorage.OS_BUFFERED).tree.root())
           .isEqualTo(shard.tree.root());
       assertThat(rebooted.completeSince(BucketStorage.OS_BUFFERED)).isZero();
