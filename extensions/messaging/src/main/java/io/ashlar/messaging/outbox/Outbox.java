@@ -91,6 +91,7 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
     routes = new Routes(sender);
     tables = new OutboxTables(database);
     database.requireSchema("messaging");
+    tables.requireOwner(name);
     writer = new OutboxWriter(database);
     relay = new Relay(settings, tables, routes);
   }

@@ -32,9 +32,10 @@ public final class OutboxBuilder {
   }
 
   /**
-   * Sets the name in logs, meters and the {@code ce_source} header. Use the same name in all
-   * instances of a service. All outboxes of one database schema share their messages, whatever
-   * their names.
+   * Sets the name in logs, meters and the {@code ce_source} header. A database schema has one
+   * outbox: it keeps the first name that was used, and {@link #build} rejects any other. Outboxes
+   * with that name count as instances of one service. They send each other's messages, so all their
+   * relays must lead to the same broker.
    *
    * @param name {@code outbox} by default
    * @return this builder
@@ -142,7 +143,8 @@ public final class OutboxBuilder {
    * Creates the outbox and starts its relay. The broker need not be running.
    *
    * @return the outbox, which the caller closes
-   * @throws IllegalStateException if the schema is not installed
+   * @throws IllegalStateException if the schema is not installed, or belongs to an outbox with
+   *     another {@link #name}
    * @throws MessagingException if the database cannot be reached
    */
   public Outbox build() {

@@ -86,6 +86,28 @@ final class OutboxTables {
     this.database = database;
   }
 
+  /** Records the name of the first outbox that uses these tables, and rejects any other. */
+  void requireOwner(String name) {
+    // Looks first, so that only the very first start has to write.
+    if (owner().isEmpty()) {
+      String sql = "INSERT INTO ashlar_outbox_owner (name) VALUES (?) ON CONFLICT DO NOTHING";
+      database.update("register the outbox " + name, sql, name);
+    }
+    String owner = owner().get(0);
+    if (!owner.equals(name)) {
+      throw new IllegalStateException(
+          ("name=%s, but this database schema belongs to the outbox %s, and each would send the"
+                  + " other's messages to its own bus: give %s a schema of its own, or use the same"
+                  + " name if it is the same outbox. To rename one, update ashlar_outbox_owner")
+              .formatted(name, owner, name));
+    }
+  }
+
+  private List<String> owner() {
+    String sql = "SELECT name FROM ashlar_outbox_owner";
+    return database.query("read the name of the outbox", sql, row -> row.getString(1));
+  }
+
   List<String> topicsWithWork() {
     return database.query(
         "poll the outbox", "SELECT ashlar_outbox_topics()", row -> row.getString(1));

@@ -17,6 +17,12 @@ CREATE TABLE ashlar_outbox (
 ) WITH (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 10000,
         vacuum_truncate = false);
 
+-- The name of the one outbox that uses these tables. Any of its relays may send any message.
+CREATE TABLE ashlar_outbox_owner (
+  is_only_row boolean PRIMARY KEY DEFAULT true CHECK (is_only_row),
+  name        text NOT NULL
+);
+
 -- The relay that currently sends a topic.
 CREATE TABLE ashlar_outbox_lease (
   topic        text COLLATE "C" PRIMARY KEY,

@@ -173,7 +173,10 @@ record Maintenance(Deployment deployment) {
         .beforeSwitch(source -> {
           midway.run(); // The rows are copied, and their writers are paused.
           try (Outbox outbox =
-              Outbox.builder(shards.pool(source), (topic, messages) -> {}).withoutRelay().build()) {
+              Outbox.builder(shards.pool(source), (topic, messages) -> {})
+                  .name(source)
+                  .withoutRelay()
+                  .build()) {
             return outbox.drain(pause); // A user's later events must not overtake these.
           }
         })
