@@ -1,9 +1,9 @@
 package io.ashlar.examples.microblog.platform;
 
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.logging.LoggingMetrics;
 import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.metrics.MessagingTracing;
-import io.ashlar.logging.LoggingMetrics;
 import io.ashlar.rpc.RpcTracing;
 import io.javalin.http.Context;
 import io.micrometer.core.instrument.MeterRegistry;
