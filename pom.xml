@@ -48,6 +48,7 @@
     <module>distributed-kv/tool</module>
     <module>extensions/coordination</module>
     <module>capacity</module>
+    <module>capacity/planner</module>
     <module>extensions/logging</module>
     <module>extensions/spring-boot</module>
     <module>benchmarks</module>
@@ -109,7 +110,6 @@
     <jackson3.version>3.1.8</jackson3.version>
     <snakeyaml-engine.version>3.1</snakeyaml-engine.version>
     <fastexcel.version>0.20.2</fastexcel.version>
-    <fastcsv.version>4.0.0</fastcsv.version>
     <lz4.version>1.16.0</lz4.version>
     <zstd.version>1.5.7-4</zstd.version>
     <picocli.version>4.7.7</picocli.version>
@@ -268,11 +268,6 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml-engine.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>de.siegmar</groupId>
-        <artifactId>fastcsv</artifactId>
-        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>org.dhatim</groupId>
@@ -732,7 +727,7 @@
                 <additionalOption>--add-reads=io.ashlar.coordination=ALL-UNNAMED</additionalOption>
               </additionalOptions>
               <!-- Exported to other modules of Ashlar alone. -->
-              <excludePackageNames>io.ashlar.messaging.engine,io.ashlar.messaging.format,io.ashlar.resilience.call,io.ashlar.resilience.concurrent,io.ashlar.resilience.meter,io.ashlar.rpc.call,io.ashlar.rpc.server,io.ashlar.rpc.stream,io.ashlar.rpc.wire,io.ashlar.sharding.jdbc,io.ashlar.sharding.plan,io.ashlar.sharding.sql,io.ashlar.storage.log.file,io.ashlar.storage.log.record,io.ashlar.storage.lsm.entry,io.ashlar.storage.lsm.table,io.ashlar.storage.lsm.version</excludePackageNames>
+              <excludePackageNames>io.ashlar.capacity.internal,io.ashlar.messaging.engine,io.ashlar.messaging.format,io.ashlar.resilience.call,io.ashlar.resilience.concurrent,io.ashlar.resilience.meter,io.ashlar.rpc.call,io.ashlar.rpc.server,io.ashlar.rpc.stream,io.ashlar.rpc.wire,io.ashlar.sharding.jdbc,io.ashlar.sharding.plan,io.ashlar.sharding.sql,io.ashlar.storage.log.file,io.ashlar.storage.log.record,io.ashlar.storage.lsm.entry,io.ashlar.storage.lsm.table,io.ashlar.storage.lsm.version</excludePackageNames>
             </configuration>
           </execution>
         </executions>

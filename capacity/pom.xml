@@ -12,45 +12,9 @@
 
   <artifactId>ashlar-capacity</artifactId>
   <name>Ashlar capacity</name>
-  <description>Capacity planning: estimates that can be checked, queues, scalability laws and cost.</description>
-
-  <properties>
-    <ashlar.mainClass>io.ashlar.capacity.cli.CapacityApp</ashlar.mainClass>
-  </properties>
+  <description>Calculators for traffic, storage, servers, queues, availability and scalability.</description>
 
   <dependencies>
-    <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
-      <exclusions>
-        <exclusion>
-          <!-- Its tests' dependency, published by mistake in compile scope. -->
-          <groupId>org.junit.jupiter</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <!-- This and the next read the results of load tests. -->
-      <groupId>de.siegmar</groupId>
-      <artifactId>fastcsv</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Writes workbooks. -->
-      <groupId>org.dhatim</groupId>
-      <artifactId>fastexcel</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- The command line; in the application jar. -->
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-      <optional>true</optional>
-    </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
@@ -71,21 +35,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.children="append">
-            <!-- Texts are joined without methods that the JVM would first have to make: a short run saves 7 % of its time. -->
-            <arg>-XDstringConcat=inline</arg>
-          </compilerArgs>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-shade-plugin</artifactId>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -22,7 +22,7 @@ jobs:
             17
             25
           cache: maven
-      - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus
+      - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus gnumeric
       - name: Free the ports that the examples use
         run: sudo systemctl stop redis-server nginx prometheus
       - run: .ci/run --all
@@ -52,7 +52,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus
+      - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus gnumeric
       - run: CI=false ./test-module "$MODULE" -B -Psoak
         env:
           MODULE: ${{ matrix.module }}

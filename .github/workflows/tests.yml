@@ -28,7 +28,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus
+      - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus gnumeric
       - run: .ci/run
 
   platforms:

@@ -47,7 +47,7 @@
          exponentially. BodyDecoder also limits its input to 256 bytes. -->
     <Bug pattern="REDOS"/>
     <Or>
-      <Class name="~io\.ashlar\.capacity\.expression\.ExpressionParser\b.*"/>
+      <Class name="~io\.ashlar\.capacity\.planner\.expression\.ExpressionParser\b.*"/>
       <Class name="~io\.ashlar\.conventions\.ModuleArchitecture\b.*"/>
       <Class name="~io\.ashlar\.coordination\.CoordinationOptions\b.*"/>
       <Class name="~io\.ashlar\.loadbalancer\.(EndpointFile|proxy\.admin\.AdminServer|proxy\.message\.BodyDecoder)\b.*"/>
@@ -69,7 +69,7 @@
     <!-- Names and texts are escaped before they are appended, by methods that the detector does not know. -->
     <Bug pattern="POTENTIAL_XML_INJECTION"/>
     <Or>
-      <Class name="~io\.ashlar\.capacity\.output\.HtmlReport\b.*"/>
+      <Class name="~io\.ashlar\.capacity\.planner\.output\.HtmlReport\b.*"/>
       <Class name="~io\.ashlar\.storage\.btree\.picture\.TreeFilm\b.*"/>
       <Class name="~io\.ashlar\.testkit\.history\.ViolationPicture\b.*"/>
     </Or>
@@ -222,7 +222,7 @@
     <!-- Exact equality is intended, for example with infinity or a whole number. -->
     <Bug pattern="FE_FLOATING_POINT_EQUALITY"/>
     <Or>
-      <Class name="~io\.ashlar\.capacity\.(output\.TornadoChart|plan\.PlanReader)\b.*"/>
+      <Class name="~io\.ashlar\.capacity\.planner\.(output\.TornadoChart|plan\.PlanReader)\b.*"/>
       <Class name="~io\.ashlar\.loadbalancer\.policy\.PrequalPolicy\b.*"/>
     </Or>
   </Match>
@@ -293,7 +293,7 @@
     <!-- These loops are short or rarely run, so the clearer form stays. -->
     <Bug pattern="BX_UNBOXING_IMMEDIATELY_REBOXED,SBSC_USE_STRINGBUFFER_CONCATENATION,WMI_WRONG_MAP_ITERATOR"/>
     <Or>
-      <Class name="~io\.ashlar\.capacity\.output\.WorkbookWriter\b.*"/>
+      <Class name="~io\.ashlar\.capacity\.planner\.output\.WorkbookWriter\b.*"/>
       <Class name="~io\.ashlar\.loadbalancer\.WeightAdjuster\b.*"/>
       <Class name="~io\.ashlar\.network\.codec\.JsonTreeReader\b.*"/>
     </Or>

@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-capacity</artifactId>
+      <artifactId>ashlar-capacity-planner</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

@@ -258,7 +258,7 @@
 
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-capacity</artifactId>
+      <artifactId>ashlar-capacity-planner</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

@@ -41,6 +41,12 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-capacity-planner</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-storage-lsm-tool</artifactId>
       <version>${project.version}</version>
       <type>pom</type>

@@ -1,23 +1,17 @@
 /**
- * Capacity planning: estimates that can be checked, queues, scalability laws and cost.
+ * Calculators for capacity planning: traffic, storage, servers, queues, availability and
+ * scalability.
  *
- * <p>Start with {@link io.ashlar.capacity.model.CapacityModel}. The optional dependencies are
- * fastexcel, for writing workbooks, and picocli, for the command line.
+ * <p>Start with {@link io.ashlar.capacity.Traffic} and {@link io.ashlar.capacity.Fleet}.
  */
+@SuppressWarnings("module") // The planner is compiled after this module.
 module io.ashlar.capacity {
-  requires com.fasterxml.jackson.core;
-  requires de.siegmar.fastcsv;
-  requires org.snakeyaml.engine;
-  requires static info.picocli;
-  requires static org.dhatim.fastexcel;
   requires static org.jspecify;
 
   exports io.ashlar.capacity;
-  exports io.ashlar.capacity.model;
   exports io.ashlar.capacity.queueing;
   exports io.ashlar.capacity.reliability;
   exports io.ashlar.capacity.scalability;
-
-  opens io.ashlar.capacity.cli to
-      info.picocli;
+  exports io.ashlar.capacity.internal to
+      io.ashlar.capacity.planner;
 }

@@ -2,13 +2,19 @@ package example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.conventions.MarkdownSnippets;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** The examples of the README. */
+/** The example of the README. */
 class EstimateTest {
+  @Test
+  void pagesShowOnlyJavaThatIsCompiledAndRun() {
+    MarkdownSnippets.assertTested("README.md", "src/test/java");
+    MarkdownSnippets.assertTested("docs/guide.md", "src/test/java");
+  }
 
   @Test
   void printsWhatItsCommentsSay() {
@@ -17,12 +23,11 @@ class EstimateTest {
     System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
     try {
       Estimate.main(new String[0]);
-      Forecast.main(new String[0]);
     } finally {
       System.setOut(console);
     }
 
     assertThat(printed.toString(StandardCharsets.UTF_8).lines())
-        .containsExactly("694.44/s", "7 servers", "31.4 PB (20.8 to 46.6)", "2029-06");
+        .containsExactly("694.44/s", "7 servers");
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.capacity;
 
-import io.ashlar.capacity.text.NumberFormatter;
+import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.internal.NumberFormatter;
 import java.time.Duration;
 
 /**
@@ -19,7 +20,7 @@ public record DataRate(double bytesPerSecond) implements Comparable<DataRate> {
    * @throws IllegalArgumentException if the value is out of range
    */
   public DataRate {
-    Checks.notNegative("bytesPerSecond", bytesPerSecond);
+    bytesPerSecond = Checks.notNegative("bytesPerSecond", bytesPerSecond);
   }
 
   /**
@@ -39,7 +40,7 @@ public record DataRate(double bytesPerSecond) implements Comparable<DataRate> {
    * @return the bandwidth
    */
   public static DataRate ofBitsPerSecond(double bits) {
-    return new DataRate(bits / BITS);
+    return new DataRate(Checks.notNegative("bits", bits) / BITS);
   }
 
   /** {@return the bandwidth in bits per second} */
@@ -64,7 +65,7 @@ public record DataRate(double bytesPerSecond) implements Comparable<DataRate> {
    * @return the product
    */
   public DataRate times(double factor) {
-    return new DataRate(bytesPerSecond * factor);
+    return new DataRate(bytesPerSecond * Checks.notNegative("factor", factor));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.ashlar.capacity;
 
-import io.ashlar.capacity.text.NumberFormatter;
+import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.internal.NumberFormatter;
 import java.time.Duration;
 
 /**
@@ -28,7 +29,7 @@ public final class DataSize implements Comparable<DataSize> {
    * @throws IllegalArgumentException if the amount is out of range
    */
   public static DataSize of(double amount, DataUnit unit) {
-    return new DataSize(amount * unit.bytes(), unit.isBinary());
+    return new DataSize(Checks.notNegative("amount", amount) * unit.bytes(), unit.isBinary());
   }
 
   /** {@return the size in bytes} */
@@ -63,7 +64,7 @@ public final class DataSize implements Comparable<DataSize> {
    * @return the product
    */
   public DataSize times(double factor) {
-    return new DataSize(bytes * factor, binary);
+    return new DataSize(bytes * Checks.notNegative("factor", factor), binary);
   }
 
   /**

@@ -1,8 +1,10 @@
 package io.ashlar.capacity;
 
+import io.ashlar.capacity.internal.Checks;
+
 /**
  * Calculates how many machines a load requires. Each method divides a load by the capacity of one
- * machine and rounds up, see {@link #whole}.
+ * machine and rounds up, see {@link #whole}. More than 2^53 machines are rejected.
  */
 public final class Fleet {
   /**
@@ -14,6 +16,9 @@ public final class Fleet {
   /** Keeps the tolerance from exceeding whole units in numbers above a billion. */
   private static final double MAX_NOISE = 1e-3;
 
+  /** Up to here, a double holds every integer. */
+  private static final long MAX_MACHINES = 1L << 53;
+
   private Fleet() {}
 
   /**
@@ -21,10 +26,11 @@ public final class Fleet {
    * becomes 700.
    *
    * @param machines a quotient, finite
-   * @return the next integer, unless the excess over an integer is below one part in a billion
+   * @return the next integer, unless the excess over an integer is below one part in a billion and
+   *     below 0.001
    */
   public static double whole(double machines) {
-    double noise = Math.min(Math.abs(machines) * NOISE, MAX_NOISE);
+    double noise = Math.min(Math.abs(Checks.finite("machines", machines)) * NOISE, MAX_NOISE);
     return Math.ceil(machines - noise) + 0.0; // never -0.0
   }
 
@@ -37,7 +43,7 @@ public final class Fleet {
    * @return the number of servers
    */
   public static long servers(Rate load, Rate limit) {
-    return (long) whole(load.dividedBy(limit));
+    return count(load.dividedBy(limit));
   }
 
   /**
@@ -58,7 +64,7 @@ public final class Fleet {
               + ", must be above 0 % and less than 100 %: a queue in front of a"
               + " fully used server grows without bound");
     }
-    return (long) whole(load.dividedBy(limit) / share);
+    return count(load.dividedBy(limit) / share);
   }
 
   /**
@@ -71,11 +77,10 @@ public final class Fleet {
    * @throws IllegalArgumentException if an argument is out of range
    */
   public static long withSpareZone(long machines, int zones) {
-    if (zones < 2) {
-      throw new IllegalArgumentException("zones=" + zones + ", must be at least 2");
-    }
-    double perZone = whole(Checks.notNegative("machines", (double) machines) / (zones - 1));
-    return (long) (perZone * zones);
+    Checks.count("machines", machines, 0, MAX_MACHINES);
+    Checks.count("zones", zones, 2, Integer.MAX_VALUE);
+    long perZone = -Math.floorDiv(-machines, zones - 1); // rounds up
+    return perZone * zones;
   }
 
   /**
@@ -114,6 +119,10 @@ public final class Fleet {
     if (hotShare.fraction() > 1) {
       throw new IllegalArgumentException("hotShare=" + hotShare + ", must be at most 100 %");
     }
-    return (long) whole(data.times(hotShare.fraction()).dividedBy(node));
+    return count(data.times(hotShare.fraction()).dividedBy(node));
+  }
+
+  private static long count(double machines) {
+    return (long) Checks.between("machines", whole(machines), 0, MAX_MACHINES);
   }
 }

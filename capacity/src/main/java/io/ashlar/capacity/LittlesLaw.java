@@ -1,6 +1,7 @@
 package io.ashlar.capacity;
 
-import io.ashlar.capacity.text.Seconds;
+import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.internal.Seconds;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,6 @@
 package io.ashlar.capacity;
 
-import io.ashlar.capacity.text.Numeral;
+import io.ashlar.capacity.internal.Checks;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -10,7 +10,7 @@ import java.util.Locale;
 /**
  * An exact amount of money. Products and sums keep all decimals; {@link #rounded} rounds to the
  * currency's minor unit, such as cents, and should be applied only to the final total. Amounts of
- * different currencies cannot be added.
+ * different currencies cannot be added or compared. Trailing zeros do not matter: 1.5 equals 1.50.
  *
  * @param amount the amount, which may be negative, as a discount is
  * @param currency the currency
@@ -20,13 +20,13 @@ public record Money(BigDecimal amount, Currency currency) implements Comparable<
   /**
    * Creates an amount.
    *
-   * @param amount a number, for example {@code 0.023} or {@code 5,000}
+   * @param amount a decimal number without separators, for example {@code 0.023} or {@code 5000}
    * @param currency an ISO 4217 code, for example {@code USD}
    * @return the amount
    * @throws IllegalArgumentException if the text is not a number or there is no such currency
    */
   public static Money of(String amount, String currency) {
-    return new Money(Numeral.parse(amount), Currency.getInstance(currency));
+    return new Money(decimal(amount), Currency.getInstance(currency));
   }
 
   /**
@@ -69,7 +69,7 @@ public record Money(BigDecimal amount, Currency currency) implements Comparable<
    * @return the product, not rounded
    */
   public Money times(double factor) {
-    return times(BigDecimal.valueOf(factor));
+    return times(BigDecimal.valueOf(Checks.finite("factor", factor)));
   }
 
   /**
@@ -92,8 +92,7 @@ public record Money(BigDecimal amount, Currency currency) implements Comparable<
    * @return the rounded amount
    */
   public Money rounded() {
-    return new Money(
-        amount.setScale(currency.getDefaultFractionDigits(), RoundingMode.HALF_EVEN), currency);
+    return new Money(amount.setScale(minorDigits(), RoundingMode.HALF_EVEN), currency);
   }
 
   @Override
@@ -101,13 +100,35 @@ public record Money(BigDecimal amount, Currency currency) implements Comparable<
     return amount.compareTo(sameCurrency(other).amount);
   }
 
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Money that && currency.equals(that.currency) && compareTo(that) == 0;
+  }
+
+  @Override
+  public int hashCode() {
+    return amount.stripTrailingZeros().hashCode() * 31 + currency.getCurrencyCode().hashCode();
+  }
+
   /** {@return the rounded amount, such as {@code USD 1,215.00}} */
   @Override
   public String toString() {
     return currency.getCurrencyCode()
         + " "
-        + String.format(
-            Locale.ROOT, "%,." + currency.getDefaultFractionDigits() + "f", rounded().amount);
+        + String.format(Locale.ROOT, "%,." + minorDigits() + "f", rounded().amount);
+  }
+
+  private int minorDigits() {
+    return Math.max(0, currency.getDefaultFractionDigits()); // -1 for gold and the like
+  }
+
+  private static BigDecimal decimal(String amount) {
+    try {
+      return new BigDecimal(amount);
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException(
+          "amount=" + amount + ", must be a number without separators, such as 5000.25", e);
+    }
   }
 
   private Money sameCurrency(Money other) {

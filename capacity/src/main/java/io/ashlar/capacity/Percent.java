@@ -1,6 +1,7 @@
 package io.ashlar.capacity;
 
-import io.ashlar.capacity.text.NumberFormatter;
+import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.internal.NumberFormatter;
 
 /**
  * A percentage. It may exceed 100 %, for example as a growth rate.
@@ -17,7 +18,7 @@ public record Percent(double fraction) implements Comparable<Percent> {
    * @throws IllegalArgumentException if the value is out of range
    */
   public Percent {
-    Checks.notNegative("fraction", fraction);
+    fraction = Checks.notNegative("fraction", fraction);
   }
 
   /**
@@ -27,7 +28,7 @@ public record Percent(double fraction) implements Comparable<Percent> {
    * @return the share
    */
   public static Percent of(double percent) {
-    return new Percent(percent / HUNDRED);
+    return new Percent(Checks.notNegative("percent", percent) / HUNDRED);
   }
 
   /**
@@ -36,17 +37,20 @@ public record Percent(double fraction) implements Comparable<Percent> {
    * @throws IllegalArgumentException if this is more than 100 %
    */
   public Percent rest() {
+    if (fraction > 1) {
+      throw new IllegalArgumentException("share=" + this + ", must be at most 100 %");
+    }
     return new Percent(1 - fraction);
   }
 
   /**
    * Returns this share of a number.
    *
-   * @param whole any number
+   * @param whole any finite number
    * @return the product
    */
   public double times(double whole) {
-    return fraction * whole;
+    return fraction * Checks.finite("whole", whole);
   }
 
   @Override

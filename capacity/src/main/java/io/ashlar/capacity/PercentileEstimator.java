@@ -1,5 +1,6 @@
 package io.ashlar.capacity;
 
+import io.ashlar.capacity.internal.Checks;
 import java.util.Arrays;
 
 /**
@@ -42,9 +43,9 @@ public enum PercentileEstimator {
   /**
    * {@return a percentile of a sample}
    *
-   * @param sample at least one value, in any order; not changed
+   * @param sample at least one value, all finite, in any order; not changed
    * @param percentile at most 100 %
-   * @throws IllegalArgumentException if the sample is empty or the percentile is above 100 %
+   * @throws IllegalArgumentException if an argument is out of range
    */
   public double percentile(double[] sample, Percent percentile) {
     if (sample.length == 0 || percentile.fraction() > 1) {
@@ -54,6 +55,9 @@ public enum PercentileEstimator {
               + ", percentile="
               + percentile
               + "; a percentile needs a value and is at most 100 %");
+    }
+    for (double value : sample) {
+      Checks.finite("value", value);
     }
     double[] sorted = sample.clone();
     Arrays.sort(sorted);

@@ -1,7 +1,8 @@
 package io.ashlar.capacity;
 
-import io.ashlar.capacity.text.NumberFormatter;
-import io.ashlar.capacity.text.Seconds;
+import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.internal.NumberFormatter;
+import io.ashlar.capacity.internal.Seconds;
 import java.time.Duration;
 
 /**
@@ -18,7 +19,7 @@ public record Rate(double perSecond) implements Comparable<Rate> {
    * @throws IllegalArgumentException if the value is out of range
    */
   public Rate {
-    Checks.notNegative("perSecond", perSecond);
+    perSecond = Checks.notNegative("perSecond", perSecond);
   }
 
   /**
@@ -39,7 +40,7 @@ public record Rate(double perSecond) implements Comparable<Rate> {
    * @return the rate
    */
   public static Rate of(double count, Duration time) {
-    return new Rate(count / seconds(time));
+    return new Rate(Checks.notNegative("count", count) / seconds(time));
   }
 
   /**
@@ -59,7 +60,7 @@ public record Rate(double perSecond) implements Comparable<Rate> {
    * @return the product
    */
   public Rate times(double factor) {
-    return new Rate(perSecond * factor);
+    return new Rate(perSecond * Checks.notNegative("factor", factor));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ashlar.capacity;
 
+import io.ashlar.capacity.internal.Checks;
 import java.time.Duration;
 
 /** Calculates the disk space needed to retain a stream of new data. */
@@ -32,16 +33,15 @@ public final class Storage {
    */
   public static DataSize needed(
       DataRate written, Duration kept, double copies, Percent growthPerYear) {
-    if (!(copies >= 1)) {
-      throw new IllegalArgumentException("copies=" + copies + ", must be at least 1");
-    }
+    Checks.atLeast("copies", copies, 1);
     double years = yearsOfFirst(Rate.fraction(kept) / SECONDS_PER_YEAR, growthPerYear.fraction());
     return written.times(Duration.ofDays(365)).times(years * copies);
   }
 
   /** {@return how many years at the first year's rate write as much as these growing ones} */
   private static double yearsOfFirst(double years, double growth) {
-    double lastRate = Math.pow(1 + growth, Math.floor(years));
-    return growth == 0 ? years : (lastRate - 1) / growth + (years % 1) * lastRate;
+    // (1 + growth)^n - 1 for the whole years, without losing the digits of a small growth.
+    double gain = Math.expm1(Math.floor(years) * Math.log1p(growth));
+    return growth == 0 ? years : gain / growth + (years % 1) * (1 + gain);
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.capacity;
 
+import io.ashlar.capacity.internal.Checks;
+
 /**
  * Estimates request rates from user counts. Use the daily average to size storage, and the peak to
  * size machines.
@@ -31,9 +33,7 @@ public final class Traffic {
    * @return requests per second
    */
   public static Rate peak(double users, double requestsPerDay, double peakFactor) {
-    if (!(peakFactor >= 1)) {
-      throw new IllegalArgumentException("peakFactor=" + peakFactor + ", must be at least 1");
-    }
+    Checks.atLeast("peakFactor", peakFactor, 1);
     return average(users, requestsPerDay).times(peakFactor);
   }
 

@@ -1,6 +1,7 @@
 package io.ashlar.capacity;
 
-import io.ashlar.capacity.text.NumberFormatter;
+import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.internal.NumberFormatter;
 import java.time.Duration;
 import java.util.function.DoubleUnaryOperator;
 

@@ -5,11 +5,11 @@
  * io.ashlar.capacity.Rate}, {@link io.ashlar.capacity.Money} and {@link
  * io.ashlar.capacity.Percent}; the calculators are {@link io.ashlar.capacity.Traffic}, {@link
  * io.ashlar.capacity.LittlesLaw}, {@link io.ashlar.capacity.Storage}, {@link
- * io.ashlar.capacity.Fleet} and {@link io.ashlar.capacity.PercentileEstimator}. Whole models in
- * YAML are read by {@link io.ashlar.capacity.model.CapacityModel}.
+ * io.ashlar.capacity.Fleet} and {@link io.ashlar.capacity.PercentileEstimator}.
  *
- * <p>All types are immutable. All methods reject negative and undefined values with an {@link
- * java.lang.IllegalArgumentException} that names them.
+ * <p>All types are immutable. Numbers must be finite and, unless a method says otherwise, not
+ * negative. All methods reject other values with an {@link java.lang.IllegalArgumentException} that
+ * names them.
  */
 @NullMarked
 package io.ashlar.capacity;

@@ -3,24 +3,76 @@ package io.ashlar.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.ashlar.capacity.model.CapacityModel;
-import io.ashlar.capacity.model.LimitForecast;
-import io.ashlar.capacity.model.ModelRange;
 import io.ashlar.capacity.queueing.MultiServerQueue;
 import io.ashlar.capacity.queueing.QueueModel;
 import io.ashlar.capacity.queueing.ServiceLevel;
-import io.ashlar.capacity.scalability.LoadTestFile;
+import io.ashlar.capacity.reliability.Availability;
+import io.ashlar.capacity.reliability.ErrorBudget;
+import io.ashlar.capacity.scalability.LoadPoint;
 import io.ashlar.capacity.scalability.ScalabilityAnalysis;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.YearMonth;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** The five most common uses of the module. */
+/** The most common uses of the module. */
 class CapacityExampleTest {
+  /** Twitter with 200 million daily users, who each read 100 times and post twice a day. */
+  @Test
+  void estimatesTwitter() {
+    // snippet: traffic
+    Rate reads = Traffic.average(200e6, 100); // daily users, requests a day
+    Rate peakReads = reads.times(3);
+    Rate writes = Traffic.average(200e6, 2);
+
+    assertThat(reads).hasToString("231,481/s");
+    assertThat(peakReads).hasToString("694,444/s");
+    assertThat(writes).hasToString("4,629.6/s");
+    // end
+
+    // snippet: storage
+    DataSize text = DataSize.of(500, DataUnit.BYTE);
+    DataSize image = DataSize.of(200, DataUnit.KILOBYTE);
+    DataRate ingress = writes.times(text.plus(image.times(0.2))); // One post in five has an image.
+    DataRate egress = ingress.times(100); // Each post is read a hundred times.
+    Duration kept = Duration.ofDays(5 * 365);
+    DataSize data = Storage.needed(ingress, kept, 1);
+    DataSize withCopies = Storage.needed(ingress, kept, 3);
+
+    assertThat(ingress.times(Duration.ofDays(1))).hasToString("16.2 TB");
+    assertThat(data).hasToString("29.565 PB");
+    assertThat(withCopies).hasToString("88.695 PB");
+    assertThat(ingress).hasToString("1.5 Gbps");
+    assertThat(egress).hasToString("150 Gbps");
+    // end
+
+    // snippet: servers
+    long appServers = Fleet.servers(peakReads, Rate.perSecond(1_000), Percent.of(70));
+    long replicas = Fleet.databaseReplicas(peakReads, Percent.of(0), Rate.perSecond(5_000));
+    long primaries = Fleet.databasePrimaries(writes.times(3), Rate.perSecond(1_500));
+    DataSize hotData = data.times(0.2);
+    long cacheNodes =
+        Fleet.cacheNodes(hotData, Percent.of(20), DataSize.of(256, DataUnit.GIGABYTE));
+
+    assertThat(List.of(appServers, replicas, primaries, cacheNodes))
+        .containsExactly(993L, 139L, 10L, 4_620L);
+    // end
+
+    // snippet: cost
+    Money machines = // Made-up prices for an hour. A month has 730 hours.
+        Money.of("0.43", "USD")
+            .times((double) appServers)
+            .plus(Money.of("1.30", "USD").times((double) (replicas + primaries)))
+            .plus(Money.of("1.20", "USD").times((double) cacheNodes))
+            .times(730);
+    // The store fills up steadily, so it holds half of the final amount on average.
+    Money disks = Money.of("0.021", "USD").times(withCopies.in(DataUnit.GIGABYTE) / 2);
+    DataSize sent = egress.times(Duration.ofHours(730));
+    Money network = Money.of("0.05", "USD").times(sent.in(DataUnit.GIGABYTE));
+
+    assertThat(machines.plus(disks).plus(network)).hasToString("USD 7,895,271.20"); // a month
+    // end
+  }
+
   @Test
   void estimatesServersFromDailyUsers() {
     Rate peak = Traffic.peak(1_000_000, 20, 3); // users, requests a day, peak over average
@@ -33,56 +85,8 @@ class CapacityExampleTest {
   }
 
   @Test
-  void computesAModelChangesAnInputAndFindsAMistake() {
-    CapacityModel model =
-        CapacityModel.parse(
-            "shop.yaml",
-            """
-            inputs:
-              daily_users: 1 M users
-              requests: 20 requests/user/day
-              peak_factor: 3
-            results:
-              load: daily_users * requests in requests/s
-              peak_load: load * peak_factor
-              app_servers: servers(load, 100 requests/s/server, 70 %)
-            """);
-
-    CapacityModel larger = model.with("daily_users", "5 M");
-
-    assertThat(larger.value("peak_load")).hasToString("3,472.2 requests/s");
-    // The servers are sized for `load`, not for `peak_load`.
-    assertThat(model.lint()).extracting(LintFinding::rule).containsExactly(LintRule.MEAN_FOR_PEAK);
-  }
-
-  @Test
-  void forecastsWhenADiskIsFullFromUncertainInputs() {
-    CapacityModel model =
-        CapacityModel.parse(
-            "photos.yaml",
-            """
-            start: 2027-01
-            inputs:
-              uploads: {value: 1 M photos/day, growth: 50 %/year}
-              photo_size: 150 KB to 300 KB
-            results:
-              written: uploads * photo_size in GB/day
-              stored: accumulated(written) in TB
-            limits:
-              stored: 100 TB
-            """);
-
-    ModelRange written = model.range("written");
-    LimitForecast disk = model.limits().get(0);
-
-    assertThat(written.median()).isCloseTo(212, within(3.0)); // GB/day
-    assertThat(written.high()).isCloseTo(300, within(5.0));
-    assertThat(disk.date(Percent.of(50))).contains(YearMonth.of(2028, 1));
-    assertThat(model.sensitivity("stored").get(0).input()).isEqualTo("photo_size");
-  }
-
-  @Test
   void sizesAThreadPoolForALatencyObjective() {
+    // snippet: pool
     Rate arrivals = Rate.perSecond(900);
     Duration serviceTime = Duration.ofMillis(10);
     ServiceLevel objective = ServiceLevel.ofResponse(Percent.of(99), Duration.ofMillis(50));
@@ -92,28 +96,39 @@ class CapacityExampleTest {
     assertThat(threads).isEqualTo(11); // Nine are busy on average.
     assertThat(QueueModel.mmc(arrivals, serviceTime, threads).meanWait())
         .isLessThan(Duration.ofMillis(3));
+    // end
   }
 
   @Test
-  void findsThePeakOfALoadTest(@TempDir Path folder) throws IOException {
-    Path results =
-        Files.writeString(
-            folder.resolve("results.csv"),
-            """
-            connections,rps
-            1,1.00k
-            4,3.63k
-            8,6.32k
-            16,9.47k
-            32,10.95k
-            64,9.25k
-            128,6.08k
-            """);
-
-    ScalabilityAnalysis analysis = ScalabilityAnalysis.of(LoadTestFile.read(results));
+  void findsThePeakOfALoadTest() {
+    // snippet: load-test
+    ScalabilityAnalysis analysis =
+        ScalabilityAnalysis.of(
+            List.of(
+                new LoadPoint(1, 1_000), // connections, requests a second
+                new LoadPoint(4, 3_630),
+                new LoadPoint(8, 6_320),
+                new LoadPoint(16, 9_470),
+                new LoadPoint(32, 10_950),
+                new LoadPoint(64, 9_250),
+                new LoadPoint(128, 6_080)));
 
     assertThat(analysis.best().peakLoad().orElseThrow()).isCloseTo(31, within(1.0));
     assertThat(analysis.best().throughput(100)).isCloseTo(7_200, within(50.0));
     assertThat(analysis.warnings()).isEmpty();
+    // end
+  }
+
+  @Test
+  void findsTheAvailabilityOfAQuorumAndItsErrorBudget() {
+    // snippet: availability
+    Availability node = Availability.ofPercent(99);
+    Availability zone = Availability.ofPercent(99.99);
+    Availability quorum = Availability.atLeast(2, 3, node, zone);
+    ErrorBudget budget = new ErrorBudget(Availability.ofPercent(99.9), Duration.ofDays(30));
+
+    assertThat(quorum).hasToString("99.9602 %");
+    assertThat(budget.allowed().toMinutes()).isEqualTo(43);
+    // end
   }
 }

@@ -47,7 +47,7 @@ class ZipfTrafficTest {
       row.append(String.format(Locale.ROOT, " %.2f / %.2f |", 100 * predicted, 100 * simulated));
     }
 
-    assertThat(Files.readAllLines(MarkdownSnippets.moduleDirectory().resolve("docs/design.md")))
+    assertThat(Files.readAllLines(MarkdownSnippets.moduleDirectory().resolve("docs/guide.md")))
         .contains(row.toString());
   }
 

@@ -1,5 +1,7 @@
 package io.ashlar.capacity.queueing;
 
+import io.ashlar.capacity.internal.Checks;
+
 /**
  * Erlang's formulas (1917) for a group of identical servers and random arrivals.
  *
@@ -15,8 +17,6 @@ package io.ashlar.capacity.queueing;
  * about 3 ns a server. See Jagerman, Some Properties of the Erlang Loss Function (1974).
  */
 public final class Erlang {
-  private static final int MAX_SERVERS = 100_000_000;
-
   private Erlang() {}
 
   /**
@@ -26,8 +26,8 @@ public final class Erlang {
    * @param load offered load in erlangs, not negative
    */
   public static double blocking(int servers, double load) {
-    ArgumentChecks.atLeast("servers", servers, 0);
-    ArgumentChecks.notNegative("load", load);
+    ArgumentChecks.servers(servers, 0);
+    Checks.notNegative("load", load);
     double blocking = 1;
     for (int k = 1; k <= servers; k++) {
       blocking = next(blocking, k, load);
@@ -43,7 +43,7 @@ public final class Erlang {
    * @return the probability; 1 if the load is not below the number of servers
    */
   public static double waiting(int servers, double load) {
-    ArgumentChecks.atLeast("servers", servers, 1);
+    ArgumentChecks.servers(servers, 1);
     return waiting(servers, load, blocking(servers, load));
   }
 
@@ -55,7 +55,7 @@ public final class Erlang {
    * @return the smallest number of servers
    */
   public static int serversForBlocking(double load, double maxBlocking) {
-    ArgumentChecks.notNegative("load", load);
+    Checks.notNegative("load", load);
     ArgumentChecks.probability("maxBlocking", maxBlocking);
     double blocking = 1;
     int servers = 0;
@@ -74,7 +74,7 @@ public final class Erlang {
    * @return the smallest number of servers, at least 1
    */
   public static int serversForWaiting(double load, double maxWaiting) {
-    ArgumentChecks.notNegative("load", load);
+    Checks.notNegative("load", load);
     ArgumentChecks.probability("maxWaiting", maxWaiting);
     double blocking = 1;
     int servers = 0;
@@ -93,14 +93,14 @@ public final class Erlang {
    * @return the offered load in erlangs, to 12 digits
    */
   public static double loadForBlocking(int servers, double blocking) {
-    ArgumentChecks.atLeast("servers", servers, 1);
+    ArgumentChecks.servers(servers, 1);
     ArgumentChecks.probability("blocking", blocking);
     if (blocking == 1) {
       throw new IllegalArgumentException("blocking=1.0, must be below 1: no finite load loses all");
     }
     double low = 0;
     double high = servers / (1 - blocking); // at least load - servers of each load are lost
-    while (high - low > 1e-13 * high) {
+    while (high - low > 1e-13 * high + Double.MIN_NORMAL) {
       double middle = (low + high) / 2;
       if (blocking(servers, middle) < blocking) {
         low = middle;
@@ -122,9 +122,13 @@ public final class Erlang {
   }
 
   static int more(int servers, double load) {
-    if (servers == MAX_SERVERS) {
+    if (servers == ArgumentChecks.MAX_SIZE || load > ArgumentChecks.MAX_SIZE) {
       throw new IllegalArgumentException(
-          "load=" + load + " erlangs needs more than " + MAX_SERVERS + " servers");
+          "load="
+              + load
+              + " erlangs, but a search ends at "
+              + ArgumentChecks.MAX_SIZE
+              + " servers");
     }
     return servers + 1;
   }

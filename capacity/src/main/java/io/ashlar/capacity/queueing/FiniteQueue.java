@@ -2,7 +2,8 @@ package io.ashlar.capacity.queueing;
 
 import io.ashlar.capacity.Percent;
 import io.ashlar.capacity.Rate;
-import io.ashlar.capacity.text.Seconds;
+import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.internal.Seconds;
 import java.time.Duration;
 
 /**
@@ -19,34 +20,35 @@ public final class FiniteQueue implements QueueModel {
   private final double service;
   private final int servers;
   private final double lossProbability;
+  private final double served;
   private final double meanQueue;
 
   FiniteQueue(double arrivals, double service, int servers, int capacity) {
-    ArgumentChecks.atLeast("servers", servers, 1);
-    ArgumentChecks.atLeast("capacity", capacity, servers);
-    this.arrivals = ArgumentChecks.positive("arrivals", arrivals);
-    this.service = ArgumentChecks.positive("service", service);
+    ArgumentChecks.servers(servers, 1);
+    Checks.count("capacity", capacity, servers, ArgumentChecks.MAX_SIZE);
+    this.arrivals = Checks.positive("arrivals", arrivals);
+    this.service = Checks.positive("service", service);
     this.servers = servers;
     double load = arrivals / service;
     double ratio = load / servers;
     int slots = capacity - servers;
-    double free = 1 / Erlang.blocking(servers, load) - 1;
-
+    double free = 1 / (ratio * Erlang.blocking(servers - 1, load)); // equals 1 / B - 1
     boolean falling = ratio <= 1;
     double step = falling ? ratio : 1 / ratio;
+    // The walk begins at the heaviest state, with weight 1, and ends at the lightest one.
     double weight = 1;
-    double sum = 0;
-    double queued = 0;
-    double last = 1;
-    for (int i = 0; i <= slots; i++) {
-      sum += weight;
+    double lighter = 0;
+    double queued = falling ? 0 : slots;
+    for (int i = 1; i <= slots && weight > 0; i++) {
+      weight = weight < Double.MIN_NORMAL ? 0 : weight * step;
+      lighter += weight;
       queued += weight * (falling ? i : slots - i);
-      last = weight;
-      weight *= step;
     }
-    // `last` is the weight of the state at the far end: the full queue, or that without a queue.
-    double total = sum + (falling ? free : free * last);
-    this.lossProbability = (falling ? last : 1) / total;
+    double others = lighter + (falling ? free : free * weight);
+    double total = 1 + others;
+    this.lossProbability = (falling ? weight : 1) / total;
+    // Under a heavy overload, 1 - lossProbability would have no digits left.
+    this.served = this.arrivals * (falling ? 1 - lossProbability : others / total);
     this.meanQueue = queued / total;
   }
 
@@ -57,36 +59,32 @@ public final class FiniteQueue implements QueueModel {
 
   @Override
   public Rate throughput() {
-    return Rate.perSecond(served());
+    return Rate.perSecond(served);
   }
 
   @Override
   public double utilization() {
-    return served() / (service * servers);
+    return Math.min(1, served / (service * servers));
   }
 
   @Override
   public Duration meanWait() {
-    return Seconds.toDuration(meanQueue / served());
+    return Seconds.toDuration(meanQueue / served);
   }
 
   @Override
   public Duration meanResponse() {
-    return Seconds.toDuration(meanQueue / served() + 1 / service);
+    return Seconds.toDuration(meanQueue / served + 1 / service);
   }
 
   @Override
   public double meanInSystem() {
-    return meanQueue + served() / service;
+    return meanQueue + served / service;
   }
 
   @Override
   public String toString() {
     return "M/M/%s/K with %s, of which %s are rejected"
         .formatted(servers, Rate.perSecond(arrivals), new Percent(lossProbability));
-  }
-
-  private double served() {
-    return arrivals * (1 - lossProbability);
   }
 }

@@ -1,7 +1,7 @@
 package io.ashlar.capacity.queueing;
 
 import io.ashlar.capacity.Rate;
-import io.ashlar.capacity.text.Seconds;
+import io.ashlar.capacity.internal.Seconds;
 import java.time.Duration;
 
 /** A queue whose mean wait is a multiple of that of M/M/c. */

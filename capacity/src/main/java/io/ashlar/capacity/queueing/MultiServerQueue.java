@@ -2,8 +2,9 @@ package io.ashlar.capacity.queueing;
 
 import io.ashlar.capacity.Percent;
 import io.ashlar.capacity.Rate;
-import io.ashlar.capacity.text.NumberFormatter;
-import io.ashlar.capacity.text.Seconds;
+import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.internal.NumberFormatter;
+import io.ashlar.capacity.internal.Seconds;
 import java.time.Duration;
 
 /**
@@ -40,7 +41,7 @@ public final class MultiServerQueue implements QueueModel {
    *     alone violates the objective
    */
   public static int serversFor(Rate rate, Duration serviceTime, ServiceLevel level) {
-    double arrivals = ArgumentChecks.positive("rate", rate.perSecond());
+    double arrivals = Checks.positive("rate", rate.perSecond());
     double service = ArgumentChecks.serviceRate(serviceTime);
     double allowed = 1 - level.share().fraction();
     double limit = Seconds.of(level.limit());

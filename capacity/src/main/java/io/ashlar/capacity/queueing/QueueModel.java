@@ -1,7 +1,8 @@
 package io.ashlar.capacity.queueing;
 
 import io.ashlar.capacity.Rate;
-import io.ashlar.capacity.text.Seconds;
+import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.internal.Seconds;
 import java.time.Duration;
 
 /**
@@ -81,8 +82,7 @@ public interface QueueModel {
    * @return the queue
    */
   static QueueModel mg1(Rate arrivals, Duration serviceTime, Duration standardDeviation) {
-    double deviation =
-        ArgumentChecks.notNegative("standardDeviation", Seconds.of(standardDeviation));
+    double deviation = Checks.notNegative("standardDeviation", Seconds.of(standardDeviation));
     double variation = deviation * ArgumentChecks.serviceRate(serviceTime);
     return new GeneralQueue(mm1(arrivals, serviceTime), (1 + variation * variation) / 2, false);
   }
@@ -106,9 +106,9 @@ public interface QueueModel {
       int servers,
       double arrivalVariation,
       double serviceVariation) {
-    ArgumentChecks.notNegative("arrivalVariation", arrivalVariation);
-    ArgumentChecks.notNegative("serviceVariation", serviceVariation);
+    Checks.notNegative("arrivalVariation", arrivalVariation);
+    Checks.notNegative("serviceVariation", serviceVariation);
     return new GeneralQueue(
-        mmc(arrivals, serviceTime, servers), (arrivalVariation + serviceVariation) / 2, true);
+        mmc(arrivals, serviceTime, servers), arrivalVariation / 2 + serviceVariation / 2, true);
   }
 }

@@ -1,8 +1,10 @@
 package io.ashlar.capacity.queueing;
 
 import io.ashlar.capacity.Percent;
-import io.ashlar.capacity.text.Seconds;
+import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.internal.Seconds;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * A latency objective: the given percentage of requests must stay within a time limit.
@@ -32,7 +34,8 @@ public record ServiceLevel(Percent share, Duration limit, Measured measured) {
     if (!(share.fraction() > 0 && share.fraction() < 1)) {
       throw new IllegalArgumentException("share=" + share + ", must be above 0 % and below 100 %");
     }
-    ArgumentChecks.positive("limit", Seconds.of(limit));
+    Checks.positive("limit", Seconds.of(limit));
+    Objects.requireNonNull(measured, "measured");
   }
 
   /**

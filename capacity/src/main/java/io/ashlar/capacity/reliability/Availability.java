@@ -1,7 +1,8 @@
 package io.ashlar.capacity.reliability;
 
-import io.ashlar.capacity.text.NumberFormatter;
-import io.ashlar.capacity.text.Seconds;
+import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.internal.NumberFormatter;
+import io.ashlar.capacity.internal.Seconds;
 import java.time.Duration;
 import java.util.List;
 
@@ -32,11 +33,7 @@ public record Availability(double unavailability) implements Comparable<Availabi
    * @throws IllegalArgumentException if the value is not between 0 and 1
    */
   public Availability {
-    if (!(unavailability >= 0 && unavailability <= 1)) {
-      throw new IllegalArgumentException(
-          "unavailability=" + unavailability + ", must be between 0 and 1");
-    }
-    unavailability += 0.0; // turns -0.0 into 0.0, which equals it
+    unavailability = Checks.between("unavailability", unavailability, 0, 1);
   }
 
   /**
@@ -47,9 +44,7 @@ public record Availability(double unavailability) implements Comparable<Availabi
    * @throws IllegalArgumentException if it is not between 0 and 100
    */
   public static Availability ofPercent(double percent) {
-    if (!(percent >= 0 && percent <= HUNDRED)) {
-      throw new IllegalArgumentException("percent=" + percent + ", must be between 0 and 100");
-    }
+    Checks.between("percent", percent, 0, 100);
     return new Availability((HUNDRED - percent) / HUNDRED);
   }
 
@@ -113,11 +108,11 @@ public record Availability(double unavailability) implements Comparable<Availabi
   /**
    * Returns the expected time without service.
    *
-   * @param window for example 30 days
+   * @param window not negative, for example 30 days
    * @return the downtime, to the nanosecond
    */
   public Duration downtime(Duration window) {
-    return Seconds.toDuration(unavailability * Seconds.of(window));
+    return Seconds.toDuration(unavailability * Checks.notNegative("window", Seconds.of(window)));
   }
 
   /** {@return the value in percent: 99.9 for three nines} */

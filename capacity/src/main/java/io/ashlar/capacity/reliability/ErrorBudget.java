@@ -1,5 +1,7 @@
 package io.ashlar.capacity.reliability;
 
+import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.internal.Seconds;
 import java.time.Duration;
 
 /**
@@ -36,10 +38,11 @@ public record ErrorBudget(Availability objective, Duration window) {
   /**
    * Returns what is left of the budget.
    *
-   * @param downtime downtime so far
+   * @param downtime downtime so far, not negative
    * @return the remaining budget; negative if it is overdrawn
    */
   public Duration left(Duration downtime) {
+    Checks.notNegative("downtime", Seconds.of(downtime));
     return allowed().minus(downtime);
   }
 
@@ -51,6 +54,6 @@ public record ErrorBudget(Availability objective, Duration window) {
    *     hours
    */
   public double burnRate(double errors) {
-    return new Availability(errors).unavailability() / objective.unavailability();
+    return Checks.between("errors", errors, 0, 1) / objective.unavailability();
   }
 }

@@ -1,7 +1,7 @@
 package io.ashlar.capacity.scalability;
 
 import io.ashlar.capacity.Percent;
-import io.ashlar.capacity.text.NumberFormatter;
+import io.ashlar.capacity.internal.NumberFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +21,9 @@ import java.util.function.ToDoubleFunction;
  */
 public final class ScalabilityAnalysis {
   private static final int MIN_LOADS = 3;
+
+  /** A smaller throughput counts as none, because its squares would lose all digits. */
+  private static final double MIN_THROUGHPUT = 1e-15;
 
   /** A law is eligible if its typical error is at most twice the smallest one, plus this. */
   private static final double TOLERANCE = 0.03;
@@ -124,7 +127,8 @@ public final class ScalabilityAnalysis {
    * Returns the 95 % confidence interval of a quantity that is derived from the fit.
    *
    * @param figure for example {@code ScalabilityFit::alpha}, or {@code fit -> fit.throughput(200)}
-   *     for a prediction. It also receives fits without a peak or a limit.
+   *     for a prediction. It also receives fits without a peak or a limit, for which it should
+   *     return infinity. It must not return NaN.
    * @return the interval; infinite at both ends unless {@link #hasIntervals}
    */
   public Interval interval(ToDoubleFunction<ScalabilityFit> figure) {
@@ -136,9 +140,8 @@ public final class ScalabilityAnalysis {
     for (List<ScalabilityFit> curves : samples) {
       double[] values = curves.stream().mapToDouble(figure).sorted().toArray();
       int tail = values.length / 40 - 1;
-      double upper = values[values.length - 1 - tail];
       low = Math.min(low, values[tail]);
-      high = Math.max(high, Double.isNaN(upper) ? Double.POSITIVE_INFINITY : upper);
+      high = Math.max(high, values[values.length - 1 - tail]);
     }
     return new Interval(low, high);
   }
@@ -202,7 +205,7 @@ public final class ScalabilityAnalysis {
       throw new IllegalArgumentException(
           "loads=" + loads + ", at least " + MIN_LOADS + " different ones are needed");
     }
-    if (points.stream().allMatch(point -> point.throughput() == 0)) {
+    if (points.stream().allMatch(point -> point.throughput() < MIN_THROUGHPUT)) {
       throw new IllegalArgumentException("throughput=0 at every load, nothing to fit");
     }
     return points;

@@ -1,5 +1,6 @@
 package io.ashlar.capacity.scalability;
 
+import io.ashlar.capacity.internal.Checks;
 import java.util.List;
 import java.util.OptionalDouble;
 
@@ -18,12 +19,31 @@ public record ScalabilityFit(
     ScalabilityLaw law, double alpha, double beta, double gamma, double squaredError, int points) {
 
   /**
+   * Creates a fit from known coefficients.
+   *
+   * @param law the law
+   * @param alpha contention, from 0 to 1
+   * @param beta coherency, not negative
+   * @param gamma throughput at load 1, not negative
+   * @param squaredError sum of the squared residuals, not negative
+   * @param points number of measurements, not negative
+   * @throws IllegalArgumentException if a value is out of range
+   */
+  public ScalabilityFit {
+    Checks.between("alpha", alpha, 0, 1);
+    Checks.notNegative("beta", beta);
+    Checks.notNegative("gamma", gamma);
+    Checks.notNegative("squaredError", squaredError);
+    Checks.count("points", points, 0, Integer.MAX_VALUE);
+  }
+
+  /**
    * {@return the throughput at a load}
    *
-   * @param load at least 1 for a meaningful result
+   * @param load finite and at least 1
    */
   public double throughput(double load) {
-    return gamma * LeastSquares.capacity(load, alpha, beta);
+    return gamma * LeastSquares.capacity(Checks.atLeast("load", load, 1), alpha, beta);
   }
 
   /**

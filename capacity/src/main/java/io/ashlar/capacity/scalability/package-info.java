@@ -1,7 +1,7 @@
 /**
  * Scalability from load tests: where throughput peaks, and which costs hold it back.
  *
- * <p>{@link io.ashlar.capacity.scalability.LoadTestFile} reads measurements, {@link
+ * <p>Each measurement is a {@link io.ashlar.capacity.scalability.LoadPoint}, and {@link
  * io.ashlar.capacity.scalability.ScalabilityAnalysis} fits them.
  */
 @NullMarked

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.ashlar.capacity.Percent;
 import io.ashlar.capacity.Rate;
-import io.ashlar.capacity.text.Seconds;
+import io.ashlar.capacity.internal.Seconds;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ashlar.capacity.model.CapacityModel;
+import io.ashlar.capacity.planner.CapacityModel;
 import io.ashlar.conventions.MarkdownLinks;
 import io.ashlar.conventions.MarkdownSnippets;
 import java.io.File;
@@ -34,7 +34,7 @@ class PagesTest {
     }
     String page = Files.readString(folder.resolve("README.md"));
 
-    assertThat(model.lint()).isEmpty();
+    assertThat(model.warnings()).isEmpty();
     assertThat(picture).content(UTF_8).isEqualTo(model.toDiagram());
     assertThat(page).contains(model.toSummary().strip());
     assertThat(page.lines().filter(line -> line.startsWith("## ")))

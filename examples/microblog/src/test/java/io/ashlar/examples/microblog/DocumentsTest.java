@@ -3,7 +3,7 @@ package io.ashlar.examples.microblog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.capacity.model.CapacityModel;
+import io.ashlar.capacity.planner.CapacityModel;
 import io.ashlar.conventions.MarkdownLinks;
 import io.ashlar.conventions.MarkdownSnippets;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.ashlar.examples.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.capacity.model.CapacityModel;
+import io.ashlar.capacity.planner.CapacityModel;
 import io.ashlar.conventions.MarkdownLinks;
 import java.io.IOException;
 import java.nio.file.Path;

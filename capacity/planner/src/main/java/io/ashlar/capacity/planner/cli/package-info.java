@@ -1,0 +1,5 @@
+/** The command line. Not exported. */
+@NullMarked
+package io.ashlar.capacity.planner.cli;
+
+import org.jspecify.annotations.NullMarked;

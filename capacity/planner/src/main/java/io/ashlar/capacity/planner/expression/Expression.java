@@ -1,0 +1,118 @@
+package io.ashlar.capacity.planner.expression;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A parsed formula. */
+public sealed interface Expression {
+
+  /** {@return what the visitor returns for this kind of expression} */
+  <R> R accept(Visitor<R> visitor);
+
+  /** {@return the expressions that this one is made of} */
+  default List<Expression> operands() {
+    return List.of();
+  }
+
+  /** {@return this expression and all within it, from left to right} */
+  default Stream<Expression> parts() {
+    List<Expression> parts = new ArrayList<>();
+    collect(parts);
+    return parts.stream();
+  }
+
+  private void collect(List<Expression> parts) {
+    parts.add(this);
+    for (Expression operand : operands()) {
+      operand.collect(parts);
+    }
+  }
+
+  /** {@return whether any part of it calls the function} */
+  default boolean calls(Function function) {
+    return parts().anyMatch(part -> part instanceof Call call && call.function() == function);
+  }
+
+  /** {@return the names that it refers to, each once for each mention} */
+  default List<String> references() {
+    return parts()
+        .filter(Reference.class::isInstance)
+        .map(part -> ((Reference) part).name())
+        .toList();
+  }
+
+  /**
+   * A number with its unit.
+   *
+   * @param value in base units
+   * @param unit as written
+   * @param text number and unit as written
+   */
+  record Literal(double value, Unit unit, String text) implements Expression {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.literal(this);
+    }
+  }
+
+  /** The value of another entry. */
+  record Reference(String name) implements Expression {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.reference(this);
+    }
+  }
+
+  /** A unary minus. */
+  record Negation(Expression operand) implements Expression {
+    @Override
+    public List<Expression> operands() {
+      return List.of(operand);
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.negation(this);
+    }
+  }
+
+  /** A binary operation. */
+  record Operation(Operator operator, Expression left, Expression right) implements Expression {
+    @Override
+    public List<Expression> operands() {
+      return List.of(left, right);
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.operation(this);
+    }
+  }
+
+  /** A function of some arguments. */
+  record Call(Function function, List<Expression> arguments) implements Expression {
+    @Override
+    public List<Expression> operands() {
+      return arguments;
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.call(this);
+    }
+  }
+
+  /** One method for each kind of expression. */
+  interface Visitor<R> {
+    R literal(Literal literal);
+
+    R reference(Reference reference);
+
+    R negation(Negation negation);
+
+    R operation(Operation operation);
+
+    R call(Call call);
+  }
+}

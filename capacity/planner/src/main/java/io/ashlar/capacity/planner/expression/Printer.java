@@ -1,0 +1,63 @@
+package io.ashlar.capacity.planner.expression;
+
+import io.ashlar.capacity.planner.expression.Expression.Call;
+import io.ashlar.capacity.planner.expression.Expression.Literal;
+import io.ashlar.capacity.planner.expression.Expression.Negation;
+import io.ashlar.capacity.planner.expression.Expression.Operation;
+import io.ashlar.capacity.planner.expression.Expression.Reference;
+import io.ashlar.capacity.planner.expression.Expression.Visitor;
+import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
+
+/**
+ * Writes an expression with as few parentheses as it needs.
+ *
+ * @param names what is written for the name of an entry, for example its value
+ */
+public record Printer(UnaryOperator<String> names) implements Visitor<String> {
+
+  @Override
+  public String literal(Literal literal) {
+    return literal.text();
+  }
+
+  @Override
+  public String reference(Reference reference) {
+    return names.apply(reference.name());
+  }
+
+  @Override
+  public String negation(Negation negation) {
+    return "-" + nested(negation.operand(), Operator.TIMES.precedence() + 1);
+  }
+
+  @Override
+  public String operation(Operation operation) {
+    Operator operator = operation.operator();
+    int left = operator == Operator.POWER ? operator.precedence() + 1 : operator.precedence();
+    int right = operator.precedence() + (operator.isRightSensitive() ? 1 : 0);
+    return nested(operation.left(), left)
+        + (operator == Operator.POWER ? "^" : " " + operator.symbol() + " ")
+        + nested(operation.right(), right);
+  }
+
+  @Override
+  public String call(Call call) {
+    StringJoiner text = new StringJoiner(", ", call.function().title() + "(", ")");
+    for (Expression argument : call.arguments()) {
+      text.add(argument.accept(this));
+    }
+    return text.toString();
+  }
+
+  private String nested(Expression expression, int precedence) {
+    String text = expression.accept(this);
+    int own = 5;
+    if (expression instanceof Operation operation) {
+      own = operation.operator().precedence();
+    } else if (expression instanceof Negation) {
+      own = 3;
+    }
+    return own < precedence ? "(" + text + ")" : text;
+  }
+}

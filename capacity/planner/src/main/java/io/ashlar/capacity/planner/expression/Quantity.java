@@ -1,0 +1,19 @@
+package io.ashlar.capacity.planner.expression;
+
+/**
+ * A number with its dimension.
+ *
+ * @param value in base units: bytes, seconds, currency
+ * @param dimension what it measures
+ */
+public record Quantity(double value, Dimension dimension) {
+
+  public static Quantity plain(double value) {
+    return new Quantity(value, Dimension.NONE);
+  }
+
+  /** {@return another value of the same dimension} */
+  public Quantity with(double other) {
+    return new Quantity(other, dimension);
+  }
+}

@@ -1,0 +1,74 @@
+package io.ashlar.capacity.planner.output;
+
+import io.ashlar.capacity.planner.expression.Printer;
+import io.ashlar.capacity.planner.plan.Plan;
+import io.ashlar.capacity.planner.plan.Value;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * Explains how a result is computed: shows its formula, substitutes the values, and repeats this
+ * down to the inputs.
+ */
+public final class Explanation {
+  private final Plan plan;
+  private final Set<String> shown = new HashSet<>();
+  private final StringBuilder text = new StringBuilder();
+
+  private Explanation(Plan plan) {
+    this.plan = plan;
+  }
+
+  /**
+   * Explains an entry.
+   *
+   * @throws IllegalArgumentException if there is no such entry
+   */
+  public static String of(Plan plan, String name) {
+    Explanation explanation = new Explanation(plan);
+    explanation.explain(plan.value(name), "");
+    return explanation.text.toString();
+  }
+
+  private void explain(Value value, String indent) {
+    String name = value.entry().name();
+    text.append(indent).append(name).append(" = ").append(value.shown().text());
+    if (!shown.add(name)) {
+      text.append("  (see above)\n");
+      return;
+    }
+    text.append("  (").append(plan.heading().file()).append(':').append(value.entry().line());
+    text.append(value.entry().isInput() ? ", input" : "").append(")\n");
+    String note = value.entry().note();
+    if (!note.isEmpty()) {
+      text.append(indent).append("  ").append(note).append('\n');
+    }
+    if (!value.entry().source().isEmpty()) {
+      text.append(indent).append("  source: ").append(value.entry().source()).append('\n');
+    }
+    if (value.entry().range() != null) {
+      text.append(indent)
+          .append("  the median of ")
+          .append(value.entry().formulaText())
+          .append('\n');
+    }
+    if (!value.entry().growth().isEmpty()) {
+      explain(plan.value(value.entry().growth()), indent + "    ");
+    }
+    if (value.entry().isInput()) {
+      return;
+    }
+    String formula = value.entry().formulaText();
+    UnaryOperator<String> numbers = operand -> plan.value(operand).shown().text();
+    String computed = value.entry().formula().accept(new Printer(numbers));
+    text.append(indent).append("  = ").append(formula).append('\n');
+    if (!computed.equals(formula)) {
+      text.append(indent).append("  = ").append(computed).append('\n');
+    }
+    for (String operand : new LinkedHashSet<>(value.entry().formula().references())) {
+      explain(plan.value(operand), indent + "    ");
+    }
+  }
+}

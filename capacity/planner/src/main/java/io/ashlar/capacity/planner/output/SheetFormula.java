@@ -1,0 +1,216 @@
+package io.ashlar.capacity.planner.output;
+
+import io.ashlar.capacity.planner.expression.Expression;
+import io.ashlar.capacity.planner.expression.Expression.Call;
+import io.ashlar.capacity.planner.expression.Expression.Literal;
+import io.ashlar.capacity.planner.expression.Expression.Negation;
+import io.ashlar.capacity.planner.expression.Expression.Operation;
+import io.ashlar.capacity.planner.expression.Expression.Reference;
+import io.ashlar.capacity.planner.expression.Expression.Visitor;
+import io.ashlar.capacity.planner.expression.Function;
+import io.ashlar.capacity.planner.expression.Operator;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Translates a model's formula into one for spreadsheets.
+ *
+ * <p>Cells hold values in the units that readers see, such as PB, while the model computes in
+ * bytes. So each part of a formula carries the factor between the two: factors of a product are
+ * collected and written once, at the end. Where they cancel, the formula reads like the model's.
+ *
+ * <p>Spreadsheet files store formulas in English with commas and points, whatever the user's
+ * language.
+ */
+final class SheetFormula implements Visitor<SheetFormula.Scaled> {
+  private static final int ATOM = 9;
+  private static final double SAME = 1e-14;
+
+  /** Bits of a byte, bytes of a KiB; seconds of a minute, an hour, a day and a year. */
+  private static final int[] KNOWN = {1, 8, 1_024, 60, 3_600, 86_400, 31_536_000};
+
+  private final Cells cells;
+
+  /** Finds the cells that a formula refers to. */
+  interface Cells {
+    /** {@return the cell of an entry, and what one unit of it is in base units} */
+    Scaled entry(String name);
+
+    /**
+     * {@return the sum of an entry's rate up to the current month; {@code kept} is in seconds or
+     * ""}
+     */
+    Scaled accumulated(String name, String kept);
+
+    /** {@return the value of an expression in base units} */
+    double value(Expression expression);
+
+    /** Puts formulas into cells side by side, with their values, and returns their range. */
+    String range(List<String> formulas, List<Double> values);
+  }
+
+  /**
+   * A formula whose value times the factor is in base units.
+   *
+   * @param text the formula
+   * @param factor what one unit of its value is in base units
+   * @param precedence how tightly its last operator binds
+   */
+  record Scaled(String text, double factor, int precedence) {
+    static Scaled atom(String text, double factor) {
+      return new Scaled(text, factor, ATOM);
+    }
+
+    /** {@return the formula for a value in another unit} */
+    Scaled to(double unit) {
+      double ratio = factor / unit;
+      if (Math.abs(ratio - 1) < SAME) {
+        return new Scaled(text, unit, precedence);
+      }
+      int times = Operator.TIMES.precedence();
+      return new Scaled(within(times) + conversion(ratio), unit, times);
+    }
+
+    /** {@return the text of the formula for a value in another unit} */
+    String in(double unit) {
+      return to(unit).text;
+    }
+
+    /** {@return the text, in parentheses if an operator of that precedence would tear it apart} */
+    String within(int operator) {
+      return precedence < operator ? "(" + text + ")" : text;
+    }
+  }
+
+  private SheetFormula(Cells cells) {
+    this.cells = cells;
+  }
+
+  /**
+   * Translates a formula.
+   *
+   * @param unit what one unit of the wanted value is in base units
+   */
+  static String translate(Expression formula, double unit, Cells cells) {
+    return formula.accept(new SheetFormula(cells)).in(unit);
+  }
+
+  /** {@return {@code *1000000/86400} rather than {@code *11.5740740740741}, where that is exact} */
+  private static String conversion(double ratio) {
+    for (int known : KNOWN) {
+      double above = ratio * known;
+      if (isWhole(above)) {
+        return (above > 1.5 ? "*" + number(Math.rint(above)) : "") + (known > 1 ? "/" + known : "");
+      }
+      double below = known / ratio;
+      if (isWhole(below)) {
+        return (known > 1 ? "*" + known : "") + "/" + number(Math.rint(below));
+      }
+    }
+    return "*" + number(ratio);
+  }
+
+  private static boolean isWhole(double value) {
+    return value >= 1 - SAME && Math.abs(value - Math.rint(value)) < SAME * value;
+  }
+
+  /** {@return a number with the 15 digits that spreadsheets keep} */
+  static String number(double value) {
+    BigDecimal exact = new BigDecimal(value).round(new MathContext(17));
+    BigDecimal rounded = exact.round(new MathContext(15)).stripTrailingZeros();
+    return Math.abs(value) < 1e15 && rounded.scale() < 15
+        ? rounded.toPlainString()
+        : rounded.toString().replace("E+", "E");
+  }
+
+  @Override
+  public Scaled literal(Literal literal) {
+    double factor = literal.unit().factor();
+    return Scaled.atom(number(literal.value() / factor), factor);
+  }
+
+  @Override
+  public Scaled reference(Reference reference) {
+    return cells.entry(reference.name());
+  }
+
+  @Override
+  public Scaled negation(Negation negation) {
+    Scaled operand = negation.operand().accept(this);
+    return Scaled.atom("(-" + operand.within(ATOM) + ")", operand.factor());
+  }
+
+  @Override
+  public Scaled operation(Operation operation) {
+    Scaled left = operation.left().accept(this);
+    Scaled right = operation.right().accept(this);
+    int precedence = operation.operator().precedence();
+    return switch (operation.operator()) {
+      case PLUS, MINUS -> {
+        Scaled aligned = right.to(left.factor());
+        int tighter = precedence + (operation.operator() == Operator.MINUS ? 1 : 0);
+        yield new Scaled(
+            left.within(precedence) + operation.operator().symbol() + aligned.within(tighter),
+            left.factor(),
+            precedence);
+      }
+      case TIMES ->
+          new Scaled(
+              left.within(precedence) + "*" + right.within(precedence),
+              left.factor() * right.factor(),
+              precedence);
+      case OVER ->
+          new Scaled(
+              left.within(precedence) + "/" + right.within(precedence + 1),
+              left.factor() / right.factor(),
+              precedence);
+      case POWER ->
+          new Scaled("(" + left.in(1) + ")^(" + right.in(1) + ")", 1, Operator.POWER.precedence());
+    };
+  }
+
+  @Override
+  public Scaled call(Call call) {
+    List<String> arguments = new ArrayList<>();
+    for (Expression argument : call.arguments()) {
+      arguments.add(argument.accept(this).in(1));
+    }
+    Function function = call.function();
+    if (function == Function.ACCUMULATED) {
+      String name = ((Reference) call.arguments().get(0)).name();
+      return cells.accumulated(name, arguments.size() > 1 ? arguments.get(1) : "");
+    }
+    SheetFunctions.Sample sample =
+        last -> {
+          List<Expression> sampled =
+              call.arguments().subList(arguments.size() - last.size(), arguments.size());
+          return cells.range(last, sampled.stream().map(cells::value).toList());
+        };
+    String text = new SheetFunctions(arguments, sample).call(function);
+    if (function.iterates()) {
+      return Scaled.atom(number(cells.value(call)), 1);
+    }
+    // A call of one spreadsheet function stands alone; any other formula needs parentheses.
+    return new Scaled(text, 1, isCall(text) ? ATOM : 0);
+  }
+
+  /** {@return whether a formula calls a function that spreadsheets cannot compute} */
+  static boolean hasFixedPart(Expression formula) {
+    return formula
+        .parts()
+        .anyMatch(part -> part instanceof Call call && call.function().iterates());
+  }
+
+  private static boolean isCall(String text) {
+    int depth = 0;
+    for (int i = text.indexOf('('); i >= 0 && i < text.length(); i++) {
+      depth += text.charAt(i) == '(' ? 1 : text.charAt(i) == ')' ? -1 : 0;
+      if (depth == 0) {
+        return i == text.length() - 1 && text.matches("[A-Z]+\\(.*");
+      }
+    }
+    return false;
+  }
+}

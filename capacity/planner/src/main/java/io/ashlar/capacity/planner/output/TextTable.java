@@ -1,0 +1,156 @@
+package io.ashlar.capacity.planner.output;
+
+import io.ashlar.capacity.planner.plan.Plan;
+import io.ashlar.capacity.planner.plan.Value;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.ToIntFunction;
+
+/** A model as a table for terminals, at most 80 columns wide, in ASCII. */
+public final class TextTable {
+  private static final int WIDTH = 80;
+  private static final int MAX_NAME = 30;
+  private static final String CUT = " ...";
+
+  private final StringBuilder text = new StringBuilder();
+  private final int name;
+  private final int figure;
+  private final int unit;
+  private final int rangeUnit;
+  private final Plan plan;
+
+  private TextTable(Plan plan, Collection<Value> values) {
+    this.plan = plan;
+    this.rangeUnit = longest(values, value -> hasColumns(value) ? unit(value).length() : 0);
+    this.name = Math.min(MAX_NAME, longest(values, value -> value.entry().name().length()));
+    this.figure = longest(values, value -> value.shown().figure().length());
+    this.unit = longest(values, value -> unit(value).length());
+  }
+
+  /** {@return all inputs and results, by group} */
+  public static String all(Plan plan) {
+    TextTable table = new TextTable(plan, plan.values().values());
+    table.heading(plan);
+    String group = "";
+    for (Value value : plan.values().values()) {
+      if (!value.entry().group().equals(group)) {
+        group = value.entry().group();
+        boolean hasRanges =
+            plan.values().values().stream()
+                .anyMatch(other ->
+                    other.entry().group().equals(value.entry().group()) && table.hasColumns(other));
+        table
+            .text
+            .append('\n')
+            .append(hasRanges ? table.withColumnTitles("  ", group) : group)
+            .append('\n');
+      }
+      table.row("  ", value);
+    }
+    if (!plan.heading().timeline().limits().isEmpty()) {
+      table.text.append('\n').append(ForecastRenderer.limitsText(plan));
+    }
+    String legend = RangeFormatter.legend(plan).strip();
+    table.text.append(legend.isEmpty() ? "" : "\n");
+    table.wrap(legend);
+    return table.text.toString();
+  }
+
+  /** {@return the entries that stand for the whole, a line for each} */
+  public static String summary(Plan plan) {
+    List<Value> values = plan.heading().summary().stream().map(plan::value).toList();
+    TextTable table = new TextTable(plan, values);
+    if (values.stream().anyMatch(table::hasColumns)) {
+      table.text.append(table.withColumnTitles("", "")).append('\n');
+    }
+    values.forEach(value -> table.row("", value));
+    return table.text.toString();
+  }
+
+  /** {@return whether a row shows percentiles instead of a remark} */
+  private boolean hasColumns(Value value) {
+    return !value.entry().isInput() && RangeFormatter.varies(plan, value);
+  }
+
+  private String withColumnTitles(String indent, String title) {
+    int start = indent.length() + name + 2 + figure + 1 + rangeUnit;
+    return title
+        + " ".repeat(Math.max(0, start - title.length()))
+        + columns(List.of("5 %", "median", "95 %"));
+  }
+
+  private static String columns(List<String> figures) {
+    return " %8s %8s %8s".formatted(figures.toArray());
+  }
+
+  private void heading(Plan plan) {
+    text.append(plan.heading().title()).append('\n');
+    wrap(plan.heading().about());
+    List<String> features = plan.heading().features();
+    wrap(features.isEmpty() ? "" : "Features: " + String.join(", ", features));
+  }
+
+  private void wrap(String paragraph) {
+    int column = 0;
+    for (String word : paragraph.split("\\s+", -1)) {
+      if (word.isEmpty()) {
+        continue;
+      }
+      if (column > 0 && column + 1 + word.length() > WIDTH) {
+        text.append('\n');
+        column = 0;
+      }
+      text.append(column > 0 ? " " : "").append(word);
+      column += word.length() + (column > 0 ? 1 : 0);
+    }
+    text.append(column > 0 ? "\n" : "");
+  }
+
+  private void row(String indent, Value value) {
+    String title = value.entry().name();
+    String number = value.shown().figure();
+    String start =
+        indent
+            + title
+            + blanks(name - title.length() + 2 + figure - number.length())
+            + number
+            + " "
+            + unit(value);
+    if (hasColumns(value)) {
+      text.append(start).append(" ".repeat(rangeUnit - unit(value).length()));
+      text.append(columns(RangeFormatter.spread(plan, value).figures(value.shown()))).append('\n');
+      return;
+    }
+    String line = start + blanks(unit - unit(value).length() + 2);
+    text.append((line + remark(value, WIDTH - line.length())).stripTrailing()).append('\n');
+  }
+
+  private static String blanks(int count) {
+    return " ".repeat(Math.max(2, count));
+  }
+
+  /** {@return the note, cut if it must be, or else the formula if all of it fits} */
+  private String remark(Value value, int space) {
+    String note = value.entry().note().replaceAll("\\s+", " ");
+    if (value.entry().range() != null) {
+      note = RangeFormatter.interval(plan, value) + (note.isEmpty() ? "" : "; " + note);
+    }
+    if (note.isEmpty() && !value.entry().isInput()) {
+      String formula = "= " + value.entry().formulaText();
+      return formula.length() <= space ? formula : "";
+    }
+    if (note.length() <= space) {
+      return note;
+    }
+    int end = note.lastIndexOf(' ', space - CUT.length());
+    return end > 0 ? note.substring(0, end) + CUT : "";
+  }
+
+  private static String unit(Value value) {
+    return value.shown().unit();
+  }
+
+  private static int longest(Collection<Value> values, ToIntFunction<Value> length) {
+    return Math.max(1, values.stream().mapToInt(length).max().orElse(1));
+  }
+}

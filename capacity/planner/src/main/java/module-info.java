@@ -1,0 +1,18 @@
+/**
+ * Capacity models: estimates as text files with units, ranges and growth, and their reports.
+ *
+ * <p>Start with {@link io.ashlar.capacity.planner.CapacityModel}. The optional dependencies are
+ * fastexcel, for writing workbooks, and picocli, for the command line.
+ */
+module io.ashlar.capacity.planner {
+  requires transitive io.ashlar.capacity;
+  requires org.snakeyaml.engine;
+  requires static info.picocli;
+  requires static org.dhatim.fastexcel;
+  requires static org.jspecify;
+
+  exports io.ashlar.capacity.planner;
+
+  opens io.ashlar.capacity.planner.cli to
+      info.picocli;
+}

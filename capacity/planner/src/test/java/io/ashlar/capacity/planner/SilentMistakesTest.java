@@ -1,0 +1,154 @@
+package io.ashlar.capacity.planner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.capacity.Percent;
+import java.time.YearMonth;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Inputs that once gave a wrong number without an error. */
+class SilentMistakesTest {
+
+  private static CapacityModel model(String... lines) {
+    return CapacityModel.parse("model.yaml", "month: 720 h\n" + String.join("\n", lines));
+  }
+
+  @Test
+  void entryCannotReplaceTheSumOfAllCosts() {
+    assertThatThrownBy(() ->
+            model("inputs: {monthly_cost: 100 USD/month}", "costs: {fleet: 50 * monthly_cost}"))
+        .hasMessageContaining("rename this entry");
+  }
+
+  @Test
+  void constantCostsReachABudgetMonthByMonth() {
+    CapacityModel model =
+        model(
+            "start: 2027-01",
+            "costs: {rent: 1000 USD/month}",
+            "limits: {cost_of_ownership: 29500 USD}",
+            "charts: {Costs: [rent, monthly_cost]}");
+
+    assertThat(model.limits().get(0).date(Percent.of(50))).contains(YearMonth.of(2029, 6));
+  }
+
+  @Test
+  void rangeWithADashIsNotASubtraction() {
+    assertThatThrownBy(() -> model("inputs: {share: 10 - 20 %}", "results: {hot: 100 GB * share}"))
+        .hasMessageContaining("10 to 20 %");
+  }
+
+  @Test
+  void displayUnitCannotChangeAGrowth() {
+    assertThatThrownBy(() ->
+            model(
+                "inputs: {visitors: {value: 100, growth: 100 %/year in %/month}}",
+                "results: {twice: 2 * visitors}"))
+        .hasMessageContaining("remove the `in`");
+  }
+
+  @Test
+  void growthDoesNotShrinkTheStorageOfTheFirstYear() {
+    assertThat(
+            model("results: {kept: 'storage(1 TB/day, 30 days, 3, 100 %)'}").value("kept").text())
+        .isEqualTo("90 TB");
+  }
+
+  @Test
+  void totalAccumulatesEvenIfOnlyOtherEntriesGrow() {
+    assertThat(
+            model("inputs: {users: {value: 1, growth: 5 %/year}}", "costs: {rent: 1000 USD/month}")
+                .forecast("cost_of_ownership")
+                .get(0))
+        .asString()
+        .startsWith("1,000");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          inputs: {a: 100 GB +- 20 GB}                             | not a tolerance
+          inputs: {cost_of_ownership: 1 USD}                       | rename this entry
+          inputs: {a: {value: 1, growth: 2 * 5 %/year in %/month}} | remove the `in`
+          limits: {share: 80}                                      | write its limit with %
+          """)
+  void ambiguousNotationIsRejected(String line, String advice) {
+    assertThatThrownBy(() -> model(line, "results: {share: 1 / 2 in %}"))
+        .hasMessageContaining(advice);
+  }
+
+  @Test
+  void bareNumberCannotReplaceAnInputWithTwoUnits() {
+    CapacityModel model = model("inputs: {data: 1 TB in B}", "results: {copies: data * 3}");
+    assertThatThrownBy(() -> model.with("data", "2")).hasMessageContaining("in TB or in B");
+  }
+
+  @Test
+  void roundingErrorOfADifferenceIsNotAMachine() {
+    CapacityModel model =
+        model(
+            "inputs: {needed: 100 servers, present: 110 servers}",
+            "results: {missing: ceil(needed * 1.1 - present)}");
+
+    assertThat(model.value("missing").toString()).startsWith("0 ");
+  }
+
+  @Test
+  void growthHasOnePeriodAndDoesNotGrow() {
+    assertThatThrownBy(() ->
+            model(
+                "inputs: {users: {value: 100, growth: 5 %/month to 100 %/year}}",
+                "results: {all: users}"))
+        .hasMessageContaining("the same period");
+    assertThatThrownBy(() ->
+            model(
+                "inputs: {users: {value: 100, growth: {value: 1 %/year, growth: 9 %/year}}}",
+                "results: {all: users}"))
+        .hasMessageContaining("cannot grow itself");
+  }
+
+  /** Days were once converted with a twelfth of a year, but billed with the model's month. */
+  @Test
+  void periodInDaysUsesTheMonthOfTheModel() {
+    CapacityModel model =
+        model(
+            "ownership: 90 days",
+            "inputs: {visitors: {value: 1, growth: 1 %/day}}",
+            "costs: {rent: 100 USD/day}");
+
+    assertThat(model.value("cost_of_ownership")).hasToString("9,000.00 USD");
+    assertThat(model.forecast("visitors").get(2).median()).isBetween(1.8166, 1.8168); // 1.01^60
+  }
+
+  /** With months of 720 hours, three salaries of 120,000 USD once added up to 355,068 USD. */
+  @Test
+  void yearlyCostMustAddUpToTwelveBills() {
+    assertThatThrownBy(() -> model("costs: {salary: 120000 USD/year}"))
+        .hasMessageContaining("per 12 months");
+    assertThat(model("costs: {salary: 120000 USD per 12 months}").value("cost_of_ownership"))
+        .hasToString("360,000 USD");
+  }
+
+  /** The word once bypassed the checks of the sign. */
+  @Test
+  void wordPercentIsCheckedLikeItsSign() {
+    String growing = "inputs: {a: {value: 1, growth: %s}}\nresults: {b: a}";
+    CapacityModel model = model(growing.formatted("20 percent/year"));
+
+    assertThatThrownBy(() -> model.with("a_growth", "0.3")).hasMessageContaining("a fraction");
+    assertThatThrownBy(() -> model(growing.formatted("5 percent/month to 100 percent/year")))
+        .hasMessageContaining("the same period");
+  }
+
+  /** Removing the prefix once left the unknown unit Bps. */
+  @Test
+  void resultInheritsMegabytesPerSecond() {
+    assertThat(model("inputs: {disk: 200 MBps}", "results: {all: disk * 3}").value("all"))
+        .hasToString("600 MBps");
+  }
+}

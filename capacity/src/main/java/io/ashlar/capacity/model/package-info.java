@@ -1,8 +1,0 @@
-/**
- * Capacity models in YAML: an estimate as a file of inputs and formulas, whose units and structure
- * are checked.
- */
-@NullMarked
-package io.ashlar.capacity.model;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The forms in which a model is written: text, workbooks, pages, pictures. Not exported. */
-@NullMarked
-package io.ashlar.capacity.output;
-
-import org.jspecify.annotations.NullMarked;

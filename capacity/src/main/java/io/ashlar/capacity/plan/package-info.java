@@ -1,5 +1,0 @@
-/** A capacity model: its entries, their values, and the rules it should keep. Not exported. */
-@NullMarked
-package io.ashlar.capacity.plan;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Parses YAML and keeps the source position of each value for error messages. Not exported. */
-@NullMarked
-package io.ashlar.capacity.yaml;
-
-import org.jspecify.annotations.NullMarked;
