@@ -30,6 +30,7 @@
     <module>cache/jcache</module>
     <module>cache/redis</module>
     <module>resilience</module>
+    <module>resilience/redis</module>
     <module>loadbalancer</module>
     <module>loadbalancer/proxy</module>
     <module>support/storage-log</module>

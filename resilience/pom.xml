@@ -14,10 +14,6 @@
   <name>Ashlar resilience</name>
   <description>Circuit breakers, limiters, bulkheads, retries and shedding.</description>
 
-  <properties>
-    <ashlar.coverage.server>io.ashlar.resilience.redis</ashlar.coverage.server>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -26,12 +22,6 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- Limits on Redis. -->
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

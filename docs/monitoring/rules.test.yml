@@ -10,7 +10,7 @@ tests:
       - {series: 'cache_load_total{result="failure"}', values: 0+0x59 0+50x119 6000+0x480}
       - {series: 'cache_load_total{result="success"}', values: 0+50x59 3000+0x119 3000+50x480}
       - {series: 'ashlar_resilience_circuitbreaker_state{state="open"}', values: 0x59 1x119 0x480}
-      - {series: 'ashlar_resilience_shedder_shed_total', values: 0+0x59 0+50x119 6000+0x480}
+      - {series: 'ashlar_resilience_bulkhead_rejected_total', values: 0+0x59 0+50x119 6000+0x480}
       - {series: 'ashlar_loadbalancer_calls_total{outcome="failure"}', values: 0+0x59 0+50x119 6000+0x480}
       - {series: 'ashlar_loadbalancer_calls_total{outcome="success"}', values: 0+50x59 3000+0x119 3000+50x480}
       - {series: 'ashlar_loadbalancer_panic', values: 0x59 1x119 0x480}

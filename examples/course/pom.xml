@@ -37,6 +37,12 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-examples-simulators</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Contains the contract of a log, which a learner's log implements. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>

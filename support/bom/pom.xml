@@ -115,6 +115,11 @@
       </dependency>
       <dependency>
         <groupId>io.ashlar</groupId>
+        <artifactId>ashlar-resilience-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ashlar</groupId>
         <artifactId>ashlar-rpc</artifactId>
         <version>${project.version}</version>
       </dependency>

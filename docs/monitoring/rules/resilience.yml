@@ -13,7 +13,7 @@ groups:
           runbook_url: docs/monitoring/runbooks.md#circuitopen
 
       - record: ashlar:requests_shed:bad
-        expr: sum by (job, name) (rate(ashlar_resilience_shedder_shed_total[1m])) > bool 1
+        expr: sum by (job, name) (rate(ashlar_resilience_bulkhead_rejected_total[1m])) > bool 1
       - alert: RequestsShed
         expr: 5 * sum_over_time(ashlar:requests_shed:bad[1h]) >= 20 and max_over_time(ashlar:requests_shed:bad[1m]) == 1
         labels: {severity: page}

@@ -47,6 +47,12 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-resilience-redis</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-storage-lsm-tool</artifactId>
       <version>${project.version}</version>
       <type>pom</type>

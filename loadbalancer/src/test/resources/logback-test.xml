@@ -5,6 +5,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{36} - %msg%n</pattern>
     </encoder>
   </appender>
+  <logger name="io.ashlar.resilience.breaker" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

@@ -8,28 +8,20 @@
 module io.ashlar.resilience {
   requires org.slf4j;
   requires static context.propagation;
-  requires static lettuce.core;
   requires static micrometer.core;
   requires static org.jspecify;
 
   exports io.ashlar.resilience;
-  exports io.ashlar.resilience.adaptive;
   exports io.ashlar.resilience.breaker;
   exports io.ashlar.resilience.bulkhead;
-  exports io.ashlar.resilience.event;
-  exports io.ashlar.resilience.fallback;
-  exports io.ashlar.resilience.hedge;
-  exports io.ashlar.resilience.keyed;
   exports io.ashlar.resilience.limiter;
   exports io.ashlar.resilience.metrics;
   exports io.ashlar.resilience.pipeline;
-  exports io.ashlar.resilience.redis;
-  exports io.ashlar.resilience.registry;
   exports io.ashlar.resilience.retry;
-  exports io.ashlar.resilience.shedding;
   exports io.ashlar.resilience.timeout;
   exports io.ashlar.resilience.call to
-      io.ashlar.loadbalancer;
+      io.ashlar.loadbalancer,
+      io.ashlar.resilience.redis;
   exports io.ashlar.resilience.concurrent to
       io.ashlar.coordination,
       io.ashlar.kv,
@@ -46,6 +38,7 @@ module io.ashlar.resilience {
       io.ashlar.loadbalancer.proxy,
       io.ashlar.messaging,
       io.ashlar.raft,
+      io.ashlar.resilience.redis,
       io.ashlar.rpc,
       io.ashlar.sharding;
 }

@@ -145,7 +145,7 @@ class ConventionsTest {
   @TestFactory
   Stream<DynamicTest> callThatCanWaitEndsAtTheCurrentDeadline() {
     RateLimiter limiter =
-        RateLimiter.builder().limit(Limit.tokenBucket(Rate.perMinute(1), 1)).maxWait(LONG).build();
+        RateLimiter.builder(Limit.tokenBucket(Rate.perMinute(1), 1)).maxWait(LONG).build();
     limiter.acquire();
     Slow slow = client(server()).service(Slow.class);
     return each(

@@ -49,7 +49,6 @@ import io.ashlar.resilience.bulkhead.BulkheadFullException;
 import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Retry;
-import io.ashlar.resilience.shedding.LoadShedException;
 import io.ashlar.resilience.timeout.TimeLimitExceededException;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.rpc.RpcException;
@@ -106,7 +105,6 @@ class FailureTableTest {
           KvException.class,
           LoadBalancerException.class,
           LoadInterruptedException.class,
-          LoadShedException.class,
           NoEndpointException.class,
           LeaseExpiredException.class,
           NoLeaderException.class,

@@ -1,7 +1,6 @@
 package io.ashlar.loadbalancer;
 
 import io.ashlar.loadbalancer.health.ActiveChecks;
-import io.ashlar.loadbalancer.health.PhiAccrualDetector;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +10,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -70,19 +68,8 @@ final class ActiveProber {
     }
   }
 
-  /** Returns how suspicious a member's silence is; 0 for a member that is not probed. */
-  double phi(Member member, long now) {
-    ProbeTask series = running.get(member);
-    return series == null ? 0 : series.phi(now);
-  }
-
   private final class ProbeTask {
     private final Member member;
-
-    private final ReentrantLock rhythm = new ReentrantLock();
-
-    /** Guarded by the lock above. */
-    private PhiAccrualDetector heartbeats = newHeartbeats();
 
     /** Consecutive probes that contradict the state. Used by one probe at a time. */
     private int contradictions;
@@ -94,10 +81,6 @@ final class ActiveProber {
 
     ProbeTask(Member member) {
       this.member = member;
-    }
-
-    private PhiAccrualDetector newHeartbeats() {
-      return new PhiAccrualDetector(checks.interval(), checks.timeout());
     }
 
     void next(long delayNanos) {
@@ -143,9 +126,7 @@ final class ActiveProber {
       if (over) {
         return;
       }
-      if (well) {
-        hear();
-      }
+
       if (well != member.has(HealthReason.PROBE_FAILED)) {
         contradictions = 0;
       } else if (++contradictions >= (asked ? well ? checks.rise() : checks.fall() : 1)) {
@@ -170,27 +151,6 @@ final class ActiveProber {
           log.raise(member, HealthReason.PROBE_FAILED, why);
         }
       });
-    }
-
-    private void hear() {
-      rhythm.lock();
-      try {
-        if (member.has(HealthReason.PROBE_FAILED)) {
-          heartbeats = newHeartbeats(); // An outage says nothing about the usual interval.
-        }
-        heartbeats.heartbeat(fleet.ticker.getAsLong());
-      } finally {
-        rhythm.unlock();
-      }
-    }
-
-    double phi(long now) {
-      rhythm.lock();
-      try {
-        return heartbeats.phi(now);
-      } finally {
-        rhythm.unlock();
-      }
     }
   }
 }

@@ -26,12 +26,4 @@ public record CallTotals(long succeeded, long failed, long latencyNanos) {
   public long calls() {
     return succeeded + failed;
   }
-
-  double successShare() {
-    return succeeded / (double) calls();
-  }
-
-  double meanLatencyNanos() {
-    return latencyNanos / (double) succeeded;
-  }
 }

@@ -1,23 +1,23 @@
 package io.ashlar.loadbalancer;
 
 import io.ashlar.loadbalancer.health.ActiveChecks;
-import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.loadbalancer.policy.BalancingPolicy;
-import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.loadbalancer.policy.PolicyContext;
 import io.ashlar.loadbalancer.policy.PolicyFactory;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.concurrent.Threads;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,12 +43,10 @@ final class Cluster implements HealthEvaluator {
   private final ClusterContext fleet;
   private final PolicyContext context;
   private final HealthTracker log;
-  private final PanicThreshold panic;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Guarded by the lock.
   private final Membership membership = new Membership(this::newMember);
-  private final OutlierEjector judge;
   private final WeightAdjuster weightAdjuster;
   private @Nullable ScheduledExecutorService ownScheduler;
   private @Nullable ActiveProber prober;
@@ -69,24 +67,17 @@ final class Cluster implements HealthEvaluator {
     this.options = options;
     this.fleet =
         new ClusterContext(
-            options.ticker,
-            options.latencyLifeNanos,
-            options.failureLifeNanos,
-            options.outliers.consecutiveFailures(),
-            this);
-    this.context =
-        new PolicyContext(
-            options.ticker, options.random, options.zone, options.caller, options.callers);
+            options.ticker, options.latencyLifeNanos, options.failureLifeNanos, this);
+
+    this.context = new PolicyContext(options.ticker, options.random);
     this.log = new HealthTracker(options.name);
-    this.panic = new PanicThreshold(options.panicThreshold);
-    this.judge = new OutlierEjector(options.outliers, log, fleet.ticker.getAsLong());
+
     this.weightAdjuster = new WeightAdjuster(options.slowStartNanos);
     this.breakerOptions = options.breaker;
     this.prober = options.checks == null ? null : newProber(options.checks);
     this.policyName = options.policy.name();
-    this.policy = Policies.byPriority(options.policy).create(context);
-    ClusterSnapshot empty = snapshot(fleet.ticker.getAsLong());
-    this.view = new RoutingSnapshot(empty, policy.picker(empty), policyName);
+    this.policy = options.policy.create(context);
+    this.view = route(fleet.ticker.getAsLong(), policy, policyName);
   }
 
   private ActiveProber newProber(ActiveChecks checks) {
@@ -107,9 +98,16 @@ final class Cluster implements HealthEvaluator {
   }
 
   private CircuitBreaker newBreaker(UnaryOperator<CircuitBreakerBuilder> breaker, String id) {
-    return breaker
-        .apply(CircuitBreaker.builder().name(options.name + "/" + id).ticker(options.ticker))
-        .build();
+    CircuitBreakerBuilder defaults =
+        CircuitBreaker.builder()
+            .name(options.name + "/" + id)
+            .countWindow(10)
+            .failureRate(0.8)
+            .probes(3)
+            .openWait(Duration.ofSeconds(30), 2, Duration.ofSeconds(60))
+            .ticker(options.ticker)
+            .random(() -> options.random.get().nextLong());
+    return breaker.apply(defaults).build();
   }
 
   RoutingSnapshot view() {
@@ -140,7 +138,7 @@ final class Cluster implements HealthEvaluator {
   }
 
   private void onMembersChanged() {
-    judge.follow(membership.members(), fleet.ticker.getAsLong());
+
     updateProbes();
     publish(fleet.ticker.getAsLong());
     for (MemberListener listener : listeners) {
@@ -161,13 +159,6 @@ final class Cluster implements HealthEvaluator {
 
   void setSlowStart(long nanos) {
     change(() -> weightAdjuster.setSlowStart(nanos, fleet.ticker.getAsLong()));
-  }
-
-  void setOutliers(OutlierRules rules) {
-    change(() -> {
-      judge.setRules(rules, fleet.ticker.getAsLong());
-      fleet.setAlarm(rules.consecutiveFailures());
-    });
   }
 
   void setChecks(@Nullable ActiveChecks checks) {
@@ -217,7 +208,7 @@ final class Cluster implements HealthEvaluator {
 
   void setPolicy(PolicyFactory factory) {
     // Outside the lock, because it may take long or throw.
-    BalancingPolicy next = Policies.byPriority(factory).create(context);
+    BalancingPolicy next = factory.create(context);
     lock.lock();
     try {
       publish(fleet.ticker.getAsLong(), next, factory.name());
@@ -261,7 +252,7 @@ final class Cluster implements HealthEvaluator {
       return;
     }
     try {
-      unpublished += judge.judge(member, now) ? 1 : 0;
+      unpublished += followCircuit(member) ? 1 : 0;
       if (unpublished > 0 && unpublished * MEMBERS_PER_CHANGE >= membership.members().size()) {
         publish(now);
       }
@@ -279,9 +270,9 @@ final class Cluster implements HealthEvaluator {
       return;
     }
     try {
-      boolean changed = judge.judgeAll(now);
+      boolean changed = false;
       for (Member member : membership.members()) {
-        changed |= look(member.breaker(), member);
+        changed |= followCircuit(member);
       }
       unpublished += changed ? 1 : 0;
       if (unpublished > 0 || !sharesAre(view.snapshot(), now)) {
@@ -300,16 +291,15 @@ final class Cluster implements HealthEvaluator {
    * Keeps calls away from a member whose circuit is open, until the circuit accepts a probe. The
    * circuit itself rejects calls that come earlier.
    */
-  private boolean look(@Nullable CircuitBreaker breaker, Member member) {
+  private boolean followCircuit(Member member) {
+    CircuitBreaker breaker = member.breaker();
     if (breaker == null) {
       return false;
     }
-    CircuitState state = breaker.state();
-    boolean isOpen = state == CircuitState.OPEN || state == CircuitState.FORCED_OPEN;
-    boolean rejects = isOpen && breaker.retryAfterNanos() > 0;
+    boolean rejects = breaker.state() == CircuitState.OPEN && breaker.retryAfterNanos() > 0;
     return rejects
-        ? log.raise(member, HealthReason.CIRCUIT_OPEN, "circuit " + state)
-        : log.clear(member, HealthReason.CIRCUIT_OPEN, "circuit may be probed");
+        ? log.raise(member, HealthReason.EJECTED, "its circuit is open")
+        : log.clear(member, HealthReason.EJECTED, "its circuit accepts probes");
   }
 
   private boolean sharesAre(ClusterSnapshot snapshot, long now) {
@@ -323,13 +313,8 @@ final class Cluster implements HealthEvaluator {
 
   /** In panic mode health is ignored: unhealthy members keep their full weight. */
   private int weight(Member member, long now, boolean panic) {
-    int share =
-        panic ? ClusterSnapshot.WEIGHT_UNIT : weightAdjuster.share(member, now, m -> phi(m, now));
+    int share = panic ? ClusterSnapshot.WEIGHT_UNIT : weightAdjuster.share(member, now);
     return member.endpoint().weight() * share;
-  }
-
-  private double phi(Member member, long now) {
-    return prober == null ? 0 : prober.phi(member, now);
   }
 
   private void publish(long now) {
@@ -340,44 +325,37 @@ final class Cluster implements HealthEvaluator {
   private void publish(long now, BalancingPolicy latest, String name) {
     if (!closed) {
       unpublished = Math.max(1, unpublished);
-      ClusterSnapshot snapshot = snapshot(now);
-      view = new RoutingSnapshot(snapshot, latest.picker(snapshot), name);
+      view = route(now, latest, name);
       policy = latest;
-      judge.setStandbys(latest.hasStandbys());
+
       policyName = name;
       unpublished = 0;
     }
   }
 
-  private ClusterSnapshot snapshot(long now) {
-    Member[] members = membership.members().toArray(Member[]::new);
-    List<Member> candidates =
-        membership.members().stream()
-            .filter(m -> m.endpoint().weight() > 0 && m.health() != HealthState.DRAINING)
-            .toList();
-    Set<Integer> inPanic = panic.prioritiesInPanic(candidates);
-    boolean panics = !inPanic.isEmpty();
-    Set<Member> serving = new HashSet<>(candidates);
-    serving.removeIf(member ->
-        !inPanic.contains(member.endpoint().priority()) && member.health() != HealthState.HEALTHY);
-    weightAdjuster.serve(serving, now);
-    int[] weights = new int[members.length];
-    int[] available = new int[serving.size()];
-    int count = 0;
-    for (int index = 0; index < members.length; index++) {
-      weights[index] = weight(members[index], now, panics);
-      if (serving.contains(members[index])) {
-        available[count++] = index;
-      }
-    }
-    return new ClusterSnapshot(membership.topology(), members, weights, available, panics);
+  private RoutingSnapshot route(long now, BalancingPolicy latest, String name) {
+    List<Member> members = membership.members();
+    Tiers tiers = Tiers.of(members, options.zone);
+    weightAdjuster.serve(
+        members.stream().filter(Member::isHealthy).collect(Collectors.toSet()), now);
+    ClusterSnapshot snapshot =
+        new ClusterSnapshot(
+            membership.topology(),
+            members.toArray(Member[]::new),
+            members.stream().mapToInt(member -> weight(member, now, tiers.isPanic())).toArray(),
+            tiers.serving().stream().mapToInt(Integer::intValue).toArray(),
+            tiers.isPanic());
+    return new RoutingSnapshot(
+        snapshot, latest.picker(snapshot), name, tiers.standbys(), membership.indices());
   }
 
   void close() {
     lock.lock();
     try {
       closed = true;
-      view = new RoutingSnapshot(view.snapshot(), new ClosedPicker(options.name), policyName);
+      view =
+          new RoutingSnapshot(
+              view.snapshot(), new ClosedPicker(options.name), policyName, List.of(), Map.of());
       if (prober != null) {
         prober.follow(Set.of());
       }

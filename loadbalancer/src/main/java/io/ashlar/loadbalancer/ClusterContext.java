@@ -31,9 +31,6 @@ final class ClusterContext {
 
   private final HealthEvaluator healthEvaluator;
 
-  /** Consecutive failures after which a member is judged immediately; 0 for never. */
-  private volatile int alarm;
-
   /** When all members are judged next. Written under the balancer's lock. */
   private volatile long due;
 
@@ -47,10 +44,9 @@ final class ClusterContext {
       LongSupplier ticker,
       long latencyLifeNanos,
       long failureLifeNanos,
-      int alarm,
       HealthEvaluator healthEvaluator) {
     this.ticker = ticker;
-    this.alarm = alarm;
+
     this.healthEvaluator = healthEvaluator;
     this.latencyLife = PackedEwma.ticks(latencyLifeNanos);
     this.failureLife = PackedEwma.ticks(failureLifeNanos);
@@ -76,16 +72,6 @@ final class ClusterContext {
 
   void nextCare(long nanos) {
     due = nanos;
-  }
-
-  void setAlarm(int consecutiveFailures) {
-    alarm = consecutiveFailures;
-  }
-
-  /** Returns whether a member with as many consecutive failures is judged now. */
-  boolean isAlarm(int consecutiveFailures) {
-    int limit = alarm;
-    return limit > 0 && consecutiveFailures > 0 && consecutiveFailures % limit == 0;
   }
 
   void judge(Member member, long now) {

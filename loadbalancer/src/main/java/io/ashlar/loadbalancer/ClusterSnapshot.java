@@ -2,7 +2,6 @@ package io.ashlar.loadbalancer;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.IntToDoubleFunction;
 
 /**
  * The members of a balancer at one moment, with their weights and their health.
@@ -98,7 +97,7 @@ public final class ClusterSnapshot {
 
   /**
    * Returns a member's effective weight. This is its endpoint's weight, reduced during a slow
-   * start, during a trial, or while its probe responses are overdue.
+   * start.
    *
    * @param index from 0 to {@code size() - 1}
    * @return the weight in units of 1/{@value #WEIGHT_UNIT}; above 0 if the member is available
@@ -116,36 +115,13 @@ public final class ClusterSnapshot {
   }
 
   /**
-   * Returns whether the balancer is in panic mode, in which it ignores health because too many
-   * members are unhealthy. The remaining ones would be overloaded, and the health checks themselves
-   * may be at fault.
+   * Returns whether the balancer is in panic mode, in which it ignores health because no member is
+   * healthy. The health checks themselves may be at fault.
    *
    * @return true if unhealthy members are also available
    */
   public boolean isPanic() {
     return panic;
-  }
-
-  /**
-   * Returns the same members with lower weights, for policies that restrict the choice of another
-   * policy.
-   *
-   * @param share maps a member's index to the fraction of its weight that it keeps, from 0 to 1;
-   *     with 0 it is unavailable
-   * @return a snapshot with the same indices
-   */
-  public ClusterSnapshot scaled(IntToDoubleFunction share) {
-    int[] scaled = weights.clone();
-    int[] left = new int[available.length];
-    int count = 0;
-    for (int index : available) {
-      double kept = share.applyAsDouble(index);
-      if (kept > 0) {
-        scaled[index] = Math.max(1, (int) Math.round(kept * weights[index]));
-        left[count++] = index;
-      }
-    }
-    return new ClusterSnapshot(topology, members, scaled, Arrays.copyOf(left, count), panic);
   }
 
   @Override

@@ -15,7 +15,7 @@ import java.util.Objects;
  * @param address the address of the server; if it is unresolved, the caller resolves it
  * @param weight the share of calls in relation to the others, from 0 to {@value #MAX_WEIGHT}; with
  *     0 the endpoint gets no new calls
- * @param zone the location, for zone-aware policies; empty if it does not matter
+ * @param zone the location, for balancers that prefer their own zone; empty if it does not matter
  * @param priority 0 for endpoints that are used first; those with higher numbers take over when
  *     these fail
  * @param metadata further information from the source; copied

@@ -2,7 +2,7 @@ package io.ashlar.loadbalancer;
 
 /** Evaluates the health of members on the callers' threads. Its methods neither block nor throw. */
 interface HealthEvaluator {
-  /** Judges one member in constant time, after repeated failures or after a call on trial. */
+  /** Judges one member whose circuit has just opened. */
   void judge(Member member, long nowNanos);
 
   /** Judges all members, in time proportional to their number. */

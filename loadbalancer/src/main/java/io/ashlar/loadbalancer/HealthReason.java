@@ -11,11 +11,11 @@ public enum HealthReason {
   /** Active probes fail. Endpoints that were not probed yet are treated as healthy. */
   PROBE_FAILED(2),
 
-  /** Its calls fail more often, or take longer, than allowed. */
-  EJECTED(4),
-
-  /** Its circuit breaker is open. */
-  CIRCUIT_OPEN(8);
+  /**
+   * Too many of its calls have failed, so its circuit is open. Ends when the circuit accepts
+   * probes.
+   */
+  EJECTED(4);
 
   private final int bit;
 

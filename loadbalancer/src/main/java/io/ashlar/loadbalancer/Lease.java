@@ -38,7 +38,7 @@ public final class Lease implements AutoCloseable {
 
   private final Member member;
 
-  /** The permit of the circuit breaker or of the trial. */
+  /** The permit of the circuit breaker . */
   private final long permit;
 
   /** Replaced by the thread that closes the lease. */

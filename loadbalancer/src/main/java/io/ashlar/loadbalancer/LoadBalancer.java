@@ -2,23 +2,23 @@ package io.ashlar.loadbalancer;
 
 import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.loadbalancer.health.ActiveChecks;
-import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.loadbalancer.policy.Picker;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.loadbalancer.policy.PolicyFactory;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
-import io.ashlar.resilience.call.AbandonedWork;
-import io.ashlar.resilience.call.Attempt;
-import io.ashlar.resilience.call.AttemptedEndpoints;
+import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.Calls;
+import io.ashlar.resilience.call.GuardFuture;
+import io.ashlar.resilience.call.Observation;
+import io.ashlar.resilience.call.TriedEndpoints;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -193,9 +193,26 @@ public final class LoadBalancer implements AutoCloseable {
   public Lease lease(long hash, Predicate<? super Endpoint> allowed) {
     long start = fleet.now();
     RoutingSnapshot now = cluster.view();
-    int index = present(now.picker().pick(hash, exclusion(now, allowed)), now);
+    int index = present(now.pick(hash, exclusion(now, allowed)), now);
     Lease lease = begin(now, index, start, false);
     return lease == null ? beginElsewhere(now, index, start, hash, allowed) : lease;
+  }
+
+  /**
+   * Begins a call to a certain endpoint, for example that of a sticky session. The policy is not
+   * asked, so the call is none of its turns.
+   *
+   * @param id the endpoint's id
+   * @return a lease, to be closed with the outcome of the call; empty if the endpoint is unknown or
+   *     is not {@linkplain ClusterSnapshot#isAvailable available}, or if the balancer is closed
+   */
+  public Optional<Lease> leaseEndpoint(String id) {
+    long start = fleet.now();
+    RoutingSnapshot now = cluster.view();
+    Integer index = now.indices().get(Objects.requireNonNull(id, "id"));
+    return index == null || !now.snapshot().isAvailable(index)
+        ? Optional.empty()
+        : Optional.ofNullable(begin(now, index, start, false));
   }
 
   private static IntPredicate exclusion(RoutingSnapshot now, Predicate<? super Endpoint> allowed) {
@@ -205,13 +222,13 @@ public final class LoadBalancer implements AutoCloseable {
   private static @Nullable Lease begin(
       RoutingSnapshot now, int index, long startNanos, boolean urgent) {
     Member member = now.snapshot().member(index);
-    long permit = member.begin(startNanos, urgent);
+    long permit = member.begin(startNanos, urgent || now.snapshot().isPanic());
     return permit == Member.REJECTED ? null : new Lease(member, startNanos, permit);
   }
 
   /**
-   * Serves calls that an open circuit or a member on trial has rejected. A key always goes to the
-   * same substitute. If all members reject, those on trial get more than one call.
+   * Serves calls that an open or half-open circuit has rejected. A key always goes to the same
+   * substitute. If all members reject, their circuits are ignored.
    */
   private Lease beginElsewhere(
       RoutingSnapshot now,
@@ -224,7 +241,7 @@ public final class LoadBalancer implements AutoCloseable {
     int index = rejected;
     while (index != Picker.NONE) {
       tried.set(index);
-      index = now.picker().pick(hash, next -> tried.get(next) || forbidden.test(next));
+      index = now.pick(hash, next -> tried.get(next) || forbidden.test(next));
       Lease lease = index == Picker.NONE ? null : begin(now, index, startNanos, false);
       if (lease != null) {
         return lease;
@@ -247,24 +264,15 @@ public final class LoadBalancer implements AutoCloseable {
   }
 
   private NoEndpointException noEndpoint(RoutingSnapshot now) {
-    long openCircuits =
-        now.snapshot().members().stream()
-            .filter(member -> member.has(HealthReason.CIRCUIT_OPEN))
-            .count();
+
     return new NoEndpointException(
-        name,
-        "no endpoint of "
-            + name
-            + " can be picked: "
-            + now.snapshot()
-            + (openCircuits > 0 ? "; the circuits of " + openCircuits + " are open" : ""));
+        name, "no endpoint of " + name + " can be picked: " + now.snapshot());
   }
 
   /**
    * Makes a call to an endpoint. The endpoint's health depends on the outcome, see {@link
-   * Outcome#of}. If a nested time limit abandons the call, the timeout counts immediately, and the
-   * call counts as running until it has ended. If an enclosing time limit ends several calls to one
-   * endpoint, only one of them counts as a timeout.
+   * Outcome#of}. If an enclosing time limit expires, that counts immediately against an endpoint
+   * whose call had at least half of the time, and only once for each endpoint.
    *
    * <p>Inside a retry or a hedge, later attempts avoid the endpoints that the call has tried, as
    * long as there are others.
@@ -280,36 +288,43 @@ public final class LoadBalancer implements AutoCloseable {
       throws X {
     Objects.requireNonNull(call, "call");
     Lease lease = leaseUntried();
-    Endpoint endpoint = lease.endpoint();
-    long mark = AbandonedWork.mark();
-    Outcome outcome = Outcome.NONE;
+    Observation.Report report = reportOf(lease);
+    T result;
     try {
-      T result = Calls.make(() -> call.call(endpoint));
-      outcome = classify(lease, result, null);
-      return result;
+      result = Calls.make(() -> call.call(lease.endpoint()));
     } catch (Throwable failure) {
-      outcome = classify(lease, null, failure);
+      report.accept(null, failure);
       throw failure;
-    } finally {
-      if (AbandonedWork.isNone(mark)) {
-        lease.close(outcome);
-      } else {
-        lease.report(outcome);
-        AbandonedWork.after(mark, lease::leave);
-      }
     }
+    report.accept(result, null);
+    return result;
   }
 
-  private static Outcome classify(
-      Lease lease, @Nullable Object result, @Nullable Throwable failure) {
-    return lease.member().classify(Attempt.outcome(failure), result, failure, Attempt::current);
+  /**
+   * Returns what closes a lease when its call has ended. A time limit may report the outcome
+   * earlier.
+   */
+  private static Observation.Report reportOf(Lease lease) {
+    Member member = lease.member();
+    if (!CallContext.current().isTimed()) {
+      return (result, failure) -> lease.close(member.classify(result, failure));
+    }
+    Observation observation =
+        new Observation(
+            member, (result, failure) -> lease.report(member.classify(result, failure)));
+    return (result, failure) -> {
+      lease.leave();
+      observation.end(result, failure);
+    };
   }
 
   private Lease leaseUntried() {
-    AtomicReference<@Nullable Object> notes = AttemptedEndpoints.notes();
-    Set<String> tried = AttemptedEndpoints.toAvoid(notes);
-    Lease lease = tried.isEmpty() ? lease() : leaseAvoiding(tried);
-    AttemptedEndpoints.add(notes, lease.endpoint().id());
+    TriedEndpoints tried = CallContext.current().tried();
+    if (tried == null) {
+      return lease();
+    }
+    Lease lease = tried.isEmpty() ? lease() : leaseAvoiding(tried.ids());
+    tried.add(lease.endpoint().id());
     return lease;
   }
 
@@ -323,7 +338,7 @@ public final class LoadBalancer implements AutoCloseable {
 
   /**
    * Starts an asynchronous call to an endpoint. Its outcome counts as soon as it is known, and the
-   * call counts as running until its work has ended, whatever the caller does with the future.
+   * call counts as running until its stage completes, whatever the caller does with the future.
    *
    * @param call starts the call
    * @param <T> the type of the result
@@ -339,12 +354,8 @@ public final class LoadBalancer implements AutoCloseable {
     } catch (RuntimeException rejection) {
       return CompletableFuture.failedFuture(rejection);
     }
-    CompletionStage<T> stage = Calls.begin(() -> call.call(lease.endpoint()));
-    if (Calls.hasSucceeded(stage)) {
-      lease.close(classify(lease, stage.toCompletableFuture().join(), null));
-      return stage.toCompletableFuture();
-    }
-    return new LeasedFuture<T>(lease).observe(stage);
+    Observation.Report report = reportOf(lease);
+    return GuardFuture.observing(Calls.<T>begin(() -> call.call(lease.endpoint())), report);
   }
 
   /**
@@ -369,16 +380,6 @@ public final class LoadBalancer implements AutoCloseable {
   }
 
   /**
-   * Changes the conditions for ejections. Current ejections and trials continue.
-   *
-   * @param rules {@link OutlierRules#none} for never
-   * @throws IllegalStateException if the balancer is closed
-   */
-  public void setOutliers(OutlierRules rules) {
-    cluster.setOutliers(Objects.requireNonNull(rules, "rules"));
-  }
-
-  /**
    * Changes the active health checks. An endpoint that has failed the previous checks stays
    * unhealthy until it passes a new probe.
    *
@@ -391,7 +392,8 @@ public final class LoadBalancer implements AutoCloseable {
 
   /**
    * Replaces the {@linkplain LoadBalancerBuilder#breaker circuit breakers} with new, closed ones.
-   * Drains and failed probes stay in effect. Counts and ejections are reset.
+   * Drains and failed probes stay in effect. Counts and ejections are reset, including the calls in
+   * flight, so do not call this while you wait for a drain.
    *
    * @param options sets the options of each breaker; null for no breakers
    * @throws IllegalStateException if the balancer is closed

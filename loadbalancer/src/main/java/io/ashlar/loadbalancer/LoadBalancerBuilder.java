@@ -1,7 +1,6 @@
 package io.ashlar.loadbalancer;
 
 import io.ashlar.loadbalancer.health.ActiveChecks;
-import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.loadbalancer.policy.PolicyFactory;
 import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
@@ -23,16 +22,12 @@ public final class LoadBalancerBuilder {
   LongSupplier ticker = System::nanoTime;
   Supplier<? extends RandomGenerator> random = ThreadLocalRandom::current;
   String zone = "";
-  int caller;
-  int callers;
   long latencyLifeNanos = Duration.ofSeconds(2).toNanos();
   long failureLifeNanos = Duration.ofSeconds(10).toNanos();
   long slowStartNanos;
-  double panicThreshold = 0.5;
-  OutlierRules outliers = OutlierRules.ofDefaults();
   @Nullable ActiveChecks checks;
   @Nullable ScheduledExecutorService scheduler;
-  @Nullable UnaryOperator<CircuitBreakerBuilder> breaker;
+  @Nullable UnaryOperator<CircuitBreakerBuilder> breaker = UnaryOperator.identity();
 
   LoadBalancerBuilder() {}
 
@@ -61,8 +56,7 @@ public final class LoadBalancerBuilder {
   /**
    * Sets the policy. Default: {@link Policies#peakEwma()}.
    *
-   * @param policy one of {@link Policies}, or your own; called several times if endpoints have
-   *     different priorities
+   * @param policy one of {@link Policies}, or your own
    * @return this
    */
   public LoadBalancerBuilder policy(PolicyFactory policy) {
@@ -93,30 +87,14 @@ public final class LoadBalancerBuilder {
   }
 
   /**
-   * Sets the zone of this balancer, for {@link Policies#zoneAware}. Default: none.
+   * Sets the zone of this balancer. Within a priority, calls stay in this zone while at least half
+   * of its endpoints are healthy. Default: none.
    *
    * @param zone a zone of the endpoints
    * @return this
    */
   public LoadBalancerBuilder zone(String zone) {
     this.zone = Objects.requireNonNull(zone, "zone");
-    return this;
-  }
-
-  /**
-   * Sets the index of this balancer among all balancers of the same endpoints, for {@link
-   * Policies#subset}. Default: unknown.
-   *
-   * @param number from 0 to {@code callers - 1}
-   * @param callers number of balancers, at least 1
-   * @return this
-   */
-  public LoadBalancerBuilder caller(int number, int callers) {
-    if (number < 0 || number >= callers) {
-      throw new IllegalArgumentException("caller=" + number + ", must be from 0 to " + callers);
-    }
-    this.caller = number;
-    this.callers = callers;
     return this;
   }
 
@@ -137,8 +115,7 @@ public final class LoadBalancerBuilder {
 
   /**
    * Increases the share of a new or recovered endpoint gradually, for services that fill caches or
-   * compile code first. With policies that use keys, the endpoint gets more and more of its keys.
-   * Default: the full share immediately.
+   * compile code first. Policies that use keys ignore it. Default: the full share immediately.
    *
    * @param duration time until the full share, not negative; zero for none
    * @return this
@@ -153,34 +130,6 @@ public final class LoadBalancerBuilder {
       throw new IllegalArgumentException("slowStart=" + duration + ", must not be negative");
     }
     return duration.toNanos();
-  }
-
-  /**
-   * Sets the share of healthy endpoints below which the balancer enters panic mode and ignores
-   * health. Default: 0.5. In panic mode, calls also go to unhealthy endpoints, because the healthy
-   * ones would be overloaded. In each priority, up to 28 % may always be unhealthy.
-   *
-   * @param healthy from 0 to 1; with 0, health is only ignored if no endpoint is healthy
-   * @return this
-   */
-  public LoadBalancerBuilder panicThreshold(double healthy) {
-    if (!(healthy >= 0 && healthy <= 1)) {
-      throw new IllegalArgumentException("panicThreshold=" + healthy + ", must be from 0 to 1");
-    }
-    this.panicThreshold = healthy;
-    return this;
-  }
-
-  /**
-   * Sets the conditions under which an endpoint is ejected because of its calls. Default: {@link
-   * OutlierRules#ofDefaults}.
-   *
-   * @param rules {@link OutlierRules#none} for never
-   * @return this
-   */
-  public LoadBalancerBuilder outliers(OutlierRules rules) {
-    this.outliers = Objects.requireNonNull(rules, "rules");
-    return this;
   }
 
   /**
@@ -206,17 +155,32 @@ public final class LoadBalancerBuilder {
   }
 
   /**
-   * Adds a circuit breaker to each endpoint. Default: none. If a breaker rejects a call, the call
-   * goes to another endpoint. In {@link LoadBalancer#call} and {@link LoadBalancer#callAsync}, the
-   * breaker's {@code failureIf} and {@code failureIfResult} decide what counts as a failure, for
-   * ejections too. With a lease, the caller reports the outcome. An open circuit rejects calls even
-   * in panic mode.
+   * Changes the circuit breaker of each endpoint, which is its passive health check. An endpoint
+   * with an open circuit is ejected. Default: the circuit opens when 80 % of the last ten calls
+   * have failed, after at least five calls. It stays open for up to 30 seconds at first and up to
+   * 60 seconds later, and then three calls probe the endpoint.
    *
-   * @param options sets options of a builder that has a name and the balancer's ticker
+   * <p>A call that a circuit rejects goes to another endpoint. If there is none, the circuit is
+   * ignored. In {@link LoadBalancer#call} and {@link LoadBalancer#callAsync}, the breaker's {@code
+   * failureIf} and {@code failureIfResult} decide what counts as a failure. With a lease, the
+   * caller reports the outcome. A probe that outlasts its {@code probeLease} can count as failed,
+   * so close the lease of a long stream at its first response.
+   *
+   * @param options changes a builder that has these defaults, a name and the balancer's ticker
    * @return this
    */
   public LoadBalancerBuilder breaker(UnaryOperator<CircuitBreakerBuilder> options) {
     this.breaker = Objects.requireNonNull(options, "options");
+    return this;
+  }
+
+  /**
+   * Turns passive health checks off, so that failed calls never eject an endpoint.
+   *
+   * @return this
+   */
+  public LoadBalancerBuilder withoutBreaker() {
+    this.breaker = null;
     return this;
   }
 

@@ -3,10 +3,9 @@ package io.ashlar.loadbalancer;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.breaker.CircuitBreaker;
-import io.ashlar.resilience.call.Attempt;
+import io.ashlar.resilience.breaker.CircuitState;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +22,8 @@ public final class Member {
   /** The result of {@link #begin} if the call is rejected. */
   static final long REJECTED = 0;
 
-  /** The permit of a member without a circuit breaker. */
-  private static final long FREE = 1;
+  /** The permit of a call that no circuit breaker counts. The permits of a breaker are odd. */
+  private static final long UNCOUNTED = 2;
 
   private static final VarHandle IN_FLIGHT;
   private static final VarHandle LATENCY;
@@ -34,12 +33,6 @@ public final class Member {
   private static final VarHandle FAILED;
   private static final VarHandle CANCELLED;
   private static final VarHandle LATENCIES;
-  private static final VarHandle FAILURES_IN_ROW;
-  private static final VarHandle PARDONED_FAILURES;
-  private static final VarHandle TRIAL;
-
-  /** So far below 0 that no number of successes leads back. */
-  private static final int FAILED_ON_TRIAL = Integer.MIN_VALUE;
 
   /** The weight of one more outcome in the share of failures. */
   private static final float OUTCOME = 0.25f;
@@ -61,9 +54,7 @@ public final class Member {
       FAILED = lookup.findVarHandle(Member.class, "failed", long.class);
       CANCELLED = lookup.findVarHandle(Member.class, "cancelled", long.class);
       LATENCIES = lookup.findVarHandle(Member.class, "latencies", long.class);
-      FAILURES_IN_ROW = lookup.findVarHandle(Member.class, "consecutiveFailures", int.class);
-      PARDONED_FAILURES = lookup.findVarHandle(Member.class, "pardonedFailures", long.class);
-      TRIAL = lookup.findVarHandle(Member.class, "trial", int.class);
+
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
@@ -92,9 +83,6 @@ public final class Member {
   /** The share of failures, see {@link PackedEwma}. Changed by compare-and-set. */
   private volatile long failing;
 
-  /** Failures since the last success, which resets it. */
-  private volatile int consecutiveFailures;
-
   // Totals, which only grow.
   private volatile long succeeded;
   private volatile long failed;
@@ -104,28 +92,6 @@ public final class Member {
   /** The bits of the current {@link HealthReason}s, changed atomically. */
   private volatile int reasons;
 
-  /** Whether one call at a time is accepted. Written under the balancer's lock. */
-  private volatile boolean onTrial;
-
-  /** Successes on trial; negative after a failure. */
-  private volatile int trial;
-
-  /**
-   * Running calls that do not count as the one call on trial: those from before, and long ones. A
-   * stream may last for hours and must not block all other calls. Reduced as they end; a race may
-   * admit one additional call.
-   */
-  private volatile int older;
-
-  /** When the latest call on trial began. */
-  private volatile long trialCall;
-
-  /** Outcomes of calls that began earlier are ignored. Written under the balancer's lock. */
-  private volatile long pardoned;
-
-  /** The number of ignored failures. */
-  private volatile long pardonedFailures;
-
   /** The latest report. */
   private volatile @Nullable TimestampedReport reported;
 
@@ -133,7 +99,6 @@ public final class Member {
     this.endpoint = endpoint;
     this.fleet = fleet;
     this.breaker = breaker;
-    this.pardoned = fleet.ticker.getAsLong();
   }
 
   /**
@@ -257,12 +222,6 @@ public final class Member {
     return new CallTotals(succeeded, failed, latencies);
   }
 
-  /** Returns the totals without ignored failures. */
-  CallTotals judged() {
-    long all = failed;
-    return new CallTotals(succeeded, all - pardonedFailures, latencies);
-  }
-
   /**
    * Returns the number of calls that were abandoned by their callers.
    *
@@ -294,119 +253,45 @@ public final class Member {
     return breaker;
   }
 
-  int consecutiveFailures() {
-    return consecutiveFailures;
-  }
-
-  /** Ignores the outcomes of calls that began before now. */
-  void ignoreCallsBefore(long nowNanos) {
-    pardoned = nowNanos;
-    consecutiveFailures = 0;
-  }
-
-  /** Starts with an empty record, and accepts one call at a time. */
-  void beginTrial(long nowNanos) {
-    ignoreCallsBefore(nowNanos);
-    failing = 0;
-    latency = 0;
-    trial = 0;
-    older = inFlight;
-    trialCall = nowNanos;
-    onTrial = true;
-  }
-
-  /**
-   * Counts a call on trial as a success once it has been running for some time, and accepts the
-   * next one. Without this, a WebSocket as the first call would keep the member out of service.
-   */
-  void acceptLongCall(long nowNanos, long longNanos) {
-    int running = inFlight;
-    if (running > older && nowNanos - trialCall >= longNanos) {
-      older = running;
-      trialCall = nowNanos;
-      TRIAL.getAndAdd(this, 1);
+  /** Returns the outcome of a call, by the predicates of the circuit breaker if there is one. */
+  Outcome classify(@Nullable Object result, @Nullable Throwable failure) {
+    if (breaker != null) {
+      return breaker.outcomeOf(result, failure);
     }
+    return failure == null ? Outcome.SUCCESS : Outcome.of(failure);
   }
 
-  /** Returns whether no call on trial has begun for some time. */
-  boolean isIdleOnTrial(long nowNanos, long idleNanos) {
-    return nowNanos - trialCall >= idleNanos;
+  /** Returns whether the member may get calls at all, whatever its health. */
+  boolean mayServe() {
+    return endpoint.weight() > 0 && !has(HealthReason.DRAINED);
   }
 
-  /**
-   * Applies the predicates of the circuit breaker, if there is one, to the outcome of a call. An
-   * expired time limit counts only once, however many calls it ends. Otherwise one late request
-   * with many calls could eject every member and open every circuit.
-   *
-   * @param attempt returns the attempt that the call was part of; called only after a timeout
-   */
-  Outcome classify(
-      Outcome outcome,
-      @Nullable Object result,
-      @Nullable Throwable failure,
-      Supplier<@Nullable Attempt> attempt) {
-    if (outcome == Outcome.TIMEOUT) {
-      Attempt late = attempt.get();
-      return late == null || late.claimTimeout(this) ? outcome : Outcome.NONE;
-    }
-    return breaker == null || outcome == Outcome.NONE
-        ? outcome
-        : breaker.outcomeOf(result, failure);
-  }
-
-  void endTrial() {
-    onTrial = false;
+  boolean isHealthy() {
+    return endpoint.weight() > 0 && reasons == 0;
   }
 
   /**
-   * Returns whether the endpoint is on trial after an ejection. It then gets one call at a time
-   * until some of them have succeeded.
+   * Begins a call.
    *
-   * @return true until it is back in service or ejected again
-   */
-  public boolean isOnTrial() {
-    return onTrial;
-  }
-
-  /** Returns the successes on trial; negative after a failure. */
-  int trial() {
-    return trial;
-  }
-
-  /**
-   * Begins a call. The count is raised last, after everything that may reject or throw.
-   *
-   * @param urgent whether all other members have rejected; a trial is no reason to reject then
+   * @param urgent whether no other member can take the call; the circuit is then ignored
    * @return the permit for {@link #end}, or {@link #REJECTED}
    */
   long begin(long nowNanos, boolean urgent) {
-    long permit = breaker == null ? FREE : breaker.tryAcquire();
-    if (permit != REJECTED && !enter(nowNanos, urgent)) {
-      if (breaker != null) {
-        breaker.release(permit, nowNanos, Outcome.NONE);
-      }
+    long permit = breaker == null ? UNCOUNTED : breaker.tryAcquire();
+    if (permit == REJECTED && !urgent) {
       return REJECTED;
-    }
-    return permit;
-  }
-
-  private boolean enter(long nowNanos, boolean urgent) {
-    if (!onTrial || urgent) {
-      IN_FLIGHT.getAndAdd(this, 1);
-    } else {
-      int now = inFlight;
-      if (now > older || !IN_FLIGHT.compareAndSet(this, now, now + 1)) {
-        return false;
-      }
-      trialCall = nowNanos;
     }
     // Draining raises the reason first and reads the count afterwards. Here it is the other way
     // round. So one of both sees the other, and a drained member gets no call.
-    if (has(HealthReason.DRAINED)) {
-      IN_FLIGHT.getAndAdd(this, -1);
-      return false;
+    IN_FLIGHT.getAndAdd(this, 1);
+    if (!has(HealthReason.DRAINED)) {
+      return permit == REJECTED ? UNCOUNTED : permit;
     }
-    return true;
+    leave();
+    if (breaker != null && permit != REJECTED) {
+      breaker.release(permit, nowNanos, Outcome.NONE);
+    }
+    return REJECTED;
   }
 
   /**
@@ -421,61 +306,34 @@ public final class Member {
 
   /** Reduces the count of running calls. */
   void leave() {
-    int left = (int) IN_FLIGHT.getAndAdd(this, -1) - 1;
-    if (onTrial && left < older) {
-      older = left;
-    }
+    IN_FLIGHT.getAndAdd(this, -1);
   }
 
   /** Learns from the outcome of a call; the arguments are those of {@link #end}. */
   void judge(Outcome outcome, long startNanos, long toldNanos, long permit) {
     long now = fleet.now();
     long latencyNanos = toldNanos < 0 ? Math.max(0, now - startNanos) : toldNanos;
-    boolean counts = startNanos - pardoned >= 0;
-    count(outcome, latencyNanos, counts);
-    if (counts) {
-      learn(outcome, latencyNanos, PackedEwma.tick(now));
+    count(outcome, latencyNanos);
+    learnLatency(outcome, latencyNanos, PackedEwma.tick(now));
+    if (outcome != Outcome.NONE) {
+      learnOutcome(outcome.isFailure() ? 1 : 0, PackedEwma.tick(now));
     }
-    if (breaker != null) {
+    if (breaker != null && permit != UNCOUNTED) {
       breaker.release(permit, now - latencyNanos, outcome);
-    }
-    if (onTrial || (outcome.isFailure() && fleet.isAlarm(consecutiveFailures))) {
-      fleet.judge(this, now);
+      if (breaker.state() == CircuitState.OPEN && !has(HealthReason.EJECTED)) {
+        fleet.judge(this, now);
+      }
     }
   }
 
-  private void count(Outcome outcome, long latencyNanos, boolean counts) {
+  private void count(Outcome outcome, long latencyNanos) {
     switch (outcome) {
       case SUCCESS -> {
         SUCCEEDED.getAndAdd(this, 1L);
         LATENCIES.getAndAdd(this, latencyNanos);
       }
-      case FAILURE, TIMEOUT -> {
-        if (!counts) {
-          PARDONED_FAILURES.getAndAdd(this, 1L);
-        }
-        FAILED.getAndAdd(this, 1L);
-      }
+      case FAILURE, TIMEOUT -> FAILED.getAndAdd(this, 1L);
       case NONE -> CANCELLED.getAndAdd(this, 1L);
-    }
-  }
-
-  private void learn(Outcome outcome, long latencyNanos, int tick) {
-    learnLatency(outcome, latencyNanos, tick);
-    if (outcome == Outcome.SUCCESS) {
-      if (consecutiveFailures != 0) {
-        consecutiveFailures = 0;
-      }
-      learnOutcome(0, tick);
-      if (onTrial) {
-        TRIAL.getAndAdd(this, 1);
-      }
-    } else if (outcome.isFailure()) {
-      FAILURES_IN_ROW.getAndAdd(this, 1);
-      learnOutcome(1, tick);
-      if (onTrial) {
-        trial = FAILED_ON_TRIAL;
-      }
     }
   }
 

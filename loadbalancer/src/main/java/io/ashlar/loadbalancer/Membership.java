@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The members of a balancer. Not thread-safe: guarded by the balancer's lock.
@@ -24,6 +26,7 @@ final class Membership {
 
   private List<Endpoint> endpoints = List.of();
   private List<Member> members = List.of();
+  private Map<String, Integer> indices = Map.of();
   private long topology;
 
   Membership(Function<Endpoint, Member> newMember) {
@@ -39,6 +42,10 @@ final class Membership {
     requireDistinctIds(latest);
     forgetDeparted(); // Their calls may have ended since the last update.
     members = latest.stream().map(this::member).toList();
+    indices =
+        IntStream.range(0, latest.size())
+            .boxed()
+            .collect(Collectors.toMap(index -> latest.get(index).id(), index -> index));
     if (!places(latest).equals(places(endpoints))) {
       topology++;
     }
@@ -114,6 +121,11 @@ final class Membership {
   /** Returns the members in the order of the source. */
   List<Member> members() {
     return members;
+  }
+
+  /** Returns the positions of the members by id. The map never changes. */
+  Map<String, Integer> indices() {
+    return indices;
   }
 
   /** Returns the number for {@link ClusterSnapshot#topology()}. */

@@ -25,8 +25,7 @@ public record PickExplanation(
    * @param health the state that results from all reasons
    * @param reasons why the endpoint is not healthy; empty if it is
    * @param available whether it could be picked
-   * @param weight its current weight, reduced during a slow start or while probe responses are
-   *     overdue
+   * @param weight its current weight, reduced during a slow start
    * @param inFlight running calls
    * @param latencyNanos the expected duration of a call
    * @param failureShare the share of recent calls that failed

@@ -1,16 +1,13 @@
 package io.ashlar.loadbalancer;
 
-import io.ashlar.loadbalancer.health.PhiAccrualDetector;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.ToDoubleFunction;
 
 /**
  * Determines the share of its weight that a member gets, in units of 1/{@value
- * ClusterSnapshot#WEIGHT_UNIT}. The share is reduced during a slow start, under suspicion, and on
- * trial. It is never 0, because a member without calls could not recover. Used under the balancer's
- * lock.
+ * ClusterSnapshot#WEIGHT_UNIT}. The share is reduced during a slow start, but never to 0. Used
+ * under the balancer's lock.
  *
  * <p><b>Slow start.</b> The share of a new member grows linearly from a sixteenth to the full
  * share. Members that join while no other member serves get their full share, because there is no
@@ -19,14 +16,8 @@ import java.util.function.ToDoubleFunction;
  * moments, because each change makes one caller compute a new picker. So a large rollout causes
  * sixteen of these computations in the time of a slow start, instead of sixteen for each new
  * member.
- *
- * <p><b>Suspicion.</b> Up to a {@linkplain PhiAccrualDetector phi} of {@value #FULL_WEIGHT_PHI},
- * the share is full. From there to {@value #MIN_WEIGHT_PHI} it falls linearly. So a silent member
- * loses calls before enough probes have failed.
  */
 final class WeightAdjuster {
-  private static final double FULL_WEIGHT_PHI = 1;
-  private static final double MIN_WEIGHT_PHI = 8;
 
   private long slowStartNanos;
 
@@ -68,14 +59,9 @@ final class WeightAdjuster {
         : latestStart + Math.round(elapsed / (double) step) * step;
   }
 
-  int share(Member member, long now, ToDoubleFunction<Member> phi) {
-    if (member.isOnTrial()) {
-      return 1;
-    }
-    double doubt =
-        (phi.applyAsDouble(member) - FULL_WEIGHT_PHI) / (MIN_WEIGHT_PHI - FULL_WEIGHT_PHI);
-    double share = Math.min(started(member, now), 1 - doubt);
-    return (int) Math.max(1, Math.min(16, Math.round(ClusterSnapshot.WEIGHT_UNIT * share)));
+  int share(Member member, long now) {
+    return (int)
+        Math.max(1, Math.round(ClusterSnapshot.WEIGHT_UNIT * Math.min(started(member, now), 1)));
   }
 
   private double started(Member member, long now) {

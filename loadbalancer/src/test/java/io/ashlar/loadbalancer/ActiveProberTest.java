@@ -3,9 +3,7 @@ package io.ashlar.loadbalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.loadbalancer.health.ActiveChecks;
-import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.loadbalancer.policy.Policies;
-import io.ashlar.resilience.Outcome;
 import io.ashlar.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +31,7 @@ class ActiveProberTest {
       LoadBalancer.builder()
           .source(feed)
           .policy(Policies.roundRobin())
-          .outliers(OutlierRules.none())
+          .withoutBreaker()
           .checks(ActiveChecks.by((endpoint, timeout) -> probe(endpoint)))
           .scheduler(simulation.executor())
           .ticker(simulation.ticker())
@@ -123,41 +121,6 @@ class ActiveProberTest {
     assertThat(a.health()).isEqualTo(HealthState.DRAINING);
   }
 
-  /** By and by less weight, before three probes have timed out. */
-  @Test
-  void reducesTheWeightOfASilentEndpoint() {
-    simulation.runFor(Duration.ofMinutes(2));
-
-    List<Integer> weights = weightsInSilence();
-
-    assertThat(weights).isSortedAccordingTo((first, second) -> second - first);
-    assertThat(weights).contains(16, 1);
-    assertThat(weights.stream().distinct().count()).isGreaterThan(4);
-  }
-
-  /** Red when the outage counts as a part of its rhythm: then no silence is suspicious for long. */
-  @Test
-  void outageDoesNotDelayLaterSuspicion() {
-    simulation.runFor(Duration.ofMinutes(2));
-    result = CompletableFuture.completedFuture(false);
-    simulation.runFor(Duration.ofHours(1));
-    result = CompletableFuture.completedFuture(true);
-    simulation.runFor(Duration.ofMinutes(2));
-
-    assertThat(weightsInSilence()).contains(16, 1);
-  }
-
-  private List<Integer> weightsInSilence() {
-    result = new CompletableFuture<>();
-    List<Integer> weights = new ArrayList<>();
-    while (a.health() == HealthState.HEALTHY) {
-      simulation.runFor(Duration.ofMillis(100));
-      balancer.lease().close(Outcome.NONE);
-      weights.add(balancer.snapshot().weight(0));
-    }
-    return weights;
-  }
-
   @Test
   void probingStopsWhenTheEndpointLeavesOrTheBalancerCloses() {
     simulation.runFor(Duration.ofSeconds(1));
@@ -170,22 +133,6 @@ class ActiveProberTest {
     balancer.close();
     simulation.runFor(Duration.ofMinutes(1));
     assertThat(probesOfA).isEmpty();
-  }
-
-  /** Without leases, nothing restored a weight that was published during a short silence. */
-  @Test
-  void probesRestoreTheWeightWithoutAnyLeases() {
-    simulation.runFor(Duration.ofMinutes(2));
-    result = new CompletableFuture<>();
-    while (balancer.snapshot().weight(0) == ClusterSnapshot.WEIGHT_UNIT) {
-      simulation.runFor(Duration.ofMillis(100));
-      balancer.lease().close(Outcome.NONE);
-    }
-    result = CompletableFuture.completedFuture(true);
-
-    simulation.runFor(Duration.ofMinutes(1));
-
-    assertThat(balancer.snapshot().weight(0)).isEqualTo(ClusterSnapshot.WEIGHT_UNIT);
   }
 
   /** The member is remembered because of its running call, and no probe is left to clear it. */

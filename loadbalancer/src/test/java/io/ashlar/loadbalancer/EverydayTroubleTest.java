@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.hedge.Hedge;
 import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
+import io.ashlar.resilience.retry.RetryBudget;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -81,7 +82,16 @@ class EverydayTroubleTest {
   @Test
   void hedgeGoesToAnotherEndpoint() {
     ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
-    Hedge hedge = Hedge.builder(scheduler).after(Duration.ofNanos(1)).maxExtra(1, 10).build();
+    Hedge hedge =
+        Hedge.builder(scheduler)
+            .after(Duration.ofNanos(1))
+            .budget(
+                RetryBudget.builder()
+                    .perSuccess(1)
+                    .capacity(10)
+                    .oneFreeEvery(Duration.ZERO)
+                    .build())
+            .build();
     try (LoadBalancer balancer = balancer("random", endpoints(2))) {
       for (int i = 0; i < 20; i++) {
         called.clear();

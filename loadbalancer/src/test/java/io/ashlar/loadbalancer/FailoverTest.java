@@ -3,7 +3,6 @@ package io.ashlar.loadbalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.loadbalancer.policy.LoadProbe;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Outcome;
@@ -20,10 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Health is judged for all endpoints, while priorities and subsets confine the calls to some of
- * them.
- */
+/** Health is judged for all endpoints, while priorities confine the calls to some of them. */
 class FailoverTest {
   private final AtomicLong nanos = new AtomicLong();
 
@@ -66,17 +62,7 @@ class FailoverTest {
   }
 
   @Test
-  void callerLeavesASubsetThatHasDied() {
-    try (LoadBalancer balancer =
-        builder(20, 40, 0).caller(0, 3).policy(Policies.named("subset")).build()) {
-      failures(balancer, "a.*");
-
-      assertThat(failures(balancer, "a.*")).isLessThan(100);
-    }
-  }
-
-  @Test
-  void trialWithoutCallsDoesNotBlockOtherEjections() {
+  void drainedEndpointThatWasEjectedDoesNotBlockOtherEjections() {
     try (LoadBalancer balancer = builder(5, 0, 0).build()) {
       failures(balancer, "a0");
       balancer.drain("a0");
@@ -109,11 +95,11 @@ class FailoverTest {
               balancer.callAsync(
                   endpoint -> CompletableFuture.failedFuture(new IllegalArgumentException())))
           .isCompletedExceptionally();
-      assertThat(member.consecutiveFailures()).isZero();
+      assertThat(member.totals().failed()).isZero();
 
       balancer.call(endpoint -> "503");
       balancer.callAsync(endpoint -> CompletableFuture.completedFuture("503")).join();
-      assertThat(member.consecutiveFailures()).isEqualTo(2);
+      assertThat(member.totals().failed()).isEqualTo(2);
     }
   }
 
@@ -123,25 +109,18 @@ class FailoverTest {
       CompletableFuture<String> hung = new CompletableFuture<>();
       Member member = balancer.snapshot().member(0);
       assertThatThrownBy(
-              TimeLimiter.of(Duration.ofMillis(1))
+              TimeLimiter.builder(Duration.ofMillis(1))
+                      .ticker(nanos::get)
+                      .build()
                       .callAsync(() -> balancer.callAsync(endpoint -> hung))
                   ::join)
           .hasCauseInstanceOf(TimeLimitExceededException.class);
-      assertThat(member.consecutiveFailures()).isOne();
+      assertThat(member.totals().failed()).isOne();
       assertThat(member.inFlight()).isOne();
 
       hung.complete("late");
-      assertThat(member.consecutiveFailures()).isOne();
+      assertThat(member.totals().failed()).isOne();
       assertThat(member.inFlight()).isZero();
-    }
-  }
-
-  @Test
-  void failureRateAloneCausesAFailover() {
-    try (LoadBalancer balancer =
-        builder(3, 3, 1).outliers(OutlierRules.ofDefaults().failures(0, 0.5, 20)).build()) {
-      failures(balancer, "a.");
-      assertThat(failures(balancer, "a.")).isLessThan(100);
     }
   }
 

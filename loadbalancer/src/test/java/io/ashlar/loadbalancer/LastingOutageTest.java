@@ -3,13 +3,11 @@ package io.ashlar.loadbalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import io.ashlar.testkit.simulation.Simulation;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -43,52 +41,6 @@ class LastingOutageTest {
   }
 
   @Test
-  void callsLeaveASubsetWhoseEndpointsAreAllBusyWithTheirTrials() {
-    List<Endpoint> endpoints =
-        IntStream.range(100, 200)
-            .mapToObj(port -> Endpoint.of("e" + port, "localhost", port))
-            .toList();
-    List<Endpoint> subset = endpoints.subList(0, 20);
-    feed.publish(endpoints);
-    try (LoadBalancer balancer = builder.caller(0, 5).policy(Policies.named("subset")).build()) {
-      subset.forEach(endpoint -> failRepeatedly(balancer, endpoint));
-      outlastEjections();
-      for (int trial = 0; trial < subset.size(); trial++) {
-        assertThat(balancer.lease().endpoint()).isIn(subset);
-      }
-
-      assertThat(balancer.lease().endpoint()).isNotIn(subset);
-    }
-  }
-
-  @Test
-  void lastEndpointIsNotEjectedWhenItFailsOnTrial() {
-    try (LoadBalancer balancer = builder.build()) {
-      failRepeatedly(balancer, BACKUP);
-      outlastEjections();
-      failRepeatedly(balancer, PRIMARY);
-
-      balancer.lease().close(Outcome.FAILURE);
-
-      assertThat(balancer.pick().endpoint()).isEqualTo(BACKUP);
-    }
-  }
-
-  @Test
-  void endpointsWithoutWeightOrOnTrialDoNotReplaceTheLastOneInService() {
-    feed.publish(List.of(PRIMARY, BACKUP, Endpoint.of("idle", "localhost", 3).withWeight(0)));
-    try (LoadBalancer balancer = builder.build()) {
-      failRepeatedly(balancer, PRIMARY);
-      failRepeatedly(balancer, BACKUP);
-      assertThat(balancer.pick().endpoint()).isEqualTo(BACKUP);
-
-      outlastEjections();
-      balancer.lease(PRIMARY::equals).close(Outcome.FAILURE);
-      assertThat(balancer.pick().endpoint()).isEqualTo(BACKUP);
-    }
-  }
-
-  @Test
   void errorOfALoadProbeDoesNotFailTheCall() {
     builder.policy(
         Policies.prequal((endpoint, callback) -> {
@@ -108,15 +60,6 @@ class LastingOutageTest {
     }
   }
 
-  @Test
-  void endlessEjectionIsRejected() {
-    Duration forever = ChronoUnit.FOREVER.getDuration();
-
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> OutlierRules.ofDefaults().ejections(Duration.ofSeconds(1), forever, 1))
-        .withMessageContaining("maxEjection");
-  }
-
   /** With the limit on ejections, light traffic stayed with the rest of the dead zone forever. */
   @Test
   void callsLeaveAFailedZoneInLightTraffic() {
@@ -134,22 +77,6 @@ class LastingOutageTest {
     }
   }
 
-  /** Panic mode once sent every call back to the dead zone. */
-  @Test
-  void panicModeDoesNotPreferAFailedZone() {
-    try (LoadBalancer balancer = zoneAware(4, 2)) {
-      for (int index = 0; index < 4; index++) {
-        failRepeatedly(balancer, balancer.snapshot().member(index).endpoint());
-      }
-      nanos.addAndGet(Duration.ofSeconds(20).toNanos());
-      balancer.lease().close(Outcome.NONE);
-
-      assertThat(balancer.snapshot().isPanic()).isTrue();
-      assertThat(Stream.generate(() -> balancer.pick().endpoint().zone()).limit(6))
-          .contains("there");
-    }
-  }
-
   private LoadBalancer zoneAware(int local, int remote) {
     feed.publish(
         IntStream.range(0, local + remote)
@@ -157,11 +84,7 @@ class LastingOutageTest {
                 i -> Endpoint.of("e" + i, "localhost", i).withZone(i < local ? "here" : "there"))
             .toList());
     SplittableRandom random = new SplittableRandom(1);
-    return builder
-        .zone("here")
-        .random(() -> random)
-        .policy(Policies.zoneAware(Policies.roundRobin()))
-        .build();
+    return builder.zone("here").random(() -> random).policy(Policies.roundRobin()).build();
   }
 
   /** One expired time limit once counted for each of its calls, and opened every circuit. */
@@ -187,15 +110,5 @@ class LastingOutageTest {
       assertThat(balancer.lease().endpoint()).isEqualTo(PRIMARY);
       assertThat(balancer.pick().totals().failed()).isEqualTo(1);
     }
-  }
-
-  private static void failRepeatedly(LoadBalancer balancer, Endpoint endpoint) {
-    for (int call = 0; call < OutlierRules.ofDefaults().consecutiveFailures(); call++) {
-      balancer.lease(endpoint::equals).close(Outcome.FAILURE);
-    }
-  }
-
-  private void outlastEjections() {
-    nanos.addAndGet(OutlierRules.ofDefaults().baseEjection().plusSeconds(1).toNanos());
   }
 }

@@ -53,10 +53,10 @@ class LeaseTest {
   /** Red when an outcome is reported with the end of the work: a dead endpoint never ends any. */
   @Test
   void reportsATimeoutWhileTheWorkContinues() {
-    TimeLimiter limiter = TimeLimiter.of(Duration.ofMillis(5));
+    TimeLimiter limiter = TimeLimiter.builder(Duration.ofMillis(5)).ticker(() -> 0).build();
     CompletableFuture<Integer> work = new CompletableFuture<>();
 
-    assertThatThrownBy(() -> balancer.callAsync(any -> limiter.callAsync(() -> work)).join())
+    assertThatThrownBy(() -> limiter.callAsync(() -> balancer.callAsync(any -> work)).join())
         .hasCauseInstanceOf(TimeLimitExceededException.class);
 
     assertThat(member.totals().failed()).isEqualTo(1);
@@ -73,6 +73,7 @@ class LeaseTest {
     CountDownLatch begun = new CountDownLatch(1);
     TimeLimiter limiter =
         TimeLimiter.builder(Duration.ofMillis(5))
+            .ticker(() -> 0)
             .executor(task -> {
               new Thread(task).start();
               Awaitility.await().until(() -> begun.getCount() == 0); // The time starts now.
@@ -80,8 +81,8 @@ class LeaseTest {
             .build();
 
     assertThatThrownBy(() ->
-            balancer.call(any ->
-                limiter.call(() -> {
+            limiter.call(() ->
+                balancer.call(any -> {
                   begun.countDown();
                   while (!end.isDone()) {
                     Thread.onSpinWait();

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.health.HttpProbe;
-import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** The most common uses of the load balancer. The marked regions are shown in the guide. */
@@ -24,6 +27,41 @@ class LoadBalancerExampleTest {
   /** A client of some service. */
   private interface Stock {
     int query(Endpoint endpoint);
+  }
+
+  @Test
+  void sharesCallsByWeightAndFollowsAServerThatDiesAndReturns() {
+    AtomicLong nanos = new AtomicLong();
+    LoadBalancer balancer =
+        LoadBalancer.builder()
+            .source(EndpointSource.fixed(a.withWeight(5), b, c))
+            .policy(Policies.smoothWeightedRoundRobin())
+            .ticker(nanos::get)
+            .build();
+
+    // The cycle starts at a random position, but seven calls always make a whole cycle.
+    assertThat(send(balancer, 7, Set.of())).isEqualTo(Map.of("a", 5, "b", 1, "c", 1));
+
+    // Server a dies. After a few failed calls it is ejected.
+    send(balancer, 14, Set.of("a"));
+    assertThat(send(balancer, 6, Set.of("a"))).isEqualTo(Map.of("b", 3, "c", 3));
+
+    // It returns. Within 30 seconds it gets calls again, and its circuit closes.
+    nanos.addAndGet(Duration.ofSeconds(30).toNanos());
+    send(balancer, 7, Set.of());
+    assertThat(send(balancer, 7, Set.of())).isEqualTo(Map.of("a", 5, "b", 1, "c", 1));
+  }
+
+  /** Makes calls, and returns how many each endpoint got. */
+  private static Map<String, Integer> send(LoadBalancer balancer, int calls, Set<String> dead) {
+    Map<String, Integer> counts = new HashMap<>();
+    for (int i = 0; i < calls; i++) {
+      Lease lease = balancer.lease();
+      String id = lease.endpoint().id();
+      counts.merge(id, 1, Integer::sum);
+      lease.close(dead.contains(id) ? Outcome.FAILURE : Outcome.SUCCESS);
+    }
+    return counts;
   }
 
   @Test
@@ -128,7 +166,6 @@ class LoadBalancerExampleTest {
         LoadBalancer.builder()
             .source(endpoints)
             .checks(ActiveChecks.by(new HttpProbe("/health")).within(Duration.ofMillis(500)))
-            .outliers(OutlierRules.ofDefaults().latency(5)) // five times the median is too slow
             .breaker(breaker -> breaker.failureRate(0.3))
             .slowStart(Duration.ofSeconds(30))
             .build();

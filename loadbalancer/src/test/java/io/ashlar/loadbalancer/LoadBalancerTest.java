@@ -287,9 +287,6 @@ class LoadBalancerTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> LoadBalancer.builder().latencyMemory(Duration.ZERO));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> LoadBalancer.builder().caller(3, 3))
-        .withMessageContaining("caller=3");
-    assertThatIllegalArgumentException()
         .isThrownBy(() -> LoadBalancer.builder().source(EndpointSource.fixed(a, a)).build())
         .withMessage("two endpoints have the id a");
   }

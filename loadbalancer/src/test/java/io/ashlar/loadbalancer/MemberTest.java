@@ -2,7 +2,6 @@ package io.ashlar.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Outcome;
 import java.time.Duration;
@@ -21,7 +20,7 @@ class MemberTest {
           .policy(Policies.roundRobin())
           .random(() -> () -> 0)
           .ticker(time)
-          .outliers(OutlierRules.none())
+          .withoutBreaker()
           .build();
   private final Member a = balancer.snapshot().member(0);
   private final Member b = balancer.snapshot().member(1);

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ashlar.loadbalancer.health.ActiveChecks;
-import io.ashlar.loadbalancer.health.OutlierRules;
-import io.ashlar.resilience.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -55,15 +53,6 @@ class ReconfigurationTest {
 
     balancer.setChecks(null);
     assertThat(first().health()).isEqualTo(HealthState.HEALTHY);
-  }
-
-  @Test
-  void newRulesApplyAndEjectionsSurvive() {
-    balancer.setOutliers(OutlierRules.ofDefaults().failures(1, 2, 1));
-    balancer.lease(endpoint -> endpoint.id().equals("a")).close(Outcome.FAILURE);
-    balancer.setOutliers(OutlierRules.ofDefaults());
-
-    assertThat(first().has(HealthReason.EJECTED)).isTrue();
   }
 
   @Test

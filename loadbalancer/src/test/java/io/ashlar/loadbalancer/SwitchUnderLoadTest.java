@@ -2,7 +2,6 @@ package io.ashlar.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Outcome;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ class SwitchUnderLoadTest {
   private final List<Endpoint> many = endpoints(9);
   private final EndpointFeed feed = new EndpointFeed(many);
   private final LoadBalancer balancer =
-      LoadBalancer.builder().source(feed).outliers(OutlierRules.none()).build();
+      LoadBalancer.builder().source(feed).withoutBreaker().build();
   private final AtomicBoolean over = new AtomicBoolean();
 
   @Test

@@ -47,6 +47,6 @@ public interface Call<T extends @Nullable Object, X extends Exception> extends C
   static <T extends @Nullable Object, X extends Exception> Call<CompletionStage<T>, X> cancellable(
       Call<? extends CompletionStage<T>, X> call) {
     Objects.requireNonNull(call, "call");
-    return () -> CancellingFuture.of(call.call());
+    return () -> CancellingFuture.cancelling(call.call());
   }
 }

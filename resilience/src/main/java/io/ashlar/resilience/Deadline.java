@@ -1,6 +1,7 @@
 package io.ashlar.resilience;
 
-import io.ashlar.resilience.call.Calls;
+import io.ashlar.resilience.call.Arguments;
+import io.ashlar.resilience.call.CallContext;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -32,13 +33,12 @@ import org.jspecify.annotations.Nullable;
  * not interrupt a call by itself.
  *
  * <p><b>Threads.</b> The current deadline belongs to the thread. The guards of this module carry it
- * to the threads in which they make calls.
+ * to the threads in which they make calls. So it also binds asynchronous work that outlives {@link
+ * #call}. The limit of a time limiter does not: it is lifted when its call returns in time.
  *
  * <p>Immutable and thread-safe.
  */
 public final class Deadline {
-  private static final Duration LONGEST = Duration.ofDays(366);
-  private static final ThreadLocal<@Nullable Deadline> CURRENT = new ThreadLocal<>();
 
   private final long nanos;
   private final LongSupplier ticker;
@@ -66,11 +66,8 @@ public final class Deadline {
    * @throws IllegalArgumentException if the duration is out of range
    */
   public static Deadline after(Duration time, LongSupplier ticker) {
-    Objects.requireNonNull(time, "time");
-    if (time.isNegative() || time.isZero() || time.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException("time=" + time + ", must be from 1 ns to " + LONGEST);
-    }
-    return at(ticker.getAsLong() + time.toNanos(), ticker);
+    long nanos = Arguments.positive("time", time);
+    return at(ticker.getAsLong() + nanos, ticker);
   }
 
   /**
@@ -89,7 +86,7 @@ public final class Deadline {
    * @return the earliest of the enclosing deadlines, or null if there is none
    */
   public static @Nullable Deadline current() {
-    return CURRENT.get();
+    return CallContext.current().earliest();
   }
 
   /**
@@ -127,15 +124,7 @@ public final class Deadline {
    */
   public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
     Objects.requireNonNull(call, "call");
-    Deadline outer = CURRENT.get();
-    CURRENT.set(orEarlier(outer));
-    try {
-      return call.call();
-    } catch (InterruptedException e) {
-      throw Calls.interrupted(e);
-    } finally {
-      restore(outer);
-    }
+    return CallContext.current().with(this).call(call);
   }
 
   /**
@@ -148,21 +137,7 @@ public final class Deadline {
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Call<? extends CompletionStage<T>, ?> call) {
     Objects.requireNonNull(call, "call");
-    Deadline outer = CURRENT.get();
-    CURRENT.set(orEarlier(outer));
-    try {
-      return Guard.none().callAsync(call);
-    } finally {
-      restore(outer);
-    }
-  }
-
-  private static void restore(@Nullable Deadline outer) {
-    if (outer == null) {
-      CURRENT.remove();
-    } else {
-      CURRENT.set(outer);
-    }
+    return Guard.none().callAsync(() -> CallContext.current().with(this).<T>begin(call));
   }
 
   @Override

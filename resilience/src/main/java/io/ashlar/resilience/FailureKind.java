@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -16,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * whether it may have taken effect. All guards, the load balancer and the rpc server use this one
  * classification.
  *
- * <p>For the exceptions of other libraries the classification is a heuristic, which you can
- * override with {@link #register}:
+ * <p>The exceptions of other libraries are classified by their JDK superclasses and their causes.
+ * You can override that for one guard with its predicate, or for all guards with {@link #register}:
  *
  * <pre>{@code
  * FailureKind.register(
@@ -25,8 +26,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * @param outcome whether it counts against the service; never {@link Outcome#SUCCESS}
- * @param retryable whether the call is retried by default. Calls with the outcome {@link
- *     Outcome#NONE} are never retried
+ * @param retryable whether the call is retried by default
  * @param maybeExecuted whether the operation may have taken effect
  */
 public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecuted) {
@@ -82,10 +82,8 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
    * <ul>
    *   <li>a {@link ResilienceException} classifies itself;
    *   <li>then the {@linkplain #register registered} rules apply;
-   *   <li>{@link #TIMED_OUT} if the name of its class or a superclass ends with {@code
-   *       TimeoutException}, as in the JDK and most drivers, or is Kotlin's {@code
-   *       TimeoutCancellationException}; also an {@link InterruptedIOException}, unless the thread
-   *       is interrupted;
+   *   <li>{@link #TIMED_OUT} for a {@link TimeoutException}, and for an {@link
+   *       InterruptedIOException}, unless the thread is interrupted;
    *   <li>{@link #REJECTED} for a {@link RejectedExecutionException};
    *   <li>{@link #ABANDONED} for an {@link InterruptedException}, a {@link
    *       ClosedByInterruptException}, a {@link CancellationException} and a {@code
@@ -125,11 +123,11 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
         return kind;
       }
     }
-    return guess(failure);
+    return ofJdk(failure);
   }
 
-  private static @Nullable FailureKind guess(Throwable failure) {
-    if (isTimeout(failure.getClass())) {
+  private static @Nullable FailureKind ofJdk(Throwable failure) {
+    if (failure instanceof TimeoutException) {
       return TIMED_OUT;
     }
     if (failure instanceof RejectedExecutionException) {
@@ -145,17 +143,6 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
       return Thread.currentThread().isInterrupted() ? ABANDONED : TIMED_OUT;
     }
     return null;
-  }
-
-  /** Timeouts of drivers have no common supertype, but a common name. */
-  private static boolean isTimeout(Class<?> type) {
-    for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-      String name = each.getName();
-      if (name.endsWith("TimeoutException") || name.endsWith("TimeoutCancellationException")) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ashlar.resilience;
 
+import io.ashlar.resilience.call.NestedGuards;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * the call from any queue. Guards record the outcome when it is known, and release their permits
  * when the work has ended. If cancelling the client's future stops the work, use {@link
  * Call#cancellable}.
+ *
+ * <p>Cancellation passes inward through the futures of guards, but not through derived stages such
+ * as {@code thenApply}. A guard's future must have only one consumer: to share it, share a {@link
+ * CompletableFuture#copy copy}.
  *
  * <p>Implementations are thread-safe.
  */
@@ -80,9 +85,10 @@ public interface Guard {
    * {@return a guard that applies this guard first and then another one}
    *
    * @param inner the guard nearer to the call
+   * @throws IllegalArgumentException if this order cannot work; the message names the right one
    */
   default Guard around(Guard inner) {
-    return new CompositeGuard(this, Objects.requireNonNull(inner, "inner"));
+    return new NestedGuards(this, inner);
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.ashlar.resilience;
 
 import io.ashlar.resilience.call.Calls;
-import io.ashlar.resilience.call.GuardedFuture;
+import io.ashlar.resilience.call.GuardFuture;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,10 +21,7 @@ final class NoOpGuard implements Guard {
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Call<? extends CompletionStage<T>, ?> call) {
-    CompletionStage<T> stage = Calls.begin(Objects.requireNonNull(call, "call"));
-    return Calls.hasSucceeded(stage)
-        ? stage.toCompletableFuture()
-        : new GuardedFuture<T>().follow(stage);
+    return GuardFuture.of(Calls.<T>begin(Objects.requireNonNull(call, "call")));
   }
 
   @Override

@@ -3,8 +3,8 @@ package io.ashlar.resilience;
 /**
  * The outcome of a call, as evidence about the service that was called.
  *
- * <p>All guards and the load balancer use the same classification. It is applied before any custom
- * predicate, so no option can disable it. {@link FailureKind#register} adapts it to the exceptions
+ * <p>All guards and the load balancer use the same classification. A guard's predicate replaces it,
+ * except for rejected and cancelled calls. {@link FailureKind#register} adapts it to the exceptions
  * of a client.
  */
 public enum Outcome {

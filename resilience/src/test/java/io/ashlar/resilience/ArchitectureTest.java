@@ -11,12 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
-    super(
-        "io.ashlar.resilience",
-        "org.slf4j..",
-        "io.micrometer.core..",
-        "io.micrometer.context..",
-        "io.lettuce.core..");
+    super("io.ashlar.resilience", "org.slf4j..", "io.micrometer.core..", "io.micrometer.context..");
   }
 
   /**

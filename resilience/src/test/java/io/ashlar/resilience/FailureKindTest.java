@@ -3,8 +3,6 @@ package io.ashlar.resilience;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.resilience.breaker.CircuitBreaker;
-import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBuilder;
@@ -15,8 +13,6 @@ import org.junit.jupiter.api.Test;
 
 @SuppressWarnings({"serial", "try"})
 class FailureKindTest {
-  /** Has the name and the superclass of Kotlin's exception. */
-  private static final class TimeoutCancellationException extends CancellationException {}
 
   private static final class ClientGaveUp extends CancellationException {}
 
@@ -48,20 +44,6 @@ class FailureKindTest {
     assertThat(attempts(Retry.builder(), new MaybePaid())).isOne();
     assertThat(attempts(Retry.builder(), new RuntimeException(new MaybePaid()))).isOne();
     assertThat(attempts(Retry.builder().retryIf(e -> true), new MaybePaid())).isEqualTo(3);
-  }
-
-  @Test
-  void breakerCountsTimeoutsThatAreCancellations() {
-    CircuitBreaker breaker = CircuitBreaker.builder().countWindow(20).build();
-
-    for (int i = 0; i < 20; i++) {
-      assertThatThrownBy(() ->
-          breaker.run(() -> {
-            throw new TimeoutCancellationException();
-          }));
-    }
-
-    assertThat(breaker.state()).isEqualTo(CircuitState.OPEN);
   }
 
   @Test

@@ -2,41 +2,29 @@ package io.ashlar.resilience;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.resilience.bulkhead.PoolBulkhead;
-import io.ashlar.resilience.hedge.Hedge;
-import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.bulkhead.Criticality;
+import io.ashlar.resilience.call.NestedGuards;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.pipeline.Pipeline;
-import io.ashlar.resilience.redis.RedisLimiter;
 import io.ashlar.resilience.retry.Retry;
-import io.ashlar.resilience.shedding.Criticality;
-import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.resilience.timeout.TimeLimiter;
-import io.ashlar.testkit.redis.RedisServer;
-import io.lettuce.core.RedisClient;
-import io.lettuce.core.api.async.RedisAsyncCommands;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.MDC;
@@ -46,22 +34,10 @@ class GuardContractTest {
   private static final Duration LONG = Duration.ofMinutes(10);
   private static final Limit LIMIT = Limit.tokenBucket(Rate.perSecond(1_000_000), 1_000_000);
 
-  private static RedisServer server;
-  private static RedisClient client;
-  private static RedisAsyncCommands<String, String> redis;
-  private static ScheduledExecutorService scheduler;
-
   /** A guard, and how many of its permits are taken. */
   private record Subject(String name, Guard guard, IntSupplier inFlight) {
     Subject(String name, Guard guard) {
       this(name, guard, () -> 0);
-    }
-
-    /** Returns the guard, or skips this row of the test if the guard needs a missing Redis. */
-    @Override
-    public Guard guard() {
-      assumeTrue(guard != null, () -> RedisServer.missing().orElseThrow());
-      return guard;
     }
 
     @Override
@@ -70,51 +46,23 @@ class GuardContractTest {
     }
   }
 
-  @BeforeAll
-  static void start() {
-    if (RedisServer.missing().isEmpty()) {
-      server = RedisServer.start();
-      client = RedisClient.create(server.uri());
-      redis = client.connect().async();
-    }
-    scheduler = Executors.newScheduledThreadPool(1);
-  }
-
-  @AfterAll
-  static void stop() {
-    scheduler.shutdownNow();
-    if (server != null) {
-      client.shutdown();
-      server.close();
-    }
-  }
-
   private static Stream<Subject> guards() {
     Bulkhead bulkhead = Bulkhead.builder(4).build();
-    PoolBulkhead pool = PoolBulkhead.builder(4).build();
-    AdaptiveBulkhead adaptive = AdaptiveBulkhead.ofDefaults("adaptive");
-    LoadShedder shedder = LoadShedder.builder(4).build();
+
+    Bulkhead shedder = Bulkhead.builder(4).targetDelay(Duration.ofMillis(5)).build();
     Bulkhead innermost = Bulkhead.builder(4).build();
     return Stream.of(
         new Subject("none", Guard.none()),
         new Subject("circuit breaker", CircuitBreaker.ofDefaults("stock")),
         new Subject("retry", Retry.builder().maxAttempts(1).build()),
-        new Subject("hedge", Hedge.builder(scheduler).after(LONG).build()),
         new Subject("time limiter", TimeLimiter.of(LONG)),
         new Subject("time limiter here", TimeLimiter.builder(LONG).inCallerThread().build()),
         new Subject("bulkhead", bulkhead, bulkhead::inFlight),
-        new Subject("pool", pool, pool::inFlight),
-        new Subject("adaptive bulkhead", adaptive, adaptive::inFlight),
         new Subject("load shedder", shedder, shedder::inFlight),
         new Subject("criticality", shedder.forCriticality(Criticality.CRITICAL), shedder::inFlight),
         new Subject("rate limiter", RateLimiter.of(LIMIT)),
-        new Subject("rate limiter with two limits", RateLimiter.of(LIMIT, LIMIT)),
+        new Subject("sliding log", RateLimiter.of(Limit.slidingLog(Rate.perSecond(1_000)))),
         new Subject("key", KeyedLimiter.builder(LIMIT).build().forKey("a")),
-        new Subject(
-            "key in redis",
-            redis == null
-                ? null
-                : RedisLimiter.builder(redis, "contract", LIMIT).build().forKey("a")),
         new Subject("nested", Guard.none().around(innermost), innermost::inFlight),
         new Subject(
             "pipeline",
@@ -303,7 +251,7 @@ class GuardContractTest {
   @MethodSource("guards")
   void mayBeNestedInItself(Subject subject) throws Exception {
     Guard guard = subject.guard();
-    Guard twice = guard.around(guard);
+    Guard twice = new NestedGuards(guard, guard);
 
     assertThat(twice.call(() -> 7)).isEqualTo(7);
     assertThat(twice.callAsync(() -> CompletableFuture.completedFuture(7)).get()).isEqualTo(7);

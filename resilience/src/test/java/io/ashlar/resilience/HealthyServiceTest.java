@@ -1,29 +1,35 @@
 package io.ashlar.resilience;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
-import io.ashlar.resilience.adaptive.ConcurrencyLimit;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.resilience.bulkhead.PoolBulkhead;
+import io.ashlar.resilience.bulkhead.Criticality;
+import io.ashlar.resilience.pipeline.Pipeline;
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.timeout.TimeLimitExceededException;
 import io.ashlar.resilience.timeout.TimeLimiter;
+import io.ashlar.testkit.simulation.Simulation;
 import io.micrometer.context.ContextRegistry;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Client-side problems must not make a healthy service unavailable. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -32,19 +38,6 @@ class HealthyServiceTest {
   private static final long MILLISECOND = 1_000_000;
 
   private final AtomicLong nanos = new AtomicLong(1);
-
-  @Test
-  void callbackOfAPoolCanMakeAnotherCallOutsideTheOldDeadline() {
-    try (PoolBulkhead pool = PoolBulkhead.builder(1).build()) {
-      CompletableFuture<Boolean> go = new CompletableFuture<>();
-      CompletableFuture<Boolean> second =
-          Deadline.after(Duration.ofHours(1))
-              .call(() -> pool.callAsync(() -> CompletableFuture.completedFuture(go.join())))
-              .thenApply(first -> pool.call(() -> Deadline.current() == null));
-      go.complete(true);
-      assertThat(second.join()).isTrue();
-    }
-  }
 
   @Test
   void contextThatCannotBeCapturedCostsNoPermit() {
@@ -60,9 +53,11 @@ class HealthyServiceTest {
             },
             value -> {},
             () -> {});
-    try (PoolBulkhead pool = PoolBulkhead.builder(1).build()) {
-      assertThatThrownBy(() -> pool.call(() -> 1)).hasMessage("no tenant");
-      assertThat(pool.inFlight()).isZero();
+    try {
+      Bulkhead bulkhead = Bulkhead.builder(1).build();
+      Guard guard = bulkhead.withTimeLimit(TimeLimiter.of(Duration.ofHours(1)), Criticality.NORMAL);
+      assertThatThrownBy(() -> guard.call(() -> 1)).hasMessage("no tenant");
+      assertThat(bulkhead.inFlight()).isZero();
     } finally {
       ContextRegistry.getInstance().removeThreadLocalAccessor("broken");
     }
@@ -72,14 +67,16 @@ class HealthyServiceTest {
   void oneLateRequestCountsOnceHoweverManyCallsItMakes() {
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
     CompletableFuture<Integer> response = new CompletableFuture<>();
+    Simulation simulation = Simulation.of(1);
     CompletableFuture<Integer> request =
-        TimeLimiter.of(Duration.ofMillis(1))
+        limiter(simulation, 1)
             .callAsync(() -> {
               for (int i = 0; i < 60; i++) {
                 var unused = breaker.callAsync(() -> response);
               }
               return response;
             });
+    simulation.runFor(Duration.ofSeconds(1));
     assertThatThrownBy(request::join).hasCauseInstanceOf(TimeLimitExceededException.class);
     response.complete(1);
     assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
@@ -117,39 +114,59 @@ class HealthyServiceTest {
     assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
   }
 
-  @Test
-  void adaptiveLimitRecoversIfTheServiceReturnsSlower() {
-    record Response(long due, long permit, Outcome outcome) {}
-    AdaptiveBulkhead bulkhead =
-        AdaptiveBulkhead.builder(ConcurrencyLimit.shortQueue())
-            .window(Duration.ofMillis(200), Duration.ofSeconds(1))
-            .minimumSamples(50)
+  private static TimeLimiter limiter(Simulation simulation, int millis) {
+    return TimeLimiter.builder(Duration.ofMillis(millis))
+        .ticker(simulation.ticker())
+        .scheduler(simulation.executor())
+        .build();
+  }
+
+  /**
+   * A slow service uses most or all of a request's time, and then the request calls a healthy one.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {60, 99, 150})
+  void slowServiceDoesNotOpenAnotherCircuit(int slowMillis) {
+    CircuitBreaker breaker = CircuitBreaker.ofDefaults("prices");
+    TimeLimiter request =
+        TimeLimiter.builder(Duration.ofMillis(100))
             .ticker(nanos::get)
+            .executor(Runnable::run)
             .build();
-    PriorityQueue<Response> responses =
-        new PriorityQueue<>(Comparator.comparingLong(Response::due));
-    Random random = new Random(1);
-    int rejected = 0;
-    for (int call = 0; call < 40_000; call++) {
-      long now = nanos.get() + (long) (random.nextExponential() * 50 * MILLISECOND);
-      while (!responses.isEmpty() && responses.element().due() <= now) {
-        Response response = responses.remove();
-        nanos.set(response.due());
-        bulkhead.release(response.permit(), response.outcome());
-      }
-      nanos.set(now);
-      long permit = bulkhead.tryAcquire();
-      if (permit != 0) {
-        boolean timesOut = call > 1_000 && call < 5_000 && call % 4 == 0;
-        responses.add(
-            new Response(
-                now + (call < 5_000 ? 10 : 30) * MILLISECOND,
-                permit,
-                timesOut ? Outcome.TIMEOUT : Outcome.SUCCESS));
-      } else if (call >= 30_000) {
-        rejected++;
-      }
-    }
-    assertThat(rejected).isLessThan(300);
+
+    assertThatThrownBy(() ->
+            request.run(() -> {
+              nanos.addAndGet(slowMillis * MILLISECOND);
+              breaker.run(() -> {
+                nanos.addAndGet(50 * MILLISECOND);
+                throw new TimeoutException("the rest of the request's time is up");
+              });
+            }))
+        .isInstanceOf(TimeoutException.class);
+
+    assertThat(breaker.stats().calls()).isZero();
+  }
+
+  @Test
+  void deadlineOfAPipelineEndsWithItsCall() {
+    Simulation simulation = Simulation.of(1);
+    Retry retry =
+        Retry.builder()
+            .backoff(Backoff.fixed(Duration.ofSeconds(2)))
+            .scheduler(simulation.executor())
+            .build();
+    Iterator<CompletableFuture<Integer>> attempts =
+        List.<CompletableFuture<Integer>>of(failedFuture(new IOException()), completedFuture(1))
+            .iterator();
+    List<CompletableFuture<Integer>> audits = new ArrayList<>();
+
+    Pipeline.builder()
+        .deadline(Duration.ofSeconds(1))
+        .ticker(simulation.ticker())
+        .build()
+        .run(() -> audits.add(retry.callAsync(attempts::next)));
+    simulation.runFor(Duration.ofSeconds(3));
+
+    assertThat(audits.get(0)).isCompletedWithValue(1);
   }
 }

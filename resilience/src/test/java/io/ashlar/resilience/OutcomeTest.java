@@ -3,8 +3,6 @@ package io.ashlar.resilience;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
-import io.ashlar.resilience.adaptive.ConcurrencyLimit;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.bulkhead.Bulkhead;
@@ -62,7 +60,7 @@ class OutcomeTest {
         Arguments.of(new RejectedExecutionException("own pool"), Outcome.NONE),
         Arguments.of(new TimeLimitExceededException("stock", SHORT), Outcome.TIMEOUT),
         Arguments.of(new ExecutionException(new TimeoutException()), Outcome.TIMEOUT),
-        Arguments.of(new HttpTimeoutException("request timed out"), Outcome.TIMEOUT),
+        Arguments.of(new HttpTimeoutException("request timed out"), Outcome.FAILURE),
         Arguments.of(new UncheckedIOException(new SocketTimeoutException()), Outcome.TIMEOUT),
         Arguments.of(new InterruptedIOException("timeout"), Outcome.TIMEOUT),
         Arguments.of(new IOException("connection refused"), Outcome.FAILURE),
@@ -187,58 +185,6 @@ class OutcomeTest {
     assertThatThrownBy(() -> pipeline.call(() -> 1)).isInstanceOf(CallRejectedException.class);
 
     assertThat(waits).isEmpty();
-  }
-
-  private static Stream<ConcurrencyLimit> limits() {
-    return Stream.of(ConcurrencyLimit.aimd().build(), ConcurrencyLimit.shortQueue());
-  }
-
-  /** Red when the bulkhead inside of a time limiter does not see that a call timed out. */
-  @ParameterizedTest
-  @MethodSource("limits")
-  void lowersEveryAdaptiveLimitWhenCallsTimeOut(ConcurrencyLimit algorithm) {
-    AdaptiveBulkhead bulkhead =
-        AdaptiveBulkhead.builder(algorithm).window(Duration.ofMillis(1), SHORT).build();
-    int before = bulkhead.limit();
-    Pipeline pipeline =
-        Pipeline.builder()
-            .timeLimiter(TimeLimiter.of(Duration.ofMillis(2)))
-            .bulkhead(bulkhead)
-            .build();
-
-    for (int i = 0; i < 2_000 && bulkhead.limit() >= before; i++) {
-      CompletableFuture<Integer> service = new CompletableFuture<>();
-      List<CompletableFuture<Integer>> results = new ArrayList<>();
-      for (int j = 0; j < before; j++) {
-        results.add(pipeline.callAsync(() -> service));
-      }
-      results.forEach(
-          future -> assertThatThrownBy(future::join).isInstanceOf(CompletionException.class));
-      service.complete(1);
-    }
-
-    assertThat(bulkhead.limit()).isLessThan(before);
-  }
-
-  @Test
-  void lowersAnAdaptiveLimitWhenBlockingCallsTimeOut() {
-    AdaptiveBulkhead bulkhead =
-        AdaptiveBulkhead.builder(ConcurrencyLimit.aimd().build())
-            .window(Duration.ofMillis(1), SHORT)
-            .build();
-    int before = bulkhead.limit();
-    Pipeline pipeline =
-        Pipeline.builder()
-            .timeLimiter(TimeLimiter.of(Duration.ofMillis(2)))
-            .bulkhead(bulkhead)
-            .build();
-
-    for (int i = 0; i < 2_000 && bulkhead.limit() >= before; i++) {
-      assertThatThrownBy(() -> pipeline.call(() -> new CompletableFuture<Integer>().get()))
-          .isInstanceOf(ResilienceException.class);
-    }
-
-    assertThat(bulkhead.limit()).isLessThan(before);
   }
 
   /** A further situation: a breaker inside of a time limiter whose calls are in another thread. */

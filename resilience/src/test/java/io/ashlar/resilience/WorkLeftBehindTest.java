@@ -7,7 +7,6 @@ import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
-import io.ashlar.resilience.hedge.Hedge;
 import io.ashlar.resilience.pipeline.Pipeline;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Retry;
@@ -20,15 +19,10 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,13 +33,6 @@ import org.slf4j.MDC;
 @Tag("jdk")
 class WorkLeftBehindTest {
   private static final Duration SHORT = Duration.ofMillis(10);
-
-  private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(1);
-
-  @AfterEach
-  void stop() {
-    scheduler.shutdownNow();
-  }
 
   /** The ways in which a client may return its stage. */
   private static Stream<UnaryOperator<CompletionStage<Integer>>> stages() {
@@ -82,14 +69,17 @@ class WorkLeftBehindTest {
     assertThat(bulkhead.inFlight()).isZero();
   }
 
-  /** A further situation: the bulkhead is outside, and a retry is between it and the limiter. */
+  /** A further situation: the guards are nested by hand. */
   @Test
-  void holdsThePermitsOfBlockingCallsOutsideOfTheTimeLimit() {
+  void holdsThePermitsOfBlockingCallsThatOutlastTheirTimeLimit() {
     Bulkhead bulkhead = Bulkhead.builder(2).build();
     Guard guard =
-        bulkhead
-            .around(Retry.builder().maxAttempts(2).backoff(Backoff.none()).build())
-            .around(TimeLimiter.of(SHORT));
+        Retry.builder()
+            .maxAttempts(2)
+            .backoff(Backoff.none())
+            .build()
+            .around(TimeLimiter.of(SHORT))
+            .around(bulkhead);
     CompletableFuture<Integer> end = new CompletableFuture<>();
     AtomicInteger begun = new AtomicInteger();
 
@@ -111,28 +101,6 @@ class WorkLeftBehindTest {
     Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> bulkhead.inFlight() == 0);
   }
 
-  /** A further situation: the slower attempt of a hedge is still running. */
-  @Test
-  void holdsThePermitUntilAllAttemptsOfAHedgeHaveEnded() {
-    Bulkhead bulkhead = Bulkhead.builder(1).build();
-    List<CompletableFuture<String>> attempts = new CopyOnWriteArrayList<>();
-    Guard guard = bulkhead.around(Hedge.builder(scheduler).after(SHORT).maxExtra(1, 1).build());
-    CompletableFuture<String> future =
-        guard.callAsync(() -> {
-          CompletableFuture<String> attempt = new CompletableFuture<>();
-          attempts.add(attempt);
-          return attempt;
-        });
-    Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> attempts.size() == 2);
-
-    attempts.get(1).complete("fast");
-
-    assertThat(future.join()).isEqualTo("fast");
-    assertThat(bulkhead.inFlight()).isEqualTo(1);
-    attempts.get(0).complete("slow");
-    assertThat(bulkhead.inFlight()).isZero();
-  }
-
   /** Red when one caller's time limit cancels the future that another one waits for. */
   @Test
   void doesNotCancelASharedFuture() {
@@ -146,32 +114,16 @@ class WorkLeftBehindTest {
     assertThat(patient.join()).isEqualTo("page");
   }
 
-  /** A further situation: the shared future is that of another guard. */
-  @Test
-  void doesNotCancelTheSharedFutureOfAnInnerGuard() {
-    CompletableFuture<String> page = new CompletableFuture<>();
-    CompletableFuture<String> shared =
-        Bulkhead.builder(1).build().callAsync(Call.cancellable(() -> page));
-    CompletableFuture<String> patient =
-        TimeLimiter.of(Duration.ofMinutes(1)).callAsync(() -> shared);
-    CompletableFuture<String> hurried = TimeLimiter.of(SHORT).callAsync(() -> shared);
-    assertThatThrownBy(hurried::join).hasCauseInstanceOf(ResilienceException.class);
-
-    page.complete("page");
-
-    assertThat(patient.join()).isEqualTo("page");
-  }
-
   /** Red when a retry drops the responses that it rejects. */
   @Test
-  void givesRejectedResultsOfARetryToTheConsumer() throws Exception {
+  void givesRejectedResultsOfARetryToTheListener() throws Exception {
     List<Object> closed = new ArrayList<>();
     AtomicInteger attempts = new AtomicInteger();
     Retry retry =
         Retry.builder()
             .backoff(Backoff.none())
             .retryIfResult(status -> Integer.valueOf(503).equals(status))
-            .onUnclaimed(closed::add)
+            .onRetry(event -> closed.add(event.result()))
             .build();
 
     int status = retry.call(() -> attempts.incrementAndGet() < 3 ? 503 : 200);
@@ -185,43 +137,6 @@ class WorkLeftBehindTest {
     assertThat(status).isEqualTo(200);
     assertThat(later).isEqualTo(200);
     assertThat(closed).containsExactly(503, 503, 503);
-  }
-
-  /** Red when a hedge drops the result of the slower attempt. */
-  @Test
-  void givesTheSlowerResultOfAHedgeToTheConsumer() {
-    Queue<Object> closed = new ConcurrentLinkedQueue<>();
-    List<CompletableFuture<String>> attempts = new CopyOnWriteArrayList<>();
-    Hedge hedge =
-        Hedge.builder(scheduler).after(SHORT).maxExtra(1, 1).onUnclaimed(closed::add).build();
-    CompletableFuture<String> future =
-        hedge.callAsync(() -> {
-          CompletableFuture<String> attempt = new CompletableFuture<>();
-          attempts.add(attempt);
-          return attempt;
-        });
-    Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> attempts.size() == 2);
-
-    attempts.get(1).complete("fast");
-    attempts.get(0).complete("slow");
-
-    assertThat(future.join()).isEqualTo("fast");
-    assertThat(closed).containsExactly("slow");
-  }
-
-  /** A further situation: the caller itself has left. */
-  @Test
-  void givesTheResultOfACallerThatHasLeftToTheConsumer() {
-    Queue<Object> closed = new ConcurrentLinkedQueue<>();
-    TimeLimiter limiter =
-        TimeLimiter.builder(Duration.ofMinutes(1)).onUnclaimed(closed::add).build();
-    CompletableFuture<String> work = new CompletableFuture<>();
-    CompletableFuture<String> future = limiter.callAsync(() -> work);
-    future.cancel(false);
-
-    work.complete("too late");
-
-    assertThat(closed).containsExactly("too late");
   }
 
   /** Red when the lease of a probe does not follow the latency of the service. */
@@ -299,23 +214,6 @@ class WorkLeftBehindTest {
     future.cancel(true);
 
     assertThat(lost).isCancelled();
-    assertThat(bulkhead.inFlight()).isZero();
-  }
-
-  /** The client has applied {@code orTimeout} to the future of its own guard. */
-  @Test
-  void outerGuardSeesTheEarlyCompletionOfAnInnerGuardsFuture() {
-    Bulkhead bulkhead = Bulkhead.builder(1).build();
-    CompletableFuture<String> work = new CompletableFuture<>();
-    CompletableFuture<String> inner = Retry.ofDefaults("client").callAsync(() -> work);
-    CompletableFuture<String> outer = bulkhead.callAsync(() -> inner);
-    TimeoutException timeout = new TimeoutException();
-
-    inner.completeExceptionally(timeout);
-
-    assertThatThrownBy(() -> outer.getNow("pending")).hasCause(timeout);
-    assertThat(bulkhead.inFlight()).as("permits while the work goes on").isEqualTo(1);
-    work.complete("late");
     assertThat(bulkhead.inFlight()).isZero();
   }
 }

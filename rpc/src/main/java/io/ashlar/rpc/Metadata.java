@@ -3,7 +3,7 @@ package io.ashlar.rpc;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
-import io.ashlar.resilience.shedding.Criticality;
+import io.ashlar.resilience.bulkhead.Criticality;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Locale;

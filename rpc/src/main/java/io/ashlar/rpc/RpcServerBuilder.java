@@ -6,7 +6,7 @@ import io.ashlar.network.Transport;
 import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.network.codec.JsonCodec;
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.rpc.call.DefaultMethods;
 import io.ashlar.rpc.call.MethodSignature;
 import io.ashlar.rpc.server.ServedMethod;
@@ -39,7 +39,7 @@ public final class RpcServerBuilder {
   private @Nullable Transport transport;
   private @Nullable Executor executor;
   private boolean nonBlocking;
-  private @Nullable LoadShedder shedder;
+  private @Nullable Bulkhead shedder;
   private BooleanSupplier health = () -> true;
   private LongSupplier ticker = System::nanoTime;
   private int maxMessageBytes = 4 << 20;
@@ -196,7 +196,7 @@ public final class RpcServerBuilder {
 
   /**
    * Limits the running calls while the server is overloaded. Excess calls wait for a short time,
-   * the {@linkplain Metadata#with(io.ashlar.resilience.shedding.Criticality) critical} ones first.
+   * the {@linkplain Metadata#with(io.ashlar.resilience.bulkhead.Criticality) critical} ones first.
    * A rejected call fails with {@link StatusCode#RESOURCE_EXHAUSTED} before it reaches its handler,
    * so that its client can retry it at another server. Default: no limit apart from {@link
    * #maxCalls}.
@@ -204,7 +204,7 @@ public final class RpcServerBuilder {
    * @param shedder may be shared with other work of the process
    * @return this builder
    */
-  public RpcServerBuilder shedder(LoadShedder shedder) {
+  public RpcServerBuilder shedder(Bulkhead shedder) {
     this.shedder = Objects.requireNonNull(shedder, "shedder");
     return this;
   }

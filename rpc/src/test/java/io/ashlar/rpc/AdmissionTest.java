@@ -9,7 +9,7 @@ import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.network.codec.JsonCodec;
 import io.ashlar.network.codec.NamedType;
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.rpc.wire.FrameLayout;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -119,7 +119,7 @@ class AdmissionTest {
             RpcServer.builder()
                 .maxCalls(1)
                 .maxStreams(2)
-                .shedder(LoadShedder.builder(1).build())
+                .shedder(Bulkhead.builder(1).targetDelay(Duration.ofMillis(5)).build())
                 .service(Logs.class, blocking));
     for (int i = 0; i < 2; i++) {
       client.service(Logs.class).ship(CloseableIterator.of(Stream.of()));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.shedding.Criticality;
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.bulkhead.Bulkhead;
+import io.ashlar.resilience.bulkhead.Criticality;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -155,7 +155,7 @@ class RpcExampleTest {
                     Slow.class,
                     question -> RpcServer.currentCall().metadata().criticality().toString())
                 // snippet: shedder
-                .shedder(LoadShedder.builder(50).build())
+                .shedder(Bulkhead.builder(50).targetDelay(Duration.ofMillis(5)).build())
                 // end
                 .build();
         RpcClient client =

@@ -3,8 +3,8 @@ package io.ashlar.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.resilience.shedding.Criticality;
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.bulkhead.Bulkhead;
+import io.ashlar.resilience.bulkhead.Criticality;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -25,11 +25,11 @@ class SheddingTest {
   private record Dish(String name, Criticality criticality, CompletableFuture<String> done) {}
 
   private final BlockingQueue<Dish> stove = new LinkedBlockingQueue<>();
-  private final LoadShedder shedder =
-      LoadShedder.builder(1)
+  private final Bulkhead shedder =
+      Bulkhead.builder(1)
+          .targetDelay(Duration.ofMillis(5), Duration.ofMinutes(1))
           .queue(2)
           .maxWait(Duration.ofMinutes(1))
-          .interval(Duration.ofMinutes(1))
           .build();
   @RegisterExtension final Resources resources = new Resources();
 
@@ -71,7 +71,7 @@ class SheddingTest {
     assertThatThrownBy(() -> client(server, Criticality.SHEDDABLE).cook("ice").join())
         .hasCauseInstanceOf(RpcException.class)
         .hasMessageContaining("RESOURCE_EXHAUSTED")
-        .hasMessageContaining("criticality=SHEDDABLE");
+        .hasMessageContaining("is full");
     soup.done.complete("hot");
     Dish next = stove.take();
     next.done.complete("safe");

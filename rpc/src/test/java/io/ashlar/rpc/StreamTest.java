@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.rpc.stream.ReceiveWindows;
 import io.micrometer.context.ContextRegistry;
 import java.time.Duration;
@@ -340,7 +340,7 @@ class StreamTest {
         RpcServer.builder()
             .service(Feed.class, this::endless)
             .nonBlocking()
-            .shedder(LoadShedder.builder(1).build());
+            .shedder(Bulkhead.builder(1).targetDelay(Duration.ofMillis(5)).build());
     Feed feed =
         resources.closing(serve(builder).nonBlocking().checksums().build()).service(Feed.class);
 

@@ -11,6 +11,7 @@ import io.ashlar.network.Transport;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.retry.RetryBudget;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.Preface;
 import io.ashlar.testkit.simulation.CrashKind;
@@ -224,8 +225,16 @@ class SurvivalTest {
 
   @Test
   void hedgeGoesToAnotherServer() {
-    startThree(
-        options -> options.hedge(hedge -> hedge.after(Duration.ofMillis(50)).maxExtra(1, 1_000)));
+    startThree(options ->
+        options.hedge(hedge ->
+            hedge
+                .after(Duration.ofMillis(50))
+                .budget(
+                    RetryBudget.builder()
+                        .perSuccess(1)
+                        .capacity(1_000)
+                        .oneFreeEvery(Duration.ZERO)
+                        .build())));
     delayMillis.put("b", 1_000);
 
     callFor(Duration.ofSeconds(3), true);

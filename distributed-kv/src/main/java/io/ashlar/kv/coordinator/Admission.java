@@ -2,7 +2,7 @@ package io.ashlar.kv.coordinator;
 
 import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.memory.MemoryBudget;
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +12,12 @@ public final class Admission {
   private static final Duration RETRY_AFTER = Duration.ofMillis(10);
 
   private final String name;
-  private final LoadShedder calls;
+  private final Bulkhead calls;
   private final MemoryBudget budget;
 
   public Admission(String name, int maxCalls, MemoryBudget budget, LongSupplier ticker) {
     this.name = name;
-    this.calls = LoadShedder.builder(maxCalls).ticker(ticker).build();
+    this.calls = Bulkhead.builder(maxCalls).ticker(ticker).build();
     this.budget = budget;
   }
 

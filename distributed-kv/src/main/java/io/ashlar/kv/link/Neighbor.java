@@ -2,7 +2,6 @@ package io.ashlar.kv.link;
 
 import io.ashlar.kv.protocol.Heartbeat;
 import io.ashlar.kv.protocol.Lane;
-import io.ashlar.loadbalancer.health.PhiAccrualDetector;
 import io.ashlar.network.bytes.ByteOutput;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import io.ashlar.loadbalancer.hash.KeyDistribution;
 import io.ashlar.loadbalancer.hash.Murmur3;
-import io.ashlar.loadbalancer.hash.RingAnalyzer;
 import io.ashlar.loadbalancer.hash.RingSvg;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,10 +61,13 @@ class PartitionTableTest {
   @Test
   void firstReplicasAreBalancedAcrossHosts() {
     PartitionTable table = PartitionTable.of(plainHosts(10), 1024, 3);
-    KeyDistribution balance = RingAnalyzer.balance(table);
+    int[] owned = new int[10];
+    for (long i = 0; i < 10_240; i++) {
+      owned[table.ownerIndex(i * Long.divideUnsigned(-1, 10_240))]++;
+    }
 
-    assertThat(balance.peak()).isCloseTo(1, within(0.03));
-    assertThat(balance.least()).isCloseTo(1, within(0.03));
+    assertThat(Arrays.stream(owned))
+        .allSatisfy(count -> assertThat(count).isCloseTo(1_024, within(30)));
     assertThat(RingSvg.render("partitions", table)).startsWith("<svg");
   }
 

@@ -96,13 +96,10 @@ class CoordinationExampleTest {
     ConfigStore config = coordinator.config("shop", ConfigOptions.of(rate));
     AtomicLong nanos = new AtomicLong();
     RateLimiter limiter =
-        RateLimiter.builder()
-            .limit(Limit.tokenBucket(Rate.perSecond(100), 10))
-            .ticker(nanos::get)
-            .build();
+        RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(100), 10)).ticker(nanos::get).build();
     // snippet: rate limit
     config.subscribe(
-        values -> limiter.setLimits(Limit.tokenBucket(Rate.perSecond(values.get(rate)), 10)));
+        values -> limiter.setLimit(Limit.tokenBucket(Rate.perSecond(values.get(rate)), 10)));
     // end
     // One virtual second with 10,000 requests.
     LongSupplier admitted =

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * The arcs between points have random lengths. With {@code V} points for each member, shares differ
  * from the mean by about {@code 1/sqrt(V)}: 8 % for 150 points, and 21 % for the largest of a
- * hundred members. {@link RingAnalyzer} measures the shares of your members.
+ * hundred members. {@link RingSvg} draws the shares of your members.
  *
  * <h2>Weights</h2>
  *

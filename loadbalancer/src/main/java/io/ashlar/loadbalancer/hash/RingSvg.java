@@ -3,6 +3,8 @@ package io.ashlar.loadbalancer.hash;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 
 /**
  * Draws a placement as an SVG document, for light and dark pages. On the left is the ring of all
@@ -19,6 +21,7 @@ public final class RingSvg {
   private static final int CENTER_Y = 262;
   private static final int RADIUS = 165;
   private static final int SLICES = 1_440;
+  private static final int SAMPLE_BITS = 20;
 
   private static final int LEFT = 500;
   private static final int PLOT = 430;
@@ -54,13 +57,24 @@ public final class RingSvg {
 
   private final Placement<?> placement;
   private final List<? extends KeyOwner<?>> members;
-  private final KeyDistribution balance;
+
+  /** By member: the share of all hashes, and that share in multiples of the fair one. */
+  private final double[] shares;
+
+  private final double[] relative;
   private final StringBuilder out = new StringBuilder();
 
   private RingSvg(Placement<?> placement) {
     this.placement = placement;
     this.members = placement.members();
-    this.balance = RingAnalyzer.balance(placement);
+    this.shares = new double[members.size()];
+    for (long i = 0; i < 1 << SAMPLE_BITS; i++) {
+      shares[placement.ownerIndex(i << (Long.SIZE - SAMPLE_BITS))] += 1.0 / (1 << SAMPLE_BITS);
+    }
+    double weights = members.stream().mapToDouble(KeyOwner::weight).sum();
+    this.relative = new double[shares.length];
+    Arrays.setAll(
+        relative, i -> shares[i] == 0 ? 0 : shares[i] * weights / members.get(i).weight());
   }
 
   /**
@@ -92,9 +106,20 @@ public final class RingSvg {
         "members: %d; standard deviation %.1f %% of the mean, largest share %.2f times the mean,"
             + " least %.2f",
         members.size(),
-        100 * balance.deviation(),
-        balance.peak(),
-        balance.least());
+        100 * Math.sqrt(weighted().map(share -> (share - 1) * (share - 1)).average().orElse(0)),
+        peak(),
+        weighted().min().orElse(0));
+  }
+
+  /** Returns the relative shares of the members that have a weight. */
+  private DoubleStream weighted() {
+    return IntStream.range(0, relative.length)
+        .filter(i -> members.get(i).weight() > 0)
+        .mapToDouble(i -> relative[i]);
+  }
+
+  private double peak() {
+    return weighted().max().orElse(1);
   }
 
   private void ring() {
@@ -132,10 +157,10 @@ public final class RingSvg {
   private void bars() {
     text(LEFT, TOP - 14, "panel", "start", "Share of the keys, in multiples of the fair share");
     double step = 0.25;
-    while (balance.peak() > MAX_STEPS * step) {
+    while (peak() > MAX_STEPS * step) {
       step *= 2;
     }
-    double most = Math.ceil(balance.peak() / step) * step;
+    double most = Math.ceil(peak() / step) * step;
     for (double value = 0; value <= most; value += step) {
       line("grid", y(value, most));
       text(LEFT - 8, y(value, most) + 4, "small", "end", String.format(Locale.ROOT, "%.2f", value));
@@ -143,7 +168,7 @@ public final class RingSvg {
     double width = (double) PLOT / members.size();
     double gap = Math.min(width / 5, 4);
     for (int index = 0; index < members.size(); index++) {
-      double top = y(balance.relative(index), most);
+      double top = y(relative[index], most);
       double x = LEFT + index * width;
       out.append("<rect fill=\"" + color(index) + "\" x=\"" + number(x + gap / 2));
       out.append("\" y=\"" + number(top) + "\" width=\"" + number(width - gap));
@@ -171,7 +196,7 @@ public final class RingSvg {
 
   /** Returns the text that appears when the pointer is on the owner's colour. */
   private String name(int index) {
-    String share = String.format(Locale.ROOT, "%.2f %%", 100 * balance.share(index));
+    String share = String.format(Locale.ROOT, "%.2f %%", 100 * shares[index]);
     return "<title>" + escaped(members.get(index).id()) + ": " + share + "</title>";
   }
 

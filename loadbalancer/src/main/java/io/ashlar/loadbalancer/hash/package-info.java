@@ -21,8 +21,7 @@
  * </ul>
  *
  * <p>The policy with bounded loads limits the load of the owner of a hot key. {@link
- * io.ashlar.loadbalancer.hash.RingAnalyzer} measures shares and movements, and {@link
- * io.ashlar.loadbalancer.hash.RingSvg} draws them.
+ * io.ashlar.loadbalancer.hash.RingSvg} draws a placement and its shares.
  */
 @NullMarked
 package io.ashlar.loadbalancer.hash;

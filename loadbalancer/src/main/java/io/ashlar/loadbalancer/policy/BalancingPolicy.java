@@ -20,13 +20,4 @@ public interface BalancingPolicy {
    *     snapshot
    */
   Picker picker(ClusterSnapshot snapshot);
-
-  /**
-   * {@return whether the last picker leaves members idle until others become unavailable}
-   * Consecutive failures then eject a member even beyond the maximum share, because that limit
-   * would prevent the failover.
-   */
-  default boolean hasStandbys() {
-    return false;
-  }
 }

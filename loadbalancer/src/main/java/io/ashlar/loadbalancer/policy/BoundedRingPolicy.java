@@ -38,7 +38,6 @@ final class BoundedRingPolicy implements BalancingPolicy {
     private final HashRing<Endpoint> ring;
     private final BoundedLoad bound;
     private final ClusterSnapshot snapshot;
-    private final SlowStartKeyFilter shares;
     private final PolicyContext context;
     private final IntToLongFunction load = this::load;
 
@@ -49,7 +48,7 @@ final class BoundedRingPolicy implements BalancingPolicy {
       this.ring = ring;
       this.bound = new BoundedLoad(ring, FACTOR);
       this.snapshot = snapshot;
-      this.shares = new SlowStartKeyFilter(snapshot);
+
       this.context = context;
       double all = 0;
       double there = 0;
@@ -82,28 +81,12 @@ final class BoundedRingPolicy implements BalancingPolicy {
     @Override
     public int pick(long hash) {
       int owner = ring.ownerIndex(hash);
-      if (load(owner) != 0) {
-        owner = bound.ownerIndex(hash, load, total());
-      }
-      return owner == NONE || shares.takes(owner, hash)
-          ? owner
-          : instead(owner, hash, index -> shares.isFull(index) ? load(index) : -1);
+      return load(owner) == 0 ? owner : bound.ownerIndex(hash, load, total());
     }
 
     @Override
     public int pick(long hash, IntPredicate rejected) {
-      int owner = bound.ownerIndex(hash, index -> rejected.test(index) ? -1 : load(index), total());
-      return owner == NONE || shares.takes(owner, hash)
-          ? owner
-          : instead(
-              owner,
-              hash,
-              index -> shares.isFull(index) && !rejected.test(index) ? load(index) : -1);
-    }
-
-    private int instead(int owner, long hash, IntToLongFunction loads) {
-      int other = bound.ownerIndex(hash, loads, total());
-      return other == NONE ? owner : other;
+      return bound.ownerIndex(hash, index -> rejected.test(index) ? -1 : load(index), total());
     }
 
     @Override

@@ -79,12 +79,10 @@ final class PlacementPolicy implements BalancingPolicy {
   private static final class PlacementPicker implements Picker {
     private final Placement<Endpoint> placement;
     private final ToLongFunction<String> hashing;
-    private final SlowStartKeyFilter shares;
     private final PolicyContext context;
 
     // Created once, so that a pick allocates nothing.
     private final IntPredicate available;
-    private final IntPredicate full;
 
     PlacementPicker(
         Placement<Endpoint> placement,
@@ -93,10 +91,9 @@ final class PlacementPolicy implements BalancingPolicy {
         PolicyContext context) {
       this.placement = placement;
       this.hashing = hashing;
-      this.shares = new SlowStartKeyFilter(snapshot);
+
       this.context = context;
       this.available = snapshot::isAvailable;
-      this.full = shares::isFull;
     }
 
     @Override
@@ -112,24 +109,12 @@ final class PlacementPolicy implements BalancingPolicy {
     @Override
     public int pick(long hash) {
       int owner = placement.ownerIndex(hash);
-      if (!available.test(owner)) {
-        owner = placement.ownerIndex(hash, available);
-      }
-      return owner == NONE || shares.takes(owner, hash) ? owner : instead(owner, hash, full);
+      return available.test(owner) ? owner : placement.ownerIndex(hash, available);
     }
 
     @Override
     public int pick(long hash, IntPredicate rejected) {
-      int owner =
-          placement.ownerIndex(hash, index -> available.test(index) && !rejected.test(index));
-      return owner == NONE || shares.takes(owner, hash)
-          ? owner
-          : instead(owner, hash, index -> full.test(index) && !rejected.test(index));
-    }
-
-    private int instead(int owner, long hash, IntPredicate accepted) {
-      int other = placement.ownerIndex(hash, accepted);
-      return other == NONE ? owner : other;
+      return placement.ownerIndex(hash, index -> available.test(index) && !rejected.test(index));
     }
 
     @Override

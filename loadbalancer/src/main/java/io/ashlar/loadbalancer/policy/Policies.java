@@ -16,15 +16,13 @@ import java.util.function.Function;
  *
  * <p>A policy's name is the hyphenated name of its factory method: {@link
  * #smoothWeightedRoundRobin()} is {@code smooth-weighted-round-robin}. {@link #named} serves
- * configuration files. Names of {@link #zoneAware} and {@link #subset} have the inner policy in
- * parentheses, for example {@code zone-aware(least-connections)}.
+ * configuration files.
  *
- * <p>Priorities need no policy of their own: all balancers respect them. With every policy, an
- * endpoint gets fewer calls during its slow start.
+ * <p>Priorities and zones need no policy of their own: the balancer offers a policy only the
+ * endpoints that should serve. Except with hashing, an endpoint gets fewer calls during its slow
+ * start.
  */
 public final class Policies {
-  /** The number of endpoints that the policy named {@code subset} uses. */
-  public static final int DEFAULT_SUBSET = 20;
 
   private static final Map<String, Function<PolicyContext, BalancingPolicy>> BUILT_IN =
       Map.ofEntries(
@@ -51,9 +49,6 @@ public final class Policies {
           entry("maglev", context -> placement(PlacementFactories::maglev, context)),
           entry("rendezvous", context -> placement(Rendezvous::of, context)));
 
-  private static final Map<String, Function<PolicyFactory, PolicyFactory>> LAYERS =
-      Map.of("zone-aware", Policies::zoneAware, "subset", inner -> subset(DEFAULT_SUBSET, inner));
-
   private record Named(String name, Function<PolicyContext, BalancingPolicy> policy)
       implements PolicyFactory {
     @Override
@@ -75,7 +70,7 @@ public final class Policies {
    */
   public static Set<String> names() {
     Set<String> names = new TreeSet<>(BUILT_IN.keySet());
-    names.addAll(LAYERS.keySet());
+
     ServiceLoader.load(PolicyFactory.class).forEach(factory -> names.add(factory.name()));
     return names;
   }
@@ -83,19 +78,12 @@ public final class Policies {
   /**
    * Returns a policy by its name, for configuration files.
    *
-   * @param name one of {@link #names()}; {@code zone-aware} and {@code subset} may have another
-   *     name in parentheses, and use {@code peak-ewma} without it
+   * @param name one of {@link #names()}
    * @return the policy with its default options
    * @throws IllegalArgumentException if there is no such policy
    */
   public static PolicyFactory named(String name) {
-    int open = name.indexOf('(');
-    boolean nested = open > 0 && name.endsWith(")");
-    Function<PolicyFactory, PolicyFactory> layer =
-        LAYERS.get(nested ? name.substring(0, open) : name);
-    if (layer != null) {
-      return layer.apply(nested ? named(name.substring(open + 1, name.length() - 1)) : peakEwma());
-    }
+
     Function<PolicyContext, BalancingPolicy> builtIn = BUILT_IN.get(name);
     if (builtIn != null) {
       return new Named(name, builtIn);
@@ -246,45 +234,5 @@ public final class Policies {
    */
   public static PolicyFactory rendezvous() {
     return named("rendezvous");
-  }
-
-  /**
-   * Uses endpoints of the first priority before those of the next one, with a policy for each
-   * priority. Every balancer adds this to its policy.
-   *
-   * @param inner the policy within a priority
-   * @return the policy
-   */
-  public static PolicyFactory byPriority(PolicyFactory inner) {
-    return new Named(inner.name(), context -> new PriorityPolicy(inner, context));
-  }
-
-  /**
-   * Returns a policy that prefers the caller's zone, unless a call there costs more than twice as
-   * much in terms of latency and in-flight calls.
-   *
-   * @param inner the policy within the zone, and among all other endpoints
-   * @return the policy
-   */
-  public static PolicyFactory zoneAware(PolicyFactory inner) {
-    return new Named("zone-aware(" + inner.name() + ")", context -> new ZonePolicy(inner, context));
-  }
-
-  /**
-   * Returns a policy that uses only a subset of the endpoints, so that many callers do not all keep
-   * connections to each of them. The load is even if each balancer knows which {@linkplain
-   * PolicyContext#caller() caller} it is.
-   *
-   * @param size number of endpoints, at least 1
-   * @param inner the policy among them
-   * @return the policy
-   * @throws IllegalArgumentException if the size is below 1
-   */
-  public static PolicyFactory subset(int size, PolicyFactory inner) {
-    if (size < 1) {
-      throw new IllegalArgumentException("size=" + size + " of a subset, must be at least 1");
-    }
-    return new Named(
-        "subset(" + inner.name() + ")", context -> new SubsetPolicy(size, inner, context));
   }
 }

@@ -83,7 +83,8 @@ final class RoundRobinPolicy implements BalancingPolicy {
    * Round robin ignores the weight of the endpoint, but not that the member has only a part of it.
    */
   private int weight(ClusterSnapshot snapshot, int index) {
-    double part = SlowStartKeyFilter.of(snapshot, index) * ClusterSnapshot.WEIGHT_UNIT;
+    double part =
+        snapshot.weight(index) / (double) Math.max(snapshot.member(index).endpoint().weight(), 1);
     return rule == RoundRobinAlgorithm.ROUND_ROBIN
         ? (int) Math.max(1, Math.round(part))
         : snapshot.weight(index);

@@ -15,7 +15,6 @@
  *   <li>weighted round robin: as nginx does, and as the Linux Virtual Server does.
  *   <li>{@code least-connections} in fractions: P. Goyal, H. Vin and H. Cheng, <i>Start-time fair
  *       queueing</i>, SIGCOMM 1996.
- *   <li>{@code subset}: Finagle's deterministic aperture. Priorities: Envoy's.
  *   <li>by key: see {@link io.ashlar.loadbalancer.hash}.
  * </ul>
  */

@@ -192,14 +192,19 @@ class HashRingTest {
       members.add(member("n" + i, i % 2 == 0 ? 1 : largest));
     }
 
-    KeyDistribution balance = RingAnalyzer.balance(HashRing.of(members, 150));
+    HashRing<String> ring = HashRing.of(members, 150);
+    double[] shares = new double[members.size()];
+    for (long i = 0; i < 1 << 20; i++) {
+      shares[ring.ownerIndex(i << 44)] += 1.0 / (1 << 20);
+    }
+    double fair = largest / (50.0 + 50.0 * largest);
 
     DoubleSummaryStatistics heavy =
-        IntStream.range(0, 50).mapToDouble(i -> balance.relative(2 * i + 1)).summaryStatistics();
+        IntStream.range(0, 50).mapToDouble(i -> shares[2 * i + 1] / fair).summaryStatistics();
     assertThat(heavy.getAverage()).isCloseTo(1, within(0.05));
     assertThat(heavy.getMin()).isGreaterThan(0.7);
     assertThat(heavy.getMax()).isLessThan(1.3);
-    double light = IntStream.range(0, 50).mapToDouble(i -> balance.share(2 * i)).sum();
+    double light = IntStream.range(0, 50).mapToDouble(i -> shares[2 * i]).sum();
     assertThat(light).isCloseTo(1 / (1 + largest), within(0.02));
   }
 

@@ -4,7 +4,6 @@ import io.ashlar.loadbalancer.Lease;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
 import io.ashlar.loadbalancer.VirtualTime;
-import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.resilience.Outcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -26,7 +25,7 @@ final class Calls {
     LoadBalancerBuilder builder =
         LoadBalancer.builder()
             .policy(Policies.named(policy))
-            .outliers(OutlierRules.none())
+            .withoutBreaker()
             .ticker(time)
             .random(() -> random);
     options.accept(builder);

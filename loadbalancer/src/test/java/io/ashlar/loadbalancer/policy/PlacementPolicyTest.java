@@ -7,13 +7,11 @@ import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointFeed;
 import io.ashlar.loadbalancer.Lease;
 import io.ashlar.loadbalancer.LoadBalancer;
-import io.ashlar.loadbalancer.VirtualTime;
 import io.ashlar.loadbalancer.hash.HashRing;
 import io.ashlar.loadbalancer.hash.Ketama;
 import io.ashlar.loadbalancer.hash.KeyOwner;
 import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.resilience.Outcome;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -21,7 +19,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -214,31 +211,6 @@ class PlacementPolicyTest {
     assertThat(strays).isLessThan(100);
   }
 
-  /** The owner takes one call at a time. Red when the others go to anybody: caches are in vain. */
-  @Test
-  void sendsAKeyToOneSubstituteWhileItsOwnerIsOnTrial() {
-    VirtualTime time = new VirtualTime();
-    LoadBalancer balancer =
-        LoadBalancer.builder()
-            .source(new EndpointFeed(endpoints(10)))
-            .policy(Policies.ring())
-            .ticker(time)
-            .build();
-    Endpoint owner = balancer.pick(7).endpoint();
-    for (int i = 0; i < 5; i++) {
-      balancer.lease(7).close(Outcome.FAILURE);
-    }
-    time.advance(Duration.ofSeconds(31));
-    assertThat(balancer.lease(7).endpoint()).isEqualTo(owner);
-
-    Set<Endpoint> substitutes = new HashSet<>();
-    for (int i = 0; i < 20; i++) {
-      substitutes.add(balancer.lease(7).endpoint());
-    }
-
-    assertThat(substitutes).hasSize(1).doesNotContain(owner);
-  }
-
   /**
    * {@code KetamaTest} shows that the ring agrees with another client. Red if the balancer hashes
    * keys with its own function.
@@ -255,38 +227,6 @@ class PlacementPolicyTest {
       String expected = client.owner(Ketama.hash(key));
       assertThat(balancer.lease(key).endpoint().id()).isEqualTo(expected);
       assertThat(balancer.explain(balancer.hash(key)).endpoint().id()).isEqualTo(expected);
-    }
-  }
-
-  /** A new endpoint gets a sixteenth of its keys first, and loses none while its share grows. */
-  @ParameterizedTest
-  @ValueSource(strings = {"ring", "ketama", "maglev", "rendezvous"})
-  void handsKeysOverGradually(String policy) {
-    VirtualTime time = new VirtualTime();
-    EndpointFeed feed = new EndpointFeed(endpoints(4));
-    LoadBalancer balancer =
-        LoadBalancer.builder()
-            .source(feed)
-            .policy(Policies.named(policy))
-            .ticker(time)
-            .slowStart(Duration.ofSeconds(16))
-            .build();
-    feed.publish(endpoints(5));
-
-    Set<Integer> keys = new HashSet<>();
-    for (int second = 0; second <= 16; second++) {
-      List<String> owners = owners(balancer);
-      Set<Integer> now =
-          IntStream.range(0, KEYS)
-              .filter(key -> owners.get(key).equals("e4"))
-              .boxed()
-              .collect(Collectors.toSet());
-      assertThat(now.containsAll(keys)).as("no key is lost").isTrue();
-      assertThat(now.size() / (double) KEYS)
-          .isCloseTo(0.2 * Math.max(1, second) / 16, within(0.05));
-      keys = now;
-      time.advance(Duration.ofSeconds(1));
-      balancer.lease().close(Outcome.NONE);
     }
   }
 

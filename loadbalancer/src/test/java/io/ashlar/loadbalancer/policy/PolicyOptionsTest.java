@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,9 +26,14 @@ class PolicyOptionsTest {
     return Policies.names();
   }
 
+  static Stream<String> policiesWithoutKeys() {
+    return Policies.names().stream()
+        .filter(name -> !name.matches(".*ring|ketama|maglev|rendezvous"));
+  }
+
   /** Red if a policy uses the configured weights instead of the current ones. */
   @ParameterizedTest
-  @MethodSource("policies")
+  @MethodSource("policiesWithoutKeys")
   void sendsFewCallsToANewEndpoint(String policy) {
     EndpointFeed feed = new EndpointFeed(Picks.endpoints(1, 1, 1));
     Calls calls = new Calls(policy, builder -> builder.source(feed).slowStart(Duration.ofHours(9)));
@@ -97,9 +103,7 @@ class PolicyOptionsTest {
         "least-response-time",
         "two-choices",
         "peak-ewma",
-        "prequal",
-        "zone-aware",
-        "subset"
+        "prequal"
       })
   void sharesCallsEvenlyAmongAcceptedEndpoints(String policy) {
     Map<String, Integer> counts =

@@ -3,9 +3,12 @@ package io.ashlar.resilience.breaker;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.Outcome;
-import io.ashlar.resilience.call.Attempt;
+import io.ashlar.resilience.call.CallContext;
+import io.ashlar.resilience.call.CallbackFailures;
 import io.ashlar.resilience.call.Calls;
-import io.ashlar.resilience.call.ReportingFuture;
+import io.ashlar.resilience.call.GuardFuture;
+import io.ashlar.resilience.call.NestedGuards;
+import io.ashlar.resilience.call.Observation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.List;
@@ -17,7 +20,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,12 +44,17 @@ import org.slf4j.LoggerFactory;
  * so that many clients do not return at the same moment.
  *
  * <p>{@link CircuitState#HALF_OPEN}: a fixed number of calls pass as probes. As soon as enough
- * probes have finished, the circuit closes or opens again by the same thresholds. After closing it
- * may admit calls gradually, because a recovered service may not withstand all of them at the same
- * time.
+ * probes have finished, the circuit closes or opens again by the same thresholds.
  *
  * <p>{@link #transitionTo} sets the state manually. The pattern is Nygard's (Release It!, 2007,
  * chapter 5). The breaker logs at WARN level when it opens, and at INFO level when it closes.
+ *
+ * <h2>Time limits</h2>
+ *
+ * Put the breaker outside the time limiter of its service, as a pipeline does. If the breaker is
+ * inside a time limit, it counts the expiry only against a call that had at least half of that
+ * time, and only once for all calls within the limit. A call that had no time left when it began is
+ * not counted.
  *
  * <h2>Permits</h2>
  *
@@ -102,7 +109,8 @@ public final class CircuitBreaker implements Guard {
   private final LongAdder stale = new LongAdder();
   private final LongAdder expired = new LongAdder();
   private final LongAdder opened = new LongAdder();
-  private final AtomicLong failedCallbacks = new AtomicLong();
+  private final CallbackFailures failedCallbacks;
+  private final CircuitBreakerBuilder.Options options;
 
   /** Replaced by compare-and-set; immutable except for the counts of its windows and probes. */
   private volatile Phase phase;
@@ -111,7 +119,9 @@ public final class CircuitBreaker implements Guard {
   private volatile long slowestProbeNanos;
 
   CircuitBreaker(CircuitBreakerBuilder.Options options) {
+    this.options = options;
     this.name = options.name();
+    this.failedCallbacks = new CallbackFailures(LOG, "breaker", name);
     this.ticker = options.ticker();
     long now = ticker.getAsLong();
     this.phase = new Phase.Passing(options, CircuitState.CLOSED, 0, 0, now, options.newWindow(now));
@@ -152,14 +162,24 @@ public final class CircuitBreaker implements Guard {
     Objects.requireNonNull(call, "call");
     long permit = acquire();
     long start = startNanos();
+    Observation observation =
+        CallContext.current().isTimed() ? observe(permit, start, admitted) : null;
     T result;
     try {
       result = Calls.make(call);
     } catch (Throwable failure) {
-      finish(permit, start, admitted, outcomeOf(null, failure));
+      if (observation == null) {
+        finish(permit, start, admitted, outcomeOf(null, failure));
+      } else {
+        observation.end(null, failure);
+      }
       throw failure;
     }
-    finish(permit, start, admitted, outcomeOf(result, null));
+    if (observation == null) {
+      finish(permit, start, admitted, outcomeOf(result, null));
+    } else {
+      observation.end(result, null);
+    }
     return result;
   }
 
@@ -180,18 +200,16 @@ public final class CircuitBreaker implements Guard {
     } catch (RuntimeException rejection) {
       return CompletableFuture.failedFuture(rejection);
     }
-    CompletionStage<T> stage = Calls.begin(call);
-    if (Calls.hasSucceeded(stage)) {
-      CompletableFuture<T> future = stage.toCompletableFuture();
-      finish(permit, start, admitted, outcomeOf(future.join(), null));
-      return future;
-    }
-    return new ReportingFuture<T>() {
-      @Override
-      protected void report(Outcome outcome, @Nullable Object result, @Nullable Throwable failure) {
-        finish(permit, start, admitted, judged(countedOnce(outcome, attempt()), result, failure));
-      }
-    }.observe(stage);
+    Observation.Report report =
+        CallContext.current().isTimed()
+            ? observe(permit, start, admitted)::end
+            : (result, failure) -> finish(permit, start, admitted, outcomeOf(result, failure));
+    return GuardFuture.observing(Calls.<T>begin(call), report);
+  }
+
+  private Observation observe(long permit, long start, @Nullable AtomicLong admitted) {
+    return new Observation(
+        this, (result, failure) -> finish(permit, start, admitted, outcomeOf(result, failure)));
   }
 
   private static long startOf(long outerStart, @Nullable AtomicLong admitted) {
@@ -204,8 +222,10 @@ public final class CircuitBreaker implements Guard {
    */
   @Override
   public Guard around(Guard inner) {
-    Objects.requireNonNull(inner, "inner");
-    return new Guard() {
+    if (!options.timesCalls()) {
+      return new NestedGuards(this, inner);
+    }
+    return new NestedGuards(this, inner) {
       @Override
       public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
         AtomicLong admitted = new AtomicLong(UNTIMED);
@@ -220,16 +240,6 @@ public final class CircuitBreaker implements Guard {
         Call<? extends CompletionStage<T>, ?> timed = notingStart(call, admitted);
         return CircuitBreaker.this.callAsync(() -> inner.callAsync(timed), admitted);
       }
-
-      @Override
-      public Guard around(Guard next) {
-        return CircuitBreaker.this.around(inner.around(next));
-      }
-
-      @Override
-      public String toString() {
-        return CircuitBreaker.this + " around " + inner;
-      }
     };
   }
 
@@ -240,11 +250,6 @@ public final class CircuitBreaker implements Guard {
       admitted.compareAndSet(UNTIMED, startNanos());
       return call.call();
     };
-  }
-
-  /** {@return whether this breaker currently measures how long calls take} */
-  public boolean measuresLatency() {
-    return phase.timesStarts;
   }
 
   /**
@@ -264,13 +269,7 @@ public final class CircuitBreaker implements Guard {
       if (present instanceof Phase.Passing) {
         return present.permit;
       }
-      if (present instanceof Phase.Ramp ramp) {
-        if (ramp.isOver(nowNanos)) {
-          PHASE.compareAndSet(this, ramp, new Phase.Passing(ramp));
-          continue;
-        }
-        return ramp.admits(nowNanos) ? ramp.permit : reject();
-      }
+
       if (present instanceof Phase.Waiting waiting) {
         if (!waiting.isOver(nowNanos)) {
           return reject();
@@ -328,7 +327,7 @@ public final class CircuitBreaker implements Guard {
     try {
       return ticker.getAsLong();
     } catch (RuntimeException failure) {
-      logFailure("the ticker failed", failure);
+      failedCallbacks.add("the ticker failed", failure);
       return UNTIMED;
     }
   }
@@ -341,31 +340,21 @@ public final class CircuitBreaker implements Guard {
    * @param failure the exception, or null
    * @return the outcome for {@link #release}
    */
-  public Outcome outcomeOf(@Nullable Object result, @Nullable Throwable failure) {
-    Outcome outcome = Attempt.outcome(failure);
-    return outcome == Outcome.TIMEOUT
-        ? countedOnce(outcome, Attempt.current())
-        : judged(outcome, result, failure);
-  }
-
-  /** One late request that makes many calls must not open the circuit for all callers. */
-  private Outcome countedOnce(Outcome outcome, @Nullable Attempt attempt) {
-    return outcome == Outcome.TIMEOUT && attempt != null && !attempt.claimTimeout(this)
-        ? Outcome.NONE
-        : outcome;
-  }
-
   @SuppressWarnings("NullAway") // the predicate for results accepts null
-  private Outcome judged(Outcome outcome, @Nullable Object result, @Nullable Throwable failure) {
-    if (outcome == Outcome.SUCCESS) {
-      Predicate<? super @Nullable Object> failed = phase.options.failureIfResult();
-      return failed != null && tests(failed, result, false) ? Outcome.FAILURE : outcome;
+  public Outcome outcomeOf(@Nullable Object result, @Nullable Throwable failure) {
+    if (failure == null) {
+      Predicate<? super @Nullable Object> failed = options.failureIfResult();
+      return failed != null && tests(failed, result, false) ? Outcome.FAILURE : Outcome.SUCCESS;
     }
-    if (outcome == Outcome.FAILURE && failure != null) {
-      Predicate<? super Throwable> failed = phase.options.failureIf();
-      return failed == null || tests(failed, failure, true) ? outcome : Outcome.SUCCESS;
+    Outcome byDefault = Outcome.of(failure);
+    Predicate<? super Throwable> failed = options.failureIf();
+    if (failed == null || Calls.isRejectedOrCancelled(failure)) {
+      return byDefault;
     }
-    return outcome;
+    if (!tests(failed, Calls.cause(failure), true)) {
+      return Outcome.SUCCESS;
+    }
+    return byDefault.isFailure() ? byDefault : Outcome.FAILURE;
   }
 
   private <S extends @Nullable Object> boolean tests(
@@ -374,7 +363,7 @@ public final class CircuitBreaker implements Guard {
       return predicate.test(subject);
     } catch (Throwable failure) {
       // Any exception: the call has ended, and its own outcome must reach the caller.
-      logFailure("a predicate failed", failure);
+      failedCallbacks.add("a predicate failed", failure);
       return otherwise;
     }
   }
@@ -403,11 +392,10 @@ public final class CircuitBreaker implements Guard {
       long began = startOf(startNanos, admitted);
       long now = began != UNTIMED || present.datesCalls ? ticker.getAsLong() : 0;
       int failed = outcome == Outcome.SUCCESS ? CallWindow.GOOD : CallWindow.FAILED;
-      boolean slow =
-          present.timesCalls && began != UNTIMED && now - began >= present.options.slowNanos();
+      boolean slow = present.timesCalls && began != UNTIMED && now - began >= options.slowNanos();
       report(present, permit, slow ? failed | CallWindow.SLOW : failed, startNanos, now);
     } catch (RuntimeException | Error broken) { // the ticker or the random generator
-      logFailure("a call could not be reported", broken);
+      failedCallbacks.add("a call could not be reported", broken);
       giveBack(permit);
     }
   }
@@ -454,69 +442,55 @@ public final class CircuitBreaker implements Guard {
 
   private void judge(Phase closed, CallWindow window, long nowNanos) {
     CallWindow.Counts counts = window.counts(nowNanos);
-    CircuitBreakerBuilder.Options options = closed.options;
     if (counts.total() < options.minimumCalls()
         || !options.thresholds().areReached(counts.total(), counts.failed(), counts.slow())) {
       return;
     }
     long now = ticker.getAsLong();
     int openings = now - closed.since >= options.stableNanos() ? 1 : closed.openings + 1;
-    // At the end of a ramp the phase becomes another object with the same permit: try again then.
-    for (Phase present = phase; present.permit == closed.permit; present = phase) {
-      if (replace(present, waiting(CircuitState.OPEN, present, openings, now), counts.toString())) {
-        return;
-      }
-    }
+    replace(closed, waiting(CircuitState.OPEN, closed, openings, now), counts.toString());
   }
 
   private void conclude(HalfOpenPhase probation) {
-    HalfOpenPhase.ProbeResult verdict = probation.verdict(probation.options.thresholds());
+    HalfOpenPhase.ProbeResult verdict = probation.verdict(options.thresholds());
     if (verdict == HalfOpenPhase.ProbeResult.UNDECIDED) {
       return;
     }
     long now = ticker.getAsLong();
-    // After a change of options the phase is another object with the same permit: try again then.
-    for (Phase present = phase; present.permit == probation.permit; present = phase) {
-      boolean healthy = verdict == HalfOpenPhase.ProbeResult.HEALTHY;
-      Phase next =
-          healthy
-              ? recovered(present, now)
-              : waiting(CircuitState.OPEN, present, present.openings + 1, now);
-      if (replace(present, next, healthy ? "its probes succeeded" : "its probes failed")) {
-        return;
-      }
+    if (verdict == HalfOpenPhase.ProbeResult.HEALTHY) {
+      replace(probation, recovered(probation, now), "its probes succeeded");
+    } else {
+      replace(
+          probation,
+          waiting(CircuitState.OPEN, probation, probation.openings + 1, now),
+          "its probes failed");
     }
   }
 
   private Phase.Waiting waiting(CircuitState state, Phase before, int openings, long nowNanos) {
-    CircuitBreakerBuilder.Options options = before.options;
-    long wait = options.waits().nanos(openings, randomFraction(options));
+    long wait = options.waits().nanos(openings, randomFraction());
     return new Phase.Waiting(options, state, after(before), openings, nowNanos, nowNanos + wait);
   }
 
   /** Returns a number from 0 to 1. If the generator fails, the wait is not shortened. */
-  private double randomFraction(CircuitBreakerBuilder.Options options) {
+  private double randomFraction() {
     try {
       return options.random().nextDouble();
     } catch (RuntimeException failure) {
-      logFailure("the random generator failed", failure);
+      failedCallbacks.add("the random generator failed", failure);
       return 0;
     }
   }
 
   private HalfOpenPhase probation(Phase before, long nowNanos) {
-    CircuitBreakerBuilder.Options options = before.options;
     long lease = options.leaseNanos(slowestProbeNanos);
     return new HalfOpenPhase(options, after(before), before.openings, nowNanos, lease);
   }
 
   private Phase recovered(Phase before, long nowNanos) {
-    CircuitBreakerBuilder.Options options = before.options;
     CallWindow window = options.newWindow(nowNanos);
-    return options.rampNanos() == 0
-        ? new Phase.Passing(
-            options, CircuitState.CLOSED, after(before), before.openings, nowNanos, window)
-        : new Phase.Ramp(options, after(before), before.openings, nowNanos, window);
+    return new Phase.Passing(
+        options, CircuitState.CLOSED, after(before), before.openings, nowNanos, window);
   }
 
   private static int after(Phase before) {
@@ -540,7 +514,6 @@ public final class CircuitBreaker implements Guard {
   }
 
   private Phase begin(CircuitState state, Phase before, long nowNanos) {
-    CircuitBreakerBuilder.Options options = before.options;
     int number = after(before);
     return switch (state) {
       case CLOSED, METRICS_ONLY ->
@@ -549,38 +522,6 @@ public final class CircuitBreaker implements Guard {
       case OPEN, FORCED_OPEN -> waiting(state, before, before.openings + 1, nowNanos);
       case HALF_OPEN -> probation(before, nowNanos);
     };
-  }
-
-  /**
-   * Changes the options at run time. The breaker keeps its state, including outstanding permits,
-   * the remaining wait and running probes. It also keeps its window if the window's type, size and
-   * minimum number of calls are unchanged. A count-based window that replaces another one keeps its
-   * most recent outcomes, and any other new window starts empty. Options of a state, such as the
-   * wait or the number of probes, take effect when the state is next entered.
-   *
-   * @param change receives a builder with the current options and returns it; may be called several
-   *     times. Changes to the name and the ticker are ignored
-   * @throws IllegalArgumentException if an option is out of range; in that case, nothing changes
-   * @throws IllegalStateException if options contradict each other; in that case, nothing changes
-   */
-  public void reconfigure(UnaryOperator<CircuitBreakerBuilder> change) {
-    Objects.requireNonNull(change, "change");
-    while (true) {
-      Phase before = phase;
-      CircuitBreakerBuilder.Options changed =
-          change
-              .apply(new CircuitBreakerBuilder(before.options))
-              .name(name)
-              .ticker(ticker)
-              .options();
-      Phase next = before.under(changed, ticker.getAsLong());
-      if (PHASE.compareAndSet(this, before, next)) {
-        if (next instanceof HalfOpenPhase probation) {
-          conclude(probation); // the outcomes so far may suffice now
-        }
-        return;
-      }
-    }
   }
 
   private boolean replace(Phase before, Phase next, String reason) {
@@ -593,7 +534,7 @@ public final class CircuitBreaker implements Guard {
     if (before.state != next.state) {
       log(before.state, next.state, reason);
       notify(
-          next.options.listeners(),
+          options.listeners(),
           new CircuitTransition(
               name, before.state, next.state, PermitEncoding.number(next.permit)));
     }
@@ -620,7 +561,7 @@ public final class CircuitBreaker implements Guard {
         listener.accept(transition);
       } catch (Throwable failure) {
         // Any exception: the transition is made, and the caller's call is not affected.
-        logFailure("a listener failed", failure);
+        failedCallbacks.add("a listener failed", failure);
       }
     }
   }
@@ -639,19 +580,7 @@ public final class CircuitBreaker implements Guard {
     if (present instanceof HalfOpenPhase probation) {
       return probation.leftNanos(ticker.getAsLong());
     }
-    return present instanceof Phase.Ramp ramp ? ramp.leftNanos(ticker.getAsLong()) : 0;
-  }
-
-  /** Counts all failures and logs the 1st, 2nd, 4th, 8th..., so that they do not flood the log. */
-  private void logFailure(String what, Throwable failure) {
-    long count = failedCallbacks.incrementAndGet();
-    if ((count & (count - 1)) == 0) {
-      LOG.atWarn()
-          .addKeyValue("name", name)
-          .addKeyValue("count", count)
-          .setCause(failure)
-          .log("breaker={}, {}, {} such failures so far", name, what, count);
-    }
+    return 0;
   }
 
   /** {@return a snapshot of the statistics} */
@@ -661,7 +590,7 @@ public final class CircuitBreaker implements Guard {
     CallWindow.Counts counts =
         window == null
             ? new CallWindow.Counts(0, 0, 0)
-            : window.counts(present.options.windowNanos() > 0 ? ticker.getAsLong() : 0);
+            : window.counts(options.windowNanos() > 0 ? ticker.getAsLong() : 0);
     return new CircuitStats(
         present.state,
         counts.total(),
@@ -672,18 +601,8 @@ public final class CircuitBreaker implements Guard {
         ignored.sum(),
         stale.sum(),
         expired.sum(),
-        failedCallbacks.get(),
+        failedCallbacks.count(),
         opened.sum());
-  }
-
-  /**
-   * {@return the options and the counts, one per line} The text is meant for humans, and its format
-   * may change.
-   */
-  public String describe() {
-    CircuitBreakerBuilder.Options options = phase.options;
-    return BreakerFormatter.of(
-        stats(), options, retryAfterNanos(), options.leaseNanos(slowestProbeNanos));
   }
 
   @Override

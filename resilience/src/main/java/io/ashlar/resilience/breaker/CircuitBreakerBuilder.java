@@ -1,6 +1,7 @@
 package io.ashlar.resilience.breaker;
 
 import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.call.Arguments;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,6 @@ public final class CircuitBreakerBuilder {
   private static final int MAX_SLICES = 1_000;
   private static final int MAX_PROBES = 1_000;
   private static final int UNSET = -1;
-  private static final Duration LONGEST = Duration.ofDays(366);
   private static final Duration SHORTEST_LEASE = Duration.ofSeconds(10);
 
   /** All options, checked. */
@@ -44,8 +44,6 @@ public final class CircuitBreakerBuilder {
       long chosenLease,
       OpenStateBackoff waits,
       long stableNanos,
-      long rampNanos,
-      double firstShare,
       @Nullable Predicate<? super Throwable> failureIf,
       @Nullable Predicate<? super @Nullable Object> failureIfResult,
       List<Consumer<? super CircuitTransition>> listeners) {
@@ -74,20 +72,6 @@ public final class CircuitBreakerBuilder {
           : chosenLease;
     }
 
-    /** Returns the window that continues one with other options. */
-    CallWindow windowLike(CallWindow old, Options before, long nowNanos) {
-      boolean fits =
-          windowNanos == before.windowNanos
-              && (windowNanos == 0 ? windowCalls == before.windowCalls : slices == before.slices)
-              && minimumCalls() == before.minimumCalls();
-      if (fits) {
-        return old;
-      }
-      return windowNanos == 0 && old instanceof CountWindow calls
-          ? new CountWindow(windowCalls, minimumCalls(), calls)
-          : newWindow(nowNanos);
-    }
-
     CallWindow newWindow(long nowNanos) {
       if (windowNanos == 0) {
         return new CountWindow(windowCalls, minimumCalls());
@@ -114,39 +98,11 @@ public final class CircuitBreakerBuilder {
   private long longestWaitNanos = Duration.ofMinutes(5).toNanos();
   private double jitter = 0.2;
   private long stableNanos = Duration.ofMinutes(5).toNanos();
-  private long rampNanos;
-  private double firstShare = 0.1;
   private @Nullable Predicate<? super Throwable> failureIf;
   private @Nullable Predicate<? super @Nullable Object> failureIfResult;
   private final List<Consumer<? super CircuitTransition>> listeners = new ArrayList<>();
 
   CircuitBreakerBuilder() {}
-
-  /** Creates a builder with the options of a breaker. */
-  CircuitBreakerBuilder(Options options) {
-    name = options.name;
-    ticker = options.ticker;
-    random = options.random;
-    windowCalls = options.windowCalls;
-    windowNanos = options.windowNanos;
-    slices = options.slices;
-    minimumCalls = options.chosenMinimum;
-    failedMillionths = options.thresholds.failedMillionths();
-    slowMillionths = options.thresholds.slowMillionths();
-    slowNanos = options.slowNanos;
-    probes = options.probes;
-    leaseNanos = options.chosenLease;
-    waitNanos = options.waits.firstNanos();
-    waitFactor = options.waits.factor();
-    longestWaitNanos = options.waits.longestNanos();
-    jitter = options.waits.jitter();
-    stableNanos = options.stableNanos;
-    rampNanos = options.rampNanos;
-    firstShare = options.firstShare;
-    failureIf = options.failureIf;
-    failureIfResult = options.failureIfResult;
-    listeners.addAll(options.listeners);
-  }
 
   /**
    * Sets the name, for metrics and messages. Default: {@code "circuit"}.
@@ -156,11 +112,7 @@ public final class CircuitBreakerBuilder {
    * @throws IllegalArgumentException if the name is blank
    */
   public CircuitBreakerBuilder name(String name) {
-    Objects.requireNonNull(name, "name");
-    if (name.isBlank()) {
-      throw new IllegalArgumentException("name=\"" + name + "\", must not be blank");
-    }
-    this.name = name;
+    this.name = Arguments.name(name);
     return this;
   }
 
@@ -189,7 +141,7 @@ public final class CircuitBreakerBuilder {
    * @throws IllegalArgumentException if an argument is out of range
    */
   public CircuitBreakerBuilder timeWindow(Duration window, int slices) {
-    long nanos = positive("timeWindow", window);
+    long nanos = Arguments.positive("timeWindow", window);
     if (nanos < 1_000_000) {
       throw new IllegalArgumentException("timeWindow=" + window + ", must be >= 1 ms");
     }
@@ -234,7 +186,7 @@ public final class CircuitBreakerBuilder {
    * @throws IllegalArgumentException if an argument is out of range
    */
   public CircuitBreakerBuilder slowCallRate(double share, Duration atLeast) {
-    long nanos = positive("atLeast", atLeast);
+    long nanos = Arguments.positive("atLeast", atLeast);
     slowMillionths = Thresholds.millionths("slowCallRate", share);
     slowNanos = nanos;
     return this;
@@ -262,8 +214,21 @@ public final class CircuitBreakerBuilder {
    * @throws IllegalArgumentException if the duration is out of range
    */
   public CircuitBreakerBuilder probeLease(Duration lease) {
-    leaseNanos = positive("probeLease", lease);
+    leaseNanos = Arguments.positive("probeLease", lease);
     return this;
+  }
+
+  /**
+   * Sets a fixed time for which a circuit stays open before it is probed. The wait neither grows
+   * nor has {@linkplain #waitJitter jitter}, unless you set that afterwards.
+   *
+   * @param wait from 1 nanosecond to 366 days
+   * @return this builder
+   * @throws IllegalArgumentException if the duration is out of range
+   */
+  public CircuitBreakerBuilder openWait(Duration wait) {
+    Arguments.positive("openWait", wait);
+    return openWait(wait, 1, wait).waitJitter(0);
   }
 
   /**
@@ -277,8 +242,8 @@ public final class CircuitBreakerBuilder {
    * @throws IllegalArgumentException if an argument is out of range
    */
   public CircuitBreakerBuilder openWait(Duration first, double factor, Duration longest) {
-    long firstNanos = positive("first", first);
-    long longestNanos = positive("longest", longest);
+    long firstNanos = Arguments.positive("first", first);
+    long longestNanos = Arguments.positive("longest", longest);
     if (!(factor >= 1 && factor <= 100)) {
       throw new IllegalArgumentException("factor=" + factor + ", must be from 1 to 100");
     }
@@ -316,31 +281,17 @@ public final class CircuitBreakerBuilder {
    * @throws IllegalArgumentException if the duration is out of range
    */
   public CircuitBreakerBuilder stableAfter(Duration closed) {
-    stableNanos = positive("stableAfter", closed);
+    stableNanos = Arguments.positive("stableAfter", closed);
     return this;
   }
 
   /**
-   * Admits calls gradually after the circuit has closed, starting with a fraction of them. By
-   * default, all calls are admitted immediately.
+   * Sets which exceptions are failures of the service; others count as successes. Default: those
+   * that {@link Outcome#of} classifies as failures or timeouts.
    *
-   * @param firstShare the share at the beginning, above 0, at most 1
-   * @param duration the time until all calls pass, from 1 nanosecond to 366 days
-   * @return this builder
-   * @throws IllegalArgumentException if an argument is out of range
-   */
-  public CircuitBreakerBuilder ramp(double firstShare, Duration duration) {
-    Thresholds.millionths("firstShare", firstShare);
-    rampNanos = positive("duration", duration);
-    this.firstShare = firstShare;
-    return this;
-  }
-
-  /**
-   * Sets which exceptions are failures of the service; others count as successes. Default: all.
-   *
-   * <p>The predicate is called only for exceptions with the outcome {@link Outcome#FAILURE}.
-   * Timeouts are always failures, and rejected or interrupted calls are never counted.
+   * <p>The predicate decides about every exception, including timeouts, and sees it without a
+   * {@code CompletionException} or {@code ExecutionException} around it. Only calls that a guard
+   * has rejected or the caller has cancelled are never counted.
    *
    * @param predicate returns true for failures; if it throws, the exception counts as a failure
    * @return this builder
@@ -425,8 +376,6 @@ public final class CircuitBreakerBuilder {
         leaseNanos,
         new OpenStateBackoff(waitNanos, waitFactor, longestWaitNanos, jitter),
         stableNanos,
-        rampNanos,
-        firstShare,
         failureIf,
         failureIfResult,
         List.copyOf(listeners));
@@ -437,14 +386,5 @@ public final class CircuitBreakerBuilder {
       throw new IllegalArgumentException(option + "=" + value + ", must be from 1 to " + most);
     }
     return value;
-  }
-
-  private static long positive(String option, Duration value) {
-    Objects.requireNonNull(value, option);
-    if (value.isNegative() || value.isZero() || value.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException(
-          option + "=" + value + ", must be from 1 ns to " + LONGEST);
-    }
-    return value.toNanos();
   }
 }

@@ -23,10 +23,7 @@ public final class CircuitOpenException extends CallRejectedException {
     this.state = Objects.requireNonNull(state, "state");
   }
 
-  /**
-   * {@return the state that rejected the call} It is {@link CircuitState#CLOSED} while a circuit
-   * that has just recovered admits only a fraction of the calls.
-   */
+  /** {@return the state that rejected the call} */
   public CircuitState state() {
     return state;
   }

@@ -35,7 +35,7 @@ final class HalfOpenPhase extends Phase {
 
   private final AtomicReferenceArray<@Nullable Object> slots;
   private final long leaseNanos;
-  private final AtomicInteger stamps;
+  private final AtomicInteger stamps = new AtomicInteger();
 
   HalfOpenPhase(
       CircuitBreakerBuilder.Options options,
@@ -43,35 +43,9 @@ final class HalfOpenPhase extends Phase {
       int openings,
       long since,
       long leaseNanos) {
-    this(
-        options,
-        number,
-        openings,
-        since,
-        leaseNanos,
-        new AtomicReferenceArray<>(options.probes()),
-        new AtomicInteger());
-  }
-
-  private HalfOpenPhase(
-      CircuitBreakerBuilder.Options options,
-      int number,
-      int openings,
-      long since,
-      long leaseNanos,
-      AtomicReferenceArray<@Nullable Object> slots,
-      AtomicInteger stamps) {
     super(options, CircuitState.HALF_OPEN, number, openings, since);
-    this.slots = slots;
+    this.slots = new AtomicReferenceArray<>(options.probes());
     this.leaseNanos = leaseNanos;
-    this.stamps = stamps;
-  }
-
-  /** With the same slots: their number, and the leases that have been given, stay. */
-  @Override
-  Phase under(CircuitBreakerBuilder.Options changed, long nowNanos) {
-    return new HalfOpenPhase(
-        changed, PermitEncoding.number(permit), openings, since, leaseNanos, slots, stamps);
   }
 
   /** Leases a free slot. */

@@ -1,21 +1,27 @@
 package io.ashlar.resilience.bulkhead;
 
 import io.ashlar.resilience.Call;
+import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.call.Attempt;
+import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.Calls;
-import io.ashlar.resilience.call.Permits;
+import io.ashlar.resilience.call.GuardFuture;
+import io.ashlar.resilience.call.NestedGuards;
 import io.ashlar.resilience.call.QueuedFuture;
 import io.ashlar.resilience.call.SharedThreads;
 import io.ashlar.resilience.concurrent.Waits;
+import io.ashlar.resilience.timeout.TimeLimiter;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -30,12 +36,21 @@ import org.jspecify.annotations.Nullable;
  * int left = bulkhead.call(() -> stock.query(item));
  * }</pre>
  *
- * <p><b>Permits.</b> A call holds its permit until its work has ended, even if its caller has timed
- * out or has given up. So there are never more calls than permits.
+ * <p><b>Permits.</b> A call holds its permit until it returns or its stage completes, even if its
+ * caller has given up. A time limiter therefore belongs outside the bulkhead, or with it in a
+ * pipeline. If the call itself stops waiting for a dependency, the abandoned work holds only the
+ * permits of that dependency.
  *
- * <p><b>Waiting.</b> Callers may wait for a permit, in a queue of bounded length, in arrival order.
- * Callers that have given up or have waited too long never get a permit. Waiting threads are
- * parked, so virtual threads do not pin their carriers; asynchronous calls wait without a thread.
+ * <p><b>Waiting.</b> Callers may wait for a permit in a queue of bounded length. New callers cannot
+ * take a free permit from them, and callers that have given up or have waited too long never get
+ * one. Waiting threads are parked; asynchronous calls wait without a thread. More {@linkplain
+ * #forCriticality critical} calls go first and displace others from a full queue, but a lower class
+ * gets one permit in sixteen unless the critical calls are late themselves.
+ *
+ * <p><b>Load shedding.</b> With a {@linkplain BulkheadBuilder#targetDelay(Duration, Duration)
+ * target delay}, the bulkhead protects a server from overload. When a queue has not been empty for
+ * an interval, its newest calls go first, and those that have waited longer than the target are
+ * rejected. Critical calls and the only waiting call of a class are not rejected for that reason.
  *
  * <p><b>Cost.</b> While no caller waits, acquiring and releasing are one compare-and-set each. Only
  * the queue needs a lock.
@@ -44,83 +59,37 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Bulkhead implements Guard {
   private final String name;
-  private final int queueCapacity;
   private final @Nullable Duration maxWait;
-  private final long maxWaitNanos;
+  private final long retryAfterNanos;
   private final LongSupplier ticker;
   private final Executor executor;
+  private final ScheduledExecutorService scheduler;
   private final ReentrantLock lock = new ReentrantLock();
   private final Permits permits;
+  private final Map<Criticality, LongAdder> rejected = new EnumMap<>(Criticality.class);
+  private final Entrance normal;
 
-  /** Waiting callers in arrival order. Guarded by the lock. */
-  private final Set<Waiter> queue = new LinkedHashSet<>();
+  /** Guarded by the lock. */
+  private final AdmissionQueue queue;
 
-  /** A caller in the queue, compared by identity. */
-  private abstract static class Waiter {
-    private final long endNanos;
-
-    /** Written under the lock, by the thread that passes a permit on. */
-    private volatile boolean admitted;
-
-    Waiter(long endNanos) {
-      this.endNanos = endNanos;
-    }
-
-    /** Called without the lock after the caller was removed from the queue. */
-    abstract void wake();
-  }
-
-  private static final class WaitingThread extends Waiter {
-    private final Thread thread = Thread.currentThread();
-
-    WaitingThread(long endNanos) {
-      super(endNanos);
-    }
-
-    @Override
-    void wake() {
-      LockSupport.unpark(thread);
-    }
-  }
-
-  private final class WaitingCall<T extends @Nullable Object> extends Waiter {
-    private final QueuedFuture<T> future;
-
-    WaitingCall(long endNanos, Call<? extends CompletionStage<T>, ?> call) {
-      super(endNanos);
-      this.future =
-          new QueuedFuture<>(call) {
-            @Override
-            protected void leaveQueue() {
-              leave(WaitingCall.this);
-            }
-
-            @Override
-            protected void returnPermit() {
-              release();
-            }
-          };
-    }
-
-    long leftNanos() {
-      return ((Waiter) this).endNanos - ticker.getAsLong();
-    }
-
-    @Override
-    void wake() {
-      SharedThreads.handOver(
-          super.admitted ? future::admit : () -> future.reject(rejection()), executor);
-    }
-  }
+  /** The latest time that was read under the lock. Guarded by the lock. */
+  private long latestNanos;
 
   Bulkhead(BulkheadBuilder options) {
     this.name = options.name;
-    this.permits = new Permits("bulkhead " + name, options.limit, lock, this::admitWaiting);
-    this.queueCapacity = options.queueCapacity();
+    this.permits = new Permits("bulkhead " + name, options.limit, lock, () -> admit(null));
     this.maxWait = options.longestWait();
-    this.maxWaitNanos = Waits.nanos(maxWait);
+    this.retryAfterNanos = options.shedsLoad() ? options.intervalNanos : 0;
     this.ticker = options.ticker;
     this.executor = options.executor;
+    this.scheduler = options.scheduler;
+    this.queue =
+        new AdmissionQueue(options.queueCapacity(), options.targetNanos, options.intervalNanos);
+    this.latestNanos = ticker.getAsLong();
+    this.normal = new Entrance(Criticality.NORMAL, null);
+    for (Criticality criticality : Criticality.values()) {
+      rejected.put(criticality, new LongAdder());
+    }
   }
 
   /**
@@ -165,143 +134,12 @@ public final class Bulkhead implements Guard {
   }
 
   /**
-   * Acquires a permit, waiting for it as long as {@link BulkheadBuilder#maxWait} allows. It must be
-   * released exactly once with {@link #release}.
-   *
-   * @throws BulkheadFullException if there is no permit in time; in that case, nothing is acquired
-   * @throws io.ashlar.resilience.CallAbandonedException if the thread is interrupted; in that case,
-   *     nothing is acquired
-   */
-  public void acquire() {
-    if (!permits.tryAcquire()) {
-      awaitPermit(maxWaitNanos);
-    }
-  }
-
-  private BulkheadFullException rejection() {
-    return new BulkheadFullException(name, limit(), maxWait);
-  }
-
-  private void awaitPermit(long waitNanos) {
-    long wait = Waits.withinDeadline(waitNanos);
-    if (wait <= 0) {
-      throw rejection();
-    }
-    WaitingThread waiter = new WaitingThread(ticker.getAsLong() + wait);
-    Attempt attempt = Attempt.startWaiting();
-    try {
-      if (!enqueue(waiter) || !await(waiter)) {
-        throw rejection();
-      }
-    } catch (InterruptedException e) {
-      throw Calls.interrupted(e);
-    } finally {
-      Attempt.stopWaiting(attempt);
-    }
-  }
-
-  /**
-   * Adds a caller to the queue if there is space. From then on permits are only passed on; one that
-   * became free just before is passed on here.
-   */
-  private boolean enqueue(Waiter waiter) {
-    lock.lock();
-    try {
-      if (queue.size() >= queueCapacity) {
-        return false;
-      }
-      queue.add(waiter);
-      permits.add(0, 1);
-    } finally {
-      lock.unlock();
-    }
-    admitWaiting();
-    return true;
-  }
-
-  private boolean await(WaitingThread waiter) throws InterruptedException {
-    boolean keeps = false;
-    try {
-      while (!isAdmitted(waiter)) {
-        long left = ((Waiter) waiter).endNanos - ticker.getAsLong();
-        if (left <= 0) {
-          keeps = !leave(waiter) && isAdmitted(waiter);
-          return keeps;
-        }
-        LockSupport.parkNanos(this, left);
-        if (Thread.interrupted()) {
-          throw new InterruptedException();
-        }
-      }
-      keeps = true;
-      return true;
-    } finally {
-      // After an interrupt or a failure of the ticker: a permit may have been passed on meanwhile.
-      if (!keeps && !leave(waiter) && isAdmitted(waiter)) {
-        release();
-      }
-    }
-  }
-
-  private static boolean isAdmitted(Waiter waiter) {
-    return waiter.admitted;
-  }
-
-  /** Removes a caller from the queue. Returns false if it was not there any more. */
-  private boolean leave(Waiter waiter) {
-    lock.lock();
-    try {
-      boolean left = queue.remove(waiter);
-      if (left) {
-        permits.add(0, -1);
-      }
-      return left;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /**
    * Releases a permit. If a caller waits, it gets the permit.
    *
    * @throws IllegalStateException if no call is running, because a permit was released twice
    */
   public void release() {
     permits.release();
-  }
-
-  /** Passes free permits on to waiting callers, and removes those that have waited too long. */
-  private void admitWaiting() {
-    for (Waiter next = nextAdmitted(); next != null; next = nextAdmitted()) {
-      next.wake();
-    }
-  }
-
-  private @Nullable Waiter nextAdmitted() {
-    lock.lock();
-    try {
-      if (queue.isEmpty() || !permits.hasFree()) {
-        return null;
-      }
-      Iterator<Waiter> waiters = queue.iterator();
-      Waiter first = waiters.next();
-      waiters.remove();
-      boolean inTime = isInTime(first);
-      permits.add(inTime ? 1 : 0, -1);
-      first.admitted = inTime;
-      return first;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** If the ticker fails, the caller is woken and finds out itself. */
-  private boolean isInTime(Waiter waiter) {
-    try {
-      return waiter.endNanos - ticker.getAsLong() > 0;
-    } catch (RuntimeException failure) {
-      return true;
-    }
   }
 
   /**
@@ -315,61 +153,338 @@ public final class Bulkhead implements Guard {
     permits.setLimit(limit);
   }
 
+  /**
+   * {@return the number of rejected calls since the bulkhead was built}
+   *
+   * @param criticality the class of the calls
+   */
+  public long rejected(Criticality criticality) {
+    return Objects.requireNonNull(rejected.get(criticality), "criticality").sum();
+  }
+
+  /**
+   * {@return whether a queue has not been empty for the interval of the {@linkplain
+   * BulkheadBuilder#targetDelay(Duration, Duration) target delay}}
+   */
+  public boolean isOverloaded() {
+    lock.lock();
+    try {
+      return queue.isOverloaded(time());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Acquires a permit for a call of normal criticality, see {@link #acquire(Criticality)}. */
+  public void acquire() {
+    normal.acquire();
+  }
+
+  /**
+   * Acquires a permit, waiting for it as long as {@link BulkheadBuilder#maxWait} allows. It must be
+   * released exactly once with {@link #release}.
+   *
+   * @param criticality the class of the call
+   * @throws BulkheadFullException if there is no permit in time; in that case, nothing is acquired
+   * @throws CallAbandonedException if the thread is interrupted; in that case, nothing is acquired
+   */
+  public void acquire(Criticality criticality) {
+    new Entrance(criticality, null).acquire();
+  }
+
   @Override
   public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
-    Objects.requireNonNull(call, "call");
-    acquire();
-    return permits.callAndRelease(call);
+    return normal.call(call);
   }
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Call<? extends CompletionStage<T>, ?> call) {
-    Objects.requireNonNull(call, "call");
-    return permits.tryAcquire() ? permits.startAndRelease(call) : enqueued(call, maxWaitNanos);
+    return normal.callAsync(call);
   }
 
   /**
-   * {@return a guard that shares this bulkhead's permits but has its own maximum wait}
+   * {@return a guard for one class of calls, which shares the permits and the queue of this
+   * bulkhead}
    *
-   * @param limit applies if it is shorter than {@link BulkheadBuilder#maxWait}
+   * @param criticality the class
    */
-  public Guard withMaxWait(Duration limit) {
-    long waitNanos = Math.min(maxWaitNanos, Waits.nanos(limit));
-    return new Guard() {
-      @Override
-      public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
-        if (!permits.tryAcquire()) {
-          awaitPermit(waitNanos);
-        }
-        return permits.callAndRelease(call);
-      }
-
-      @Override
-      public <T extends @Nullable Object> CompletableFuture<T> callAsync(
-          Call<? extends CompletionStage<T>, ?> call) {
-        return permits.tryAcquire() ? permits.startAndRelease(call) : enqueued(call, waitNanos);
-      }
-    };
+  public Guard forCriticality(Criticality criticality) {
+    return new Entrance(criticality, null);
   }
 
-  private <T extends @Nullable Object> CompletableFuture<T> enqueued(
-      Call<? extends CompletionStage<T>, ?> call, long waitNanos) {
-    try {
-      long wait = Waits.withinDeadline(waitNanos);
-      if (wait > 0) {
-        WaitingCall<T> waiter = new WaitingCall<>(ticker.getAsLong() + wait, call);
-        if (enqueue(waiter)) {
-          return wait == Waits.UNLIMITED
-              ? waiter.future
-              : waiter.future.rejectAfter(waiter::leftNanos, SharedThreads.TIMER, this::rejection);
-        }
-        waiter.future.reject(rejection());
-        return waiter.future;
+  /**
+   * {@return a guard that acquires a permit, starts a time limit, and hands the permit to the call}
+   * This is how a pipeline combines the two. The wait for the permit has a limit of the same
+   * length, and a call that outlasts its limit keeps its permit.
+   *
+   * @param timeLimiter limits the time of each call
+   * @param criticality the class of the calls
+   */
+  public Guard withTimeLimit(TimeLimiter timeLimiter, Criticality criticality) {
+    return new Entrance(criticality, Objects.requireNonNull(timeLimiter, "timeLimiter"));
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * @throws IllegalArgumentException if the inner guard is a time limiter or was nested from one,
+   *     because a call that outlasts its limit would then run without a permit
+   */
+  @Override
+  public Guard around(Guard inner) {
+    return normal.around(inner);
+  }
+
+  /** The way into the bulkhead for one class of calls. */
+  private final class Entrance implements Guard {
+    private final Criticality criticality;
+    private final @Nullable TimeLimiter timeLimiter;
+    private final long maxWaitNanos;
+
+    Entrance(Criticality criticality, @Nullable TimeLimiter timeLimiter) {
+      this.criticality = Objects.requireNonNull(criticality, "criticality");
+      this.timeLimiter = timeLimiter;
+      this.maxWaitNanos =
+          Math.min(
+              Waits.nanos(maxWait), Waits.nanos(timeLimiter == null ? null : timeLimiter.limit()));
+    }
+
+    void acquire() {
+      if (!permits.tryAcquire()) {
+        awaitPermit(criticality, Waits.withinDeadline(maxWaitNanos));
       }
-      return CompletableFuture.failedFuture(rejection());
-    } catch (RuntimeException failure) {
-      return CompletableFuture.failedFuture(failure);
+    }
+
+    @Override
+    public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
+      Objects.requireNonNull(call, "call");
+      acquire();
+      return timeLimiter == null ? callAndRelease(call) : handOver(call, timeLimiter);
+    }
+
+    /** The permit belongs to the call if that begins, and otherwise stays with the caller. */
+    private <T extends @Nullable Object, X extends Exception> T handOver(
+        Call<T, X> call, TimeLimiter limiter) throws X {
+      AtomicBoolean claimed = new AtomicBoolean();
+      try {
+        return limiter.<T, X>call(() -> {
+          if (claimed.getAndSet(true)) {
+            throw new CallAbandonedException("the caller left before the call began", null);
+          }
+          return callAndRelease(call);
+        });
+      } finally {
+        if (!claimed.getAndSet(true)) {
+          release();
+        }
+      }
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> callAsync(
+        Call<? extends CompletionStage<T>, ?> call) {
+      Objects.requireNonNull(call, "call");
+      if (permits.tryAcquire()) {
+        return start(call);
+      }
+      try {
+        long wait = CallContext.current().asyncWait(maxWaitNanos);
+        return wait == 0
+            ? CompletableFuture.failedFuture(reject(criticality))
+            : new WaitingCall<T>(criticality, wait, () -> start(call)).enqueue(wait);
+      } catch (RuntimeException brokenTicker) {
+        return CompletableFuture.failedFuture(brokenTicker);
+      }
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> start(
+        Call<? extends CompletionStage<T>, ?> call) {
+      if (timeLimiter == null) {
+        return startAndRelease(call);
+      }
+      AtomicBoolean hasBegun = new AtomicBoolean();
+      CompletableFuture<T> limited =
+          timeLimiter.callAsync(() -> {
+            hasBegun.set(true);
+            return startAndRelease(call);
+          });
+      if (!hasBegun.get()) {
+        release();
+      }
+      return limited;
+    }
+
+    @Override
+    public Guard around(Guard inner) {
+      if (NestedGuards.contains(inner, TimeLimiter.class)) {
+        throw new IllegalArgumentException(
+            "bulkhead "
+                + name
+                + " cannot be outside a time limiter, because a call that outlasts its limit would run without a permit. Use timeLimiter.around(bulkhead), or put both in a Pipeline");
+      }
+      return new NestedGuards(this, inner);
+    }
+
+    @Override
+    public String toString() {
+      return Bulkhead.this.toString();
+    }
+  }
+
+  private <T extends @Nullable Object, X extends Exception> T callAndRelease(Call<T, X> call)
+      throws X {
+    try {
+      return Calls.make(call);
+    } finally {
+      release();
+    }
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> startAndRelease(
+      Call<? extends CompletionStage<T>, ?> call) {
+    return GuardFuture.observing(Calls.<T>begin(call), (result, failure) -> release());
+  }
+
+  private BulkheadFullException reject(Criticality criticality) {
+    Objects.requireNonNull(rejected.get(criticality)).increment();
+    return new BulkheadFullException(name, limit(), maxWait, retryAfterNanos);
+  }
+
+  private void awaitPermit(Criticality criticality, long waitNanos) {
+    if (waitNanos == 0) {
+      throw reject(criticality);
+    }
+    Waiter waiter = new WaitingThread(criticality, ticker.getAsLong(), waitNanos);
+    CallContext context = CallContext.current();
+    context.addWaiting(1);
+    try {
+      admit(waiter);
+      for (long left = waitNanos; left > 0 && waiter.state() == Waiter.State.WAITING; ) {
+        LockSupport.parkNanos(this, left);
+        if (Thread.interrupted()) {
+          throw Calls.interrupted(new InterruptedException());
+        }
+        left =
+            waiter.state() == Waiter.State.WAITING ? waiter.deadlineNanos - ticker.getAsLong() : 0;
+      }
+    } catch (RuntimeException | Error interruptOrBrokenTicker) {
+      if (leave(waiter) == Waiter.State.ADMITTED) {
+        release();
+      }
+      throw interruptOrBrokenTicker;
+    } finally {
+      context.addWaiting(-1);
+    }
+    if (leave(waiter) != Waiter.State.ADMITTED) {
+      throw reject(criticality);
+    }
+  }
+
+  /** Adds a new caller to the queue, if there is one, and passes the free permits on. */
+  private void admit(@Nullable Waiter newcomer) {
+    List<Waiter> settled;
+    lock.lock();
+    try {
+      long now = time();
+      if (newcomer != null) {
+        queue.offer(newcomer, now);
+        // From now on, a released permit comes here. One that was released before is free below.
+        countWaiting(0);
+      }
+      while (permits.hasFree() && queue.size() > 0) {
+        countWaiting(queue.admitNext(now) ? 1 : 0);
+      }
+      settled = queue.takeSettled();
+    } finally {
+      lock.unlock();
+    }
+    for (Waiter waiter : settled) {
+      waiter.settled(waiter.equals(newcomer) ? Runnable::run : executor);
+    }
+  }
+
+  /** Removes a caller from the queue if it still waits, and returns its final state. */
+  private Waiter.State leave(Waiter waiter) {
+    lock.lock();
+    try {
+      if (waiter.state() == Waiter.State.WAITING) {
+        queue.leave(waiter);
+        countWaiting(0);
+      }
+      return waiter.state();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Updates the number of waiting callers, and takes permits for admitted ones. Under the lock. */
+  private void countWaiting(int admitted) {
+    permits.add(admitted, queue.size() - permits.waiting());
+  }
+
+  /** Returns a time that never moves backward, even if the ticker does or fails. Under the lock. */
+  private long time() {
+    try {
+      latestNanos += Math.max(ticker.getAsLong() - latestNanos, 0);
+    } catch (RuntimeException brokenTicker) {
+      // A released permit must still be passed on.
+    }
+    return latestNanos;
+  }
+
+  private static final class WaitingThread extends Waiter {
+    private final Thread thread = Thread.currentThread();
+
+    WaitingThread(Criticality criticality, long sinceNanos, long waitNanos) {
+      super(criticality, sinceNanos, waitNanos);
+    }
+
+    @Override
+    void settled(Executor runner) {
+      LockSupport.unpark(thread);
+    }
+  }
+
+  private final class WaitingCall<T extends @Nullable Object> extends Waiter {
+    private final QueuedFuture<T> future;
+
+    WaitingCall(
+        Criticality criticality, long waitNanos, Call<? extends CompletionStage<T>, ?> start) {
+      super(criticality, ticker.getAsLong(), waitNanos);
+      this.future =
+          new QueuedFuture<>(start) {
+            @Override
+            protected void leaveQueue() {
+              leave(WaitingCall.this);
+            }
+
+            @Override
+            protected void returnPermit() {
+              release();
+            }
+          };
+    }
+
+    CompletableFuture<T> enqueue(long waitNanos) {
+      admit(this);
+      if (state() == State.WAITING && waitNanos != Waits.UNLIMITED) {
+        future.schedule(this::expire, waitNanos, scheduler);
+      }
+      return future;
+    }
+
+    private void expire() {
+      if (leave(this) == State.LEFT && !future.isDone()) {
+        future.reject(reject(criticality));
+      }
+    }
+
+    @Override
+    void settled(Executor runner) {
+      SharedThreads.handOver(
+          state() == State.ADMITTED ? future::admit : () -> future.reject(reject(criticality)),
+          runner);
     }
   }
 

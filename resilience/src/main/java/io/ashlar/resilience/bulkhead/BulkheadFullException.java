@@ -32,7 +32,11 @@ public final class BulkheadFullException extends CallRejectedException {
    * @param maxWait the longest wait for a permit, an option of the bulkhead; null if it has none
    */
   public BulkheadFullException(String name, int limit, @Nullable Duration maxWait) {
-    super(name, 0);
+    this(name, limit, maxWait, 0);
+  }
+
+  BulkheadFullException(String name, int limit, @Nullable Duration maxWait, long retryAfterNanos) {
+    super(name, retryAfterNanos);
     this.limit = limit;
     this.maxWait = maxWait;
   }

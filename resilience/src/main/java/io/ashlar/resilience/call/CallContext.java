@@ -2,51 +2,128 @@ package io.ashlar.resilience.call;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.concurrent.ThreadContext;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context of a caller, carried to another thread: its {@link Deadline}, its {@link Attempt},
- * its {@link AttemptedEndpoints}, its context class loader, and its {@link ThreadContext}.
+ * What the guards know about the call that the current thread is making. This is their only
+ * thread-local state. Immutable.
  *
- * <p>Values that the caller does not have are cleared in the other thread, so a call never sees the
- * context of another caller.
+ * <p>A {@link Deadline} binds all work that begins under it. The limit of an {@link Attempt} binds
+ * only while that attempt runs, because asynchronous work may outlive it. So a blocking wait is
+ * planned with {@link #earliest}, and an asynchronous wait with {@link #deadline}.
+ *
+ * @param deadline the earliest deadline that was set with {@link Deadline#call} or {@link
+ *     Deadline#callAsync}
+ * @param attempt the innermost time-limited attempt
+ * @param tried the endpoints that the attempts of an enclosing retry or hedge have used
  */
-public final class CallContext {
+public record CallContext(
+    @Nullable Deadline deadline, @Nullable Attempt attempt, @Nullable TriedEndpoints tried) {
+  private static final CallContext EMPTY = new CallContext(null, null, null);
 
-  private final @Nullable Deadline deadline;
-  private final @Nullable Attempt attempt;
-  private final AtomicReference<@Nullable Object> tried;
-  private final ThreadContext threadLocals;
-  private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+  /** Null between calls, so that a pooled thread keeps no class loader alive. */
+  private static final ThreadLocal<@Nullable CallContext> CURRENT = new ThreadLocal<>();
 
-  /** Captures the context of the current thread. */
-  public CallContext() {
-    deadline = Deadline.current();
-    attempt = Attempt.current();
-    tried = AttemptedEndpoints.notes();
-    threadLocals = ThreadContext.capture();
+  /** Returns the context of the current thread. */
+  public static CallContext current() {
+    CallContext context = CURRENT.get();
+    return context == null ? EMPTY : context;
   }
 
-  /** Makes a call in this context, and restores that of the thread afterwards. */
-  public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call)
-      throws X, InterruptedException {
-    Runnable restore = threadLocals.attach();
-    Thread thread = Thread.currentThread();
-    ClassLoader before = thread.getContextClassLoader();
+  /**
+   * Makes this the context of the current thread, and returns the argument for {@link #restore}.
+   */
+  public @Nullable CallContext enter() {
+    CallContext before = CURRENT.get();
+    CURRENT.set(this);
+    return before;
+  }
+
+  /** Undoes {@link #enter}. */
+  public static void restore(@Nullable CallContext before) {
+    CURRENT.set(before);
+  }
+
+  /** Makes a call in this context. */
+  public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
+    CallContext before = enter();
     try {
-      thread.setContextClassLoader(classLoader);
-      return bound(call);
+      return call.call();
+    } catch (InterruptedException e) {
+      throw Calls.interrupted(e);
     } finally {
-      thread.setContextClassLoader(before);
-      restore.run();
+      restore(before);
     }
   }
 
-  private <T extends @Nullable Object, X extends Exception> T bound(Call<T, X> call)
-      throws X, InterruptedException {
-    Call<T, X> timed = deadline == null ? call : () -> deadline.call(call);
-    return AttemptedEndpoints.with(tried, () -> Attempt.with(attempt, timed));
+  /** Starts an asynchronous call in this context. Every exception fails the stage. */
+  public <T extends @Nullable Object> CompletionStage<T> begin(
+      Call<? extends CompletionStage<T>, ?> call) {
+    CallContext before = enter();
+    try {
+      return Calls.begin(call);
+    } finally {
+      restore(before);
+    }
+  }
+
+  /** Returns this context with another deadline, unless its own is earlier. */
+  public CallContext with(Deadline other) {
+    return new CallContext(other.orEarlier(deadline), attempt, tried);
+  }
+
+  /** Returns this context within an attempt. */
+  public CallContext with(Attempt inner) {
+    return new CallContext(deadline, inner, tried);
+  }
+
+  /** Returns this context with a record of the tried endpoints, which nested retries share. */
+  public CallContext trackingEndpoints() {
+    return tried != null ? this : new CallContext(deadline, attempt, new TriedEndpoints());
+  }
+
+  /** Returns whether a deadline or a time limit may apply. Does not read a clock. */
+  public boolean isTimed() {
+    return deadline != null || attempt != null;
+  }
+
+  /** Returns the earliest of the deadline and the limits of the attempts that have not ended. */
+  public @Nullable Deadline earliest() {
+    Deadline earliest = deadline;
+    for (Attempt each = attempt; each != null; each = each.outer()) {
+      if (!each.hasEnded()) {
+        earliest = each.limit().orEarlier(earliest);
+      }
+    }
+    return earliest;
+  }
+
+  /**
+   * Returns whether the deadline has passed, or the caller of an enclosing attempt has given up.
+   */
+  public boolean hasExpired() {
+    for (Attempt each = attempt; each != null; each = each.outer()) {
+      if (each.hasExpired()) {
+        return true;
+      }
+    }
+    return deadline != null && deadline.hasPassed();
+  }
+
+  /**
+   * Returns how long an asynchronous call may wait: less than it wants if the deadline is closer.
+   */
+  public long asyncWait(long maxWaitNanos) {
+    return deadline == null
+        ? maxWaitNanos
+        : Math.max(0, Math.min(maxWaitNanos, deadline.leftNanos()));
+  }
+
+  /** Notes that a call begins (1) or ceases (-1) to wait for a permit. */
+  public void addWaiting(int change) {
+    for (Attempt each = attempt; each != null; each = each.outer()) {
+      each.addWaiting(change);
+    }
   }
 }

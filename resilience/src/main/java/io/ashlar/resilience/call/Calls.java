@@ -2,7 +2,11 @@ package io.ashlar.resilience.call;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.CallRejectedException;
+import io.ashlar.resilience.Outcome;
+import java.nio.channels.ClosedByInterruptException;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The one place where guards make the calls they are given. */
 public final class Calls {
+  private static final int MAX_CAUSES = 32;
+
   private Calls() {}
 
   /**
@@ -48,24 +54,51 @@ public final class Calls {
   }
 
   /**
-   * Returns whether a stage has succeeded and all of its work has ended, so that there is nothing
-   * to wait for. The test of the class excludes minimal stages, which cannot be queried.
+   * Returns whether a stage has succeeded already. The test of the class excludes minimal stages,
+   * which cannot be queried.
    */
   public static boolean hasSucceeded(CompletionStage<?> stage) {
-    if (stage.getClass() == CompletableFuture.class) {
-      CompletableFuture<?> future = (CompletableFuture<?>) stage;
-      return future.isDone() && !future.isCompletedExceptionally();
+    if (stage.getClass() != CompletableFuture.class && !(stage instanceof GuardFuture)) {
+      return false;
     }
-    return stage instanceof CallFuture<?> future && future.hasSucceeded();
+    CompletableFuture<?> future = (CompletableFuture<?>) stage;
+    return future.isDone() && !future.isCompletedExceptionally();
   }
 
-  /** Returns the exception that a dependent stage has wrapped. */
-  public static @Nullable Throwable cause(@Nullable Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException || failure instanceof ExecutionException
-            ? failure.getCause()
-            : null;
-    return cause == null ? failure : cause;
+  /** Returns an exception without the wrappers that futures put around it. */
+  public static Throwable cause(Throwable failure) {
+    Throwable inner = failure;
+    for (int i = 0; i < MAX_CAUSES; i++) {
+      Throwable next = inner.getCause();
+      if (next == null
+          || !(inner instanceof CompletionException || inner instanceof ExecutionException)) {
+        break;
+      }
+      inner = next;
+    }
+    return inner;
+  }
+
+  /**
+   * Returns whether a guard has rejected a call, or its caller has cancelled it. These are the only
+   * exceptions about which a user's predicate is not asked.
+   */
+  public static boolean isRejectedOrCancelled(Throwable failure) {
+    if (Outcome.of(failure) != Outcome.NONE) {
+      return false;
+    }
+    Throwable each = failure;
+    for (int i = 0; i < MAX_CAUSES && each != null; i++) {
+      if (each instanceof CallRejectedException
+          || each instanceof CallAbandonedException
+          || each instanceof InterruptedException
+          || each instanceof ClosedByInterruptException) {
+        return true;
+      }
+      each = each.getCause();
+    }
+    return cause(failure) instanceof CancellationException
+        || Thread.currentThread().isInterrupted();
   }
 
   /** Throws what a call of exceptions {@code X} has thrown in another thread, as it is. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the result
  */
-public final class CancellingFuture<T extends @Nullable Object> extends GuardedFuture<T> {
+public final class CancellingFuture<T extends @Nullable Object> extends GuardFuture<T> {
   private final CompletionStage<T> stage;
 
   private CancellingFuture(CompletionStage<T> stage) {
@@ -16,7 +16,8 @@ public final class CancellingFuture<T extends @Nullable Object> extends GuardedF
   }
 
   /** Returns a future that cancels a stage when its result is unwanted. */
-  public static <T extends @Nullable Object> CompletionStage<T> of(CompletionStage<T> stage) {
+  public static <T extends @Nullable Object> CompletionStage<T> cancelling(
+      CompletionStage<T> stage) {
     return Calls.hasSucceeded(stage) ? stage : new CancellingFuture<>(stage).follow(stage);
   }
 
@@ -25,7 +26,7 @@ public final class CancellingFuture<T extends @Nullable Object> extends GuardedF
     try {
       stage.toCompletableFuture().cancel(true);
     } catch (UnsupportedOperationException cannotBeCancelled) {
-      super.onUnwanted();
+      // The work goes on, as that of any other stage does.
     }
   }
 }

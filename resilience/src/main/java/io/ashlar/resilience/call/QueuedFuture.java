@@ -2,111 +2,89 @@ package io.ashlar.resilience.call;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.DeadlineExceededException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The future of an asynchronous call that waits for a permit. When it is admitted, the call starts
- * in the caller's context. When its caller leaves, it leaves the queue.
+ * in its caller's context.
  *
  * @param <T> the type of the result
  */
-public abstract class QueuedFuture<T extends @Nullable Object> extends GuardedFuture<T> {
-  private enum Phase {
-    WAITING,
-    STARTED,
-    LEFT
-  }
-
+public class QueuedFuture<T extends @Nullable Object> extends GuardFuture<T> {
   private final Call<? extends CompletionStage<T>, ?> call;
-  private final CallContext context = new CallContext();
-  private final @Nullable Attempt attempt = Attempt.startWaiting();
-  private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
+  private final CarriedContext caller = new CarriedContext(CallContext.current());
+  private final AtomicBoolean isWaiting = new AtomicBoolean(true);
   private volatile @Nullable Future<?> timer;
 
-  /** Creates a future of a call that waits from now on. */
-  protected QueuedFuture(Call<? extends CompletionStage<T>, ?> call) {
+  /** Creates the future of a call that waits from now on. */
+  public QueuedFuture(Call<? extends CompletionStage<T>, ?> call) {
     this.call = call;
+    caller.context().addWaiting(1);
   }
 
-  /** Removes this future from its queue, if it is still there. */
-  protected abstract void leaveQueue();
+  /** Called if the caller leaves while the call waits. */
+  protected void leaveQueue() {}
 
-  /** Removes this future from its queue because it has waited too long. */
-  protected void leaveQueueLate() {
-    leaveQueue();
-  }
+  /** Called by {@link #admit} if the call is not made after all. */
+  protected void returnPermit() {}
 
-  /** Releases the permit. */
-  protected abstract void returnPermit();
-
-  /** Returns a permit whose call was not made. */
-  protected void returnUnused() {
-    returnPermit();
-  }
-
-  /** Starts the call with a permit that was taken for it. */
-  @SuppressWarnings("FutureReturnValueIgnored") // this
+  /** Starts the call with a permit that was acquired for it. */
   public final void admit() {
-    if (phase.compareAndSet(Phase.WAITING, Phase.STARTED)) {
-      stopWaiting();
-      follow(Calls.begin(() -> context.call(call)));
-    } else {
-      returnUnused(); // the caller left just now
+    if (!stopWaiting()) {
+      returnPermit();
+      return;
     }
+    AtomicBoolean isMade = new AtomicBoolean();
+    CompletionStage<T> stage =
+        caller.begin(() -> {
+          if (isUnwanted()) {
+            throw callerLeft();
+          }
+          if (caller.context().hasExpired()) {
+            throw new DeadlineExceededException("a queue");
+          }
+          isMade.set(true);
+          return call.call();
+        });
+    if (!isMade.get()) {
+      returnPermit();
+    }
+    var unused = follow(stage);
   }
 
-  /** Rejects the call. */
+  /** Rejects the call, unless it has begun. */
   public final void reject(Throwable reason) {
-    if (phase.compareAndSet(Phase.WAITING, Phase.LEFT)) {
-      stopWaiting();
-      deliver(null, reason, true);
+    if (stopWaiting()) {
+      deliver(null, reason);
     }
   }
 
-  private void stopWaiting() {
-    Attempt.stopWaiting(attempt);
-    stopTimer();
-  }
-
-  /**
-   * Rejects the call if it still waits when its time has expired.
-   *
-   * @param leftNanos returns the time that the call may still wait
-   */
-  public final QueuedFuture<T> rejectAfter(
-      LongSupplier leftNanos,
-      ScheduledExecutorService scheduler,
-      Supplier<? extends Throwable> reason) {
-    timer =
-        scheduler.schedule(
-            () -> expire(leftNanos, scheduler, reason),
-            Math.max(leftNanos.getAsLong(), 0),
-            TimeUnit.NANOSECONDS);
-    if (phase.get() != Phase.WAITING) {
+  /** Runs a task after a delay, unless the wait ends before. Without a timer, the call fails. */
+  public final void schedule(Runnable task, long delayNanos, ScheduledExecutorService scheduler) {
+    try {
+      timer = scheduler.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    } catch (RuntimeException noTimer) {
+      leaveQueue();
+      reject(noTimer);
+    }
+    if (!isWaiting.get()) {
       stopTimer();
     }
-    return this;
   }
 
-  /** The scheduler may have another clock than the guard. */
-  @SuppressWarnings("FutureReturnValueIgnored") // this
-  private void expire(
-      LongSupplier leftNanos,
-      ScheduledExecutorService scheduler,
-      Supplier<? extends Throwable> reason) {
-    if (leftNanos.getAsLong() > 0) {
-      rejectAfter(leftNanos, scheduler, reason);
-    } else {
-      leaveQueueLate();
-      reject(reason.get());
+  private boolean stopWaiting() {
+    if (!isWaiting.getAndSet(false)) {
+      return false;
     }
+    caller.context().addWaiting(-1);
+    stopTimer();
+    return true;
   }
 
   private void stopTimer() {
@@ -117,16 +95,14 @@ public abstract class QueuedFuture<T extends @Nullable Object> extends GuardedFu
   }
 
   @Override
-  protected final void onEnd() {
-    returnPermit();
+  protected final void onUnwanted() {
+    if (isWaiting.get()) {
+      leaveQueue();
+      reject(callerLeft());
+    }
   }
 
-  @Override
-  protected final void onUnwanted() {
-    if (phase.get() == Phase.WAITING) {
-      leaveQueue();
-      reject(new CallAbandonedException("the caller left before the call began", null));
-    }
-    super.onUnwanted();
+  private static CallAbandonedException callerLeft() {
+    return new CallAbandonedException("the caller left before the call began", null);
   }
 }

@@ -1,11 +1,9 @@
 /**
  * The common parts of all guards. Exported only to other modules of Ashlar.
  *
- * <p>{@link io.ashlar.resilience.call.Calls} makes calls, {@link
- * io.ashlar.resilience.call.CallFuture} is the future of asynchronous ones, {@link
- * io.ashlar.resilience.call.Attempt} knows why a call was stopped, {@link
- * io.ashlar.resilience.call.CallContext} carries the caller's context to other threads, and {@link
- * io.ashlar.resilience.call.AbandonedWork} keeps track of work whose caller has given up.
+ * <p>{@code Calls} makes calls, and {@code GuardFuture} is the future of asynchronous ones. {@code
+ * CallContext} holds the caller's deadline and its current {@code Attempt}. An {@code Observation}
+ * decides what a call says about its service when a time limit surrounds it.
  */
 @NullMarked
 package io.ashlar.resilience.call;

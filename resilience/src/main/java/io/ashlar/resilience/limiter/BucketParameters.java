@@ -27,17 +27,9 @@ record BucketParameters(Limit limit, EmissionInterval spacing, long tolerance) {
     return permits * spacing.units();
   }
 
-  /**
-   * Returns the units of the permits of several callers, at most {@link
-   * EmissionInterval#MAX_UNITS}.
-   */
-  long countable(long permits) {
-    if (permits == 0) {
-      return 0; // the usual case needs no division
-    }
-    return permits > EmissionInterval.MAX_UNITS / spacing.units()
-        ? EmissionInterval.MAX_UNITS
-        : cost(permits);
+  /** Returns the debt of an empty bucket. */
+  long capacity() {
+    return allowance(spacing.units());
   }
 
   /** Returns how many units after now a stretch may end; without a tolerance it must begin now. */
@@ -62,7 +54,6 @@ record BucketParameters(Limit limit, EmissionInterval spacing, long tolerance) {
             .multiply(BigInteger.valueOf(other.spacing.units()))
             .divideAndRemainder(BigInteger.valueOf(spacing.units()));
     BigInteger up = units[1].signum() == 0 ? units[0] : units[0].add(BigInteger.ONE);
-    long most = Math.max(other.tolerance, other.spacing.units());
-    return up.min(BigInteger.valueOf(most)).longValueExact();
+    return up.min(BigInteger.valueOf(other.capacity())).longValueExact();
   }
 }

@@ -58,8 +58,12 @@ record EmissionInterval(long unitsPerNano, long units) {
     return unitsPerNano == 1 ? duration : -Math.floorDiv(-duration, unitsPerNano);
   }
 
-  /** Converts nanoseconds to units, but to at most {@link #MAX_UNITS}. */
+  /**
+   * Converts nanoseconds that are not negative to units, or to {@link Long#MAX_VALUE} if they do
+   * not fit.
+   */
   long toUnits(long nanos) {
-    return nanos > MAX_UNITS / unitsPerNano ? MAX_UNITS : nanos * unitsPerNano;
+    long product = nanos * unitsPerNano;
+    return Math.multiplyHigh(nanos, unitsPerNano) != 0 || product < 0 ? Long.MAX_VALUE : product;
   }
 }

@@ -17,33 +17,23 @@ import org.jspecify.annotations.Nullable;
  *   allows bursts and smooths the rest</td></tr>
  *   <tr><td>{@link #leakyBucket}</td><td>1 + L</td><td>two longs</td><td>pacing: callers queue up
  *       and proceed evenly spaced</td></tr>
- *   <tr><td>{@link #slidingWindow}</td><td>L</td><td>one long for each slice</td><td>contracts: never
- *   more than L in any W</td></tr>
- *   <tr><td>{@link #slidingLog}</td><td>L</td><td>16 bytes for each grant</td><td>the same, exact, for
- *   small L</td></tr>
- *   <tr><td>{@link #fixedWindow}</td><td>2 L</td><td>one long</td><td>quotas that start again with each
- *   period</td></tr>
+ *   <tr><td>{@link #slidingLog}</td><td>L</td><td>about 40 bytes for each grant</td><td>contracts: an exact
+ *   sliding window</td></tr>
  * </table>
  */
 public final class Limit {
-  /** The default number of slices of {@link #slidingWindow(Rate)}. */
-  private static final int DEFAULT_SLICES = 64;
-
-  private static final int MAX_SLICES = 10_000;
   private static final int MAX_LOG = 1 << 20;
 
   enum Kind {
     TOKEN_BUCKET,
     LEAKY_BUCKET,
-    FIXED_WINDOW,
-    SLIDING_LOG,
-    SLIDING_WINDOW
+    SLIDING_LOG
   }
 
   private final Kind kind;
   private final Rate rate;
 
-  /** Burst, capacity or number of slices, if the kind has one. */
+  /** The burst or the capacity, if the kind has one. */
   private final long detail;
 
   private Limit(Kind kind, Rate rate, long detail) {
@@ -92,20 +82,9 @@ public final class Limit {
   }
 
   /**
-   * {@return a fixed-window limit, whose count is reset at the start of each period} The first
-   * period starts when the limiter is created. Up to twice the limit may pass within the time of
-   * one period: at the end of one and at the beginning of the next.
-   *
-   * @param rate how many permits there are in each period
-   */
-  public static Limit fixedWindow(Rate rate) {
-    return new Limit(Kind.FIXED_WINDOW, rate, 0);
-  }
-
-  /**
    * {@return a sliding-log limit, which records the time of every grant} It is exact: it never
-   * exceeds the limit in any period, and never rejects a request that fits. It needs 16 bytes per
-   * grant.
+   * exceeds the limit in any period, and never rejects a request that fits. It needs about 40 bytes
+   * per grant.
    *
    * @param rate how many permits there are in any period, at most 1,048,576
    * @throws IllegalArgumentException if the rate has more permits
@@ -116,34 +95,6 @@ public final class Limit {
           "permits=" + rate.permits() + ", a log holds at most " + MAX_LOG);
     }
     return new Limit(Kind.SLIDING_LOG, rate, 0);
-  }
-
-  /**
-   * {@return the limit of a sliding window with 64 slices, see {@link #slidingWindow(Rate, int)}}
-   *
-   * @param rate how many permits there are in any period
-   */
-  public static Limit slidingWindow(Rate rate) {
-    return slidingWindow(rate, DEFAULT_SLICES);
-  }
-
-  /**
-   * {@return a sliding-window limit that counts permits in time slices} It never exceeds the limit
-   * in any period, whatever the request pattern. The oldest slice counts in full until it has
-   * completely left the window, which lowers the achievable rate by a fraction of about {@code 1 /
-   * slices}.
-   *
-   * @param rate how many permits there are in any period
-   * @param slices from 1 to 10,000
-   * @throws IllegalArgumentException if the number of slices is out of range or above the
-   *     nanoseconds of the period
-   */
-  public static Limit slidingWindow(Rate rate, int slices) {
-    if (slices < 1 || slices > MAX_SLICES || slices > rate.periodNanos()) {
-      throw new IllegalArgumentException(
-          "slices=" + slices + ", must be from 1 to " + MAX_SLICES + " and fit into " + rate);
-    }
-    return new Limit(Kind.SLIDING_WINDOW, rate, slices);
   }
 
   /**
@@ -169,16 +120,9 @@ public final class Limit {
     return detail;
   }
 
-  /**
-   * {@return the number of slices if this is a sliding window, at least 1; 0 if this is another
-   * kind of limit}
-   */
-  public int slices() {
-    return kind == Kind.SLIDING_WINDOW ? (int) detail : 0;
-  }
-
-  Kind kind() {
-    return kind;
+  /** {@return whether this is a {@link #slidingLog}} */
+  public boolean isSlidingLog() {
+    return kind == Kind.SLIDING_LOG;
   }
 
   boolean isTokenBucket() {
@@ -189,24 +133,9 @@ public final class Limit {
     return kind == Kind.LEAKY_BUCKET;
   }
 
-  boolean isBucket() {
-    return isTokenBucket() || isLeakyBucket();
-  }
-
   /** Returns the burst of a token bucket or the capacity of a leaky bucket. */
   long size() {
     return detail;
-  }
-
-  /** Returns the most permits at once. */
-  long most() {
-    return isBucket() ? Math.max(detail, 1) : rate.permits();
-  }
-
-  /** Returns whether the counts for another limit are valid for this one. */
-  boolean countsLike(Limit other) {
-    boolean sameTime = rate.period().equals(other.rate.period()) && detail == other.detail;
-    return kind == other.kind && sameTime && (!isBucket() || rate.equals(other.rate));
   }
 
   @Override
@@ -227,9 +156,9 @@ public final class Limit {
     String name = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     return switch (kind) {
       case TOKEN_BUCKET -> name + " " + rate + " burst " + detail;
-      case SLIDING_WINDOW -> name + " " + rate + " in " + detail + " slices";
+
       case LEAKY_BUCKET -> name + " " + rate + " capacity " + detail;
-      case FIXED_WINDOW, SLIDING_LOG -> name + " " + rate;
+      case SLIDING_LOG -> name + " " + rate;
     };
   }
 }

@@ -1,8 +1,23 @@
 package io.ashlar.resilience.limiter;
 
+import io.ashlar.resilience.Call;
+import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.call.CallContext;
+import io.ashlar.resilience.call.Calls;
+import io.ashlar.resilience.call.GuardFuture;
+import io.ashlar.resilience.call.QueuedFuture;
 import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A limit on how often calls are made.
@@ -12,159 +27,230 @@ import java.time.Duration;
  * int left = limiter.call(() -> stock.query(item)); // or a RateLimitedException
  * }</pre>
  *
- * <p><b>Limits.</b> A limiter enforces one or more limits, for example "20 a second and 1,000 an
- * hour". {@link Limit} explains the kinds. For a separate limit per key, use a {@code
+ * <p>{@link Limit} explains the algorithms. For two limits, such as "20 a second and 1,000 an
+ * hour", nest two limiters with the shorter period outside. For a limit per key, use a {@link
  * KeyedLimiter}.
  *
- * <p><b>Waiting.</b> With {@link RateLimiterBuilder#maxWait}, callers wait for permits in arrival
- * order. While a caller waits, no other caller can take its permits, so requests for many permits
- * do not starve. A wait that would be too long is rejected immediately. Callers that leave give up
- * their place.
+ * <p><b>Waiting.</b> With {@link RateLimiterBuilder#maxWait}, a caller {@linkplain #reserve
+ * reserves} the next free moment and waits until then. Callers therefore proceed in the order of
+ * arrival, and a request for many permits does not starve. A wait that would be too long is
+ * rejected immediately. A caller that gives up does not return its permits.
  *
- * <p><b>Permits.</b> Methods with a number of permits take all of them or none. A request for more
- * permits than a limit allows at once is rejected with {@link #NEVER}.
- *
- * <p><b>Time.</b> If the clock moves backward, no permits are granted twice, and new ones arrive
- * when it has caught up.
+ * <p>Methods with a number of permits take all of them or none. If the clock moves backward, no
+ * permit is granted twice.
  *
  * <p>Thread-safe. Only {@link #acquire} and {@link #call} may block.
  */
-public sealed interface RateLimiter extends Guard permits WaitingLimiter {
-  /**
-   * The wait time that is returned for a request that can never succeed, because it asks for more
-   * permits than the limit allows at once.
-   */
-  long NEVER = Waits.NEVER;
+public final class RateLimiter implements Guard {
+  /** The wait, in nanoseconds, of a request for more permits than the limit allows at once. */
+  public static final long NEVER = Long.MAX_VALUE;
 
-  /**
-   * {@return a limiter with default options: callers do not wait, except for a {@link
-   * Limit#leakyBucket}}
-   *
-   * @param limits one or several limits, all of which are enforced
-   * @throws IllegalStateException if there is no limit
-   */
-  static RateLimiter of(Limit... limits) {
-    RateLimiterBuilder builder = builder();
-    for (Limit limit : limits) {
-      builder.limit(limit);
-    }
-    return builder.build();
+  private final String name;
+  private final Schedule schedule;
+  private final ScheduledExecutorService scheduler;
+  private final LongSupplier ticker;
+  private final LongAdder rejected = new LongAdder();
+
+  /** The option, or null for as long as the limit allows. */
+  private final @Nullable Duration maxWait;
+
+  private final long maxWaitNanos;
+
+  RateLimiter(RateLimiterBuilder options) {
+    Limit limit = options.limit;
+    this.name = options.name;
+    this.ticker = options.ticker;
+    this.schedule =
+        limit.isSlidingLog()
+            ? new Schedule.OfLog(limit, ticker)
+            : new Schedule.OfBucket(limit, ticker);
+    this.scheduler = options.scheduler;
+    this.maxWait =
+        options.maxWait == null && !limit.isLeakyBucket() ? Duration.ZERO : options.maxWait;
+    this.maxWaitNanos = Waits.nanos(maxWait);
   }
 
-  /** {@return a builder without limits} */
-  static RateLimiterBuilder builder() {
-    return new RateLimiterBuilder();
+  /**
+   * {@return a limiter with default options: callers do not wait, except at a {@link
+   * Limit#leakyBucket}}
+   *
+   * @param limit the limit
+   */
+  public static RateLimiter of(Limit limit) {
+    return builder(limit).build();
+  }
+
+  /**
+   * {@return a builder}
+   *
+   * @param limit the limit
+   */
+  public static RateLimiterBuilder builder(Limit limit) {
+    return new RateLimiterBuilder(Objects.requireNonNull(limit, "limit"));
   }
 
   /** {@return the name given to the builder} */
-  String name();
+  public String name() {
+    return name;
+  }
+
+  /** {@return the number of permits that are free now, for example for a response header} */
+  public long availablePermits() {
+    return schedule.availablePermits();
+  }
+
+  /** {@return the number of rejected requests since the limiter was built} */
+  public long rejected() {
+    return rejected.sum();
+  }
 
   /**
-   * Returns the time on this limiter's ticker.
+   * Changes the limit at run time. Earlier reservations keep their moments. Permits that were taken
+   * stay taken, but no more than the new limit holds.
    *
-   * @return nanoseconds from any origin
+   * @param limit a bucket if this limiter has a bucket, and otherwise a sliding log
+   * @throws IllegalArgumentException if the limit is of the other kind, or exceeds the supported
+   *     range; in that case, nothing changes
    */
-  long now();
-
-  /**
-   * Acquires permits if they are available at the given time. Use this method if you have already
-   * read the ticker and want to know how long to wait.
-   *
-   * @param permits at least 1
-   * @param nowNanos the time on this limiter's ticker
-   * @return 0 if they were taken; otherwise the nanoseconds until they are free if no other caller
-   *     takes them, or {@link #NEVER}
-   * @throws IllegalArgumentException if the number of permits is below 1
-   */
-  long request(long permits, long nowNanos);
-
-  /**
-   * Returns what {@link #request} would return, without taking permits.
-   *
-   * @param permits at least 1
-   * @param nowNanos the time on this limiter's ticker
-   * @return 0 if they are free, otherwise nanoseconds, or {@link #NEVER}
-   * @throws IllegalArgumentException if the number of permits is below 1
-   */
-  long estimate(long permits, long nowNanos);
-
-  /**
-   * {@return the number of available permits, or 0 while callers are waiting} The result is never
-   * negative, and is suitable for a rate-limit response header.
-   */
-  long availablePermits();
-
-  /**
-   * Refunds unused permits. A refund never raises the available permits above the limiter's
-   * capacity.
-   *
-   * @param permits at least 1
-   * @throws IllegalArgumentException if the number of permits is below 1
-   */
-  void refund(long permits);
-
-  /**
-   * Changes the limits at run time. Permits that were taken stay taken, but not for longer than the
-   * new limits need to refill, so a raised limit helps immediately. Waiting callers keep their
-   * places.
-   *
-   * @param limits the first one replaces the first limit, and so on
-   * @throws IllegalArgumentException if a limit exceeds the supported range or precision, or if
-   *     this limiter does not support it (a limiter that was built with a single bucket accepts
-   *     only a single bucket); in that case, nothing changes
-   */
-  void setLimits(Limit... limits);
-
-  /**
-   * Acquires permits, waiting for them if necessary. A wait that would be too long is rejected
-   * immediately.
-   *
-   * @param permits at least 1
-   * @param maxWait the maximum wait; a shorter {@link io.ashlar.resilience.Deadline} shortens it
-   * @throws RateLimitedException if the permits are not free in time; in that case, nothing is
-   *     acquired
-   * @throws io.ashlar.resilience.CallAbandonedException if the thread is interrupted; in that case,
-   *     nothing is acquired
-   * @throws IllegalArgumentException if the number of permits is below 1
-   */
-  void acquire(long permits, Duration maxWait);
-
-  /**
-   * Acquires one permit, waiting for it as long as {@link RateLimiterBuilder#maxWait} allows.
-   *
-   * @throws RateLimitedException if there is no permit in time
-   * @throws io.ashlar.resilience.CallAbandonedException if the thread is interrupted
-   */
-  void acquire();
+  public void setLimit(Limit limit) {
+    if (limit.isSlidingLog() != schedule.limit().isSlidingLog()) {
+      throw new IllegalArgumentException(
+          "limiter "
+              + name
+              + " cannot change from "
+              + schedule.limit()
+              + " to "
+              + limit
+              + ": build a new limiter");
+    }
+    schedule.setLimit(limit);
+  }
 
   /**
    * Acquires one permit if it is free.
    *
    * @return whether it was taken
    */
-  default boolean tryAcquire() {
-    return request(1, now()) == 0;
+  public boolean tryAcquire() {
+    return tryAcquire(1);
   }
 
   /**
-   * Acquires permits, all or none, if they are free.
+   * Acquires permits if they are free.
    *
    * @param permits at least 1
    * @return whether they were taken
    * @throws IllegalArgumentException if the number of permits is below 1
    */
-  default boolean tryAcquire(long permits) {
-    return request(permits, now()) == 0;
+  public boolean tryAcquire(long permits) {
+    return tryReserve(permits, 0) == 0;
   }
 
   /**
-   * Returns how long it takes until permits are free if no other caller takes them.
+   * Reserves the next moment at which permits are free. Does not wait.
    *
    * @param permits at least 1
-   * @return zero if they are free now, about 292 years for never
-   * @throws IllegalArgumentException if the number of permits is below 1
+   * @param maxWait the longest acceptable wait, not negative
+   * @return how long the caller must wait before it uses the permits
+   * @throws RateLimitedException if the wait would be longer; in that case, nothing is reserved
+   * @throws IllegalArgumentException if an argument is out of range
    */
-  default Duration estimate(long permits) {
-    return Duration.ofNanos(estimate(permits, now()));
+  public Duration reserve(long permits, Duration maxWait) {
+    return Duration.ofNanos(reserve(permits, Waits.nanos(Waits.checked(maxWait)), maxWait));
+  }
+
+  private long reserve(long permits, long waitNanos, @Nullable Duration option) {
+    long wait = tryReserve(permits, waitNanos);
+    if (wait < 0) {
+      throw new RateLimitedException(name, permits, -wait, option);
+    }
+    return wait;
+  }
+
+  private long tryReserve(long permits, long waitNanos) {
+    long wait = schedule.reserve(checkPermits(permits), waitNanos);
+    if (wait < 0) {
+      rejected.increment();
+    }
+    return wait;
+  }
+
+  static long checkPermits(long permits) {
+    if (permits < 1) {
+      throw new IllegalArgumentException("permits=" + permits + ", must be >= 1");
+    }
+    return permits;
+  }
+
+  /**
+   * Acquires one permit, waiting for it as long as {@link RateLimiterBuilder#maxWait} allows.
+   *
+   * @throws RateLimitedException if there is no permit in time
+   * @throws CallAbandonedException if the thread is interrupted while it waits
+   */
+  public void acquire() {
+    sleep(reserve(1, Waits.withinDeadline(maxWaitNanos), maxWait));
+  }
+
+  /**
+   * Acquires permits, waiting for them if necessary.
+   *
+   * @param permits at least 1
+   * @param maxWait the longest wait, not negative; a closer {@link Deadline} shortens it
+   * @throws RateLimitedException if the permits are not free in time; in that case, nothing is
+   *     acquired
+   * @throws CallAbandonedException if the thread is interrupted while it waits
+   * @throws IllegalArgumentException if an argument is out of range
+   */
+  public void acquire(long permits, Duration maxWait) {
+    sleep(reserve(permits, Waits.withinDeadline(Waits.nanos(Waits.checked(maxWait))), maxWait));
+  }
+
+  private void sleep(long nanos) {
+    if (nanos == 0) {
+      return;
+    }
+    CallContext context = CallContext.current();
+    context.addWaiting(1);
+    try {
+      long end = ticker.getAsLong() + nanos;
+      for (long left = nanos; left > 0; left = end - ticker.getAsLong()) {
+        LockSupport.parkNanos(this, left);
+        if (Thread.interrupted()) {
+          throw Calls.interrupted(new InterruptedException());
+        }
+      }
+    } finally {
+      context.addWaiting(-1);
+    }
+  }
+
+  @Override
+  public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
+    Objects.requireNonNull(call, "call");
+    acquire();
+    return Calls.make(call);
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> callAsync(
+      Call<? extends CompletionStage<T>, ?> call) {
+    Objects.requireNonNull(call, "call");
+    try {
+      long wait = reserve(1, CallContext.current().asyncWait(maxWaitNanos), maxWait);
+      if (wait == 0) {
+        return GuardFuture.of(Calls.<T>begin(call));
+      }
+      QueuedFuture<T> future = new QueuedFuture<>(call);
+      future.schedule(future::admit, wait, scheduler);
+      return future;
+    } catch (RuntimeException rejection) {
+      return CompletableFuture.failedFuture(rejection);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "RateLimiter[name=" + name + ", limit=" + schedule.limit() + "]";
   }
 }

@@ -1,34 +1,24 @@
 package io.ashlar.resilience.limiter;
 
+import io.ashlar.resilience.call.Arguments;
+import io.ashlar.resilience.call.SharedThreads;
 import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongConsumer;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link RateLimiter}. Not thread-safe. */
 public final class RateLimiterBuilder {
-  private final List<Limit> limits = new ArrayList<>();
-  private String name = "limiter";
-  private @Nullable Duration maxWait;
-  private LongSupplier ticker = System::nanoTime;
-  private LongConsumer park = LockSupport::parkNanos;
+  final Limit limit;
+  String name = "limiter";
+  @Nullable Duration maxWait;
+  LongSupplier ticker = System::nanoTime;
+  ScheduledExecutorService scheduler = SharedThreads.TIMER;
 
-  RateLimiterBuilder() {}
-
-  /**
-   * Adds a limit. Permits are granted only if all limits allow it, and are then taken from all.
-   *
-   * @param limit the limit
-   * @return this builder
-   */
-  public RateLimiterBuilder limit(Limit limit) {
-    limits.add(Objects.requireNonNull(limit, "limit"));
-    return this;
+  RateLimiterBuilder(Limit limit) {
+    this.limit = limit;
   }
 
   /**
@@ -39,16 +29,8 @@ public final class RateLimiterBuilder {
    * @throws IllegalArgumentException if the name is blank
    */
   public RateLimiterBuilder name(String name) {
-    this.name = checkName(name);
+    this.name = Arguments.name(name);
     return this;
-  }
-
-  static String checkName(String name) {
-    Objects.requireNonNull(name, "name");
-    if (name.isBlank()) {
-      throw new IllegalArgumentException("name=\"" + name + "\", must not be blank");
-    }
-    return name;
   }
 
   /**
@@ -76,38 +58,26 @@ public final class RateLimiterBuilder {
     return this;
   }
 
-  /** Sets how a thread waits for nanoseconds; may return early. For tests in virtual time. */
-  RateLimiterBuilder park(LongConsumer park) {
-    this.park = park;
+  /**
+   * Sets the scheduler that starts asynchronous calls after their wait. Default: shared daemon
+   * threads.
+   *
+   * @param scheduler never shut down by this library
+   * @return this builder
+   */
+  public RateLimiterBuilder scheduler(ScheduledExecutorService scheduler) {
+    this.scheduler = Objects.requireNonNull(scheduler, "scheduler");
     return this;
-  }
-
-  /** Null stands for as long as the limit allows. */
-  private @Nullable Duration longestWait() {
-    boolean paces = limits.stream().anyMatch(Limit::isLeakyBucket);
-    return maxWait == null && !paces ? Duration.ZERO : maxWait;
   }
 
   /**
    * Builds a limiter.
    *
    * @return a new limiter with all its permits available
-   * @throws IllegalStateException if no limit was added
    * @throws IllegalArgumentException if a bucket exceeds the supported range or precision, see
    *     {@link Limit#tokenBucket}
    */
   public RateLimiter build() {
-    if (limits.isEmpty()) {
-      throw new IllegalStateException("no limit: add at least one");
-    }
-    return limits.size() == 1 && limits.get(0).isBucket()
-        ? new SingleLimiter(
-            name, limits.get(0), new PermitWaitStrategy(ticker, park), longestWait())
-        : buildComposite();
-  }
-
-  /** Builds the limiter that supports every combination of limits. */
-  CompositeLimiter buildComposite() {
-    return new CompositeLimiter(name, limits, new PermitWaitStrategy(ticker, park), longestWait());
+    return new RateLimiter(this);
   }
 }

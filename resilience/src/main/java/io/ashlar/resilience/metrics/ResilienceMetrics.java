@@ -1,49 +1,32 @@
 package io.ashlar.resilience.metrics;
 
-import io.ashlar.resilience.ResilienceEvent;
-import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.breaker.CircuitStats;
 import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.resilience.bulkhead.BulkheadFullException;
-import io.ashlar.resilience.bulkhead.PoolBulkhead;
-import io.ashlar.resilience.fallback.Fallback;
-import io.ashlar.resilience.hedge.Hedge;
-import io.ashlar.resilience.keyed.KeyedLimiter;
-import io.ashlar.resilience.limiter.RateLimitedException;
+import io.ashlar.resilience.bulkhead.Criticality;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.meter.MeterSet;
-import io.ashlar.resilience.pipeline.RejectionEvent;
-import io.ashlar.resilience.redis.RedisLimiter;
-import io.ashlar.resilience.registry.Registry;
+import io.ashlar.resilience.pipeline.Fallback;
+import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBudget;
 import io.ashlar.resilience.retry.RetryStats;
-import io.ashlar.resilience.shedding.Criticality;
-import io.ashlar.resilience.shedding.LoadShedder;
-import io.ashlar.resilience.shedding.ShedReason;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Publishes guard statistics as Micrometer meters. Each meter has the tag {@code name}.
  *
  * <pre>{@code
- * new ResilienceMetrics().breakers(breakers).retry(retry).bulkhead(bulkhead).bindTo(registry);
+ * new ResilienceMetrics().breaker(breaker).retry(retry).bulkhead(bulkhead).bindTo(registry);
  * }</pre>
  *
  * <table>
@@ -63,17 +46,11 @@ import org.jspecify.annotations.Nullable;
  *   from 0 to 1</td></tr>
  *   <tr><td>{@code circuitbreaker.opened}</td><td></td><td>how often the circuit has opened</td></tr>
  *   <tr><td>{@code circuitbreaker.calls}</td><td>{@code outcome=rejected|ignored|stale|expired}</td><td>calls that no window counted</td></tr>
- *   <tr><td>{@code rejected}</td><td>{@code exception}: its class</td><td>calls that a pipeline rejected, see {@link #rejections}</td></tr>
- *   <tr><td>{@code ratelimiter.wait}</td><td></td><td>time until a permit is free</td></tr>
- *   <tr><td>{@code keyedlimiter.rejected}, {@code keyedlimiter.crowded}</td><td></td><td>rejected requests, and those that used a shared
- *   bucket</td></tr>
- *   <tr><td>{@code redislimiter.rejected}, {@code redislimiter.local}</td><td></td><td>rejected requests, and those decided without
- *   Redis</td></tr>
- *   <tr><td>{@code bulkhead.inflight}, {@code bulkhead.limit}, {@code bulkhead.queue}</td><td></td><td>running calls, permits, waiting callers;
- *   each kind of bulkhead has the ones that apply to it</td></tr>
- *   <tr><td>{@code shedder.inflight}, {@code shedder.limit}, {@code shedder.queue}</td><td></td><td>the same for a load shedder</td></tr>
- *   <tr><td>{@code shedder.overloaded}</td><td></td><td>1 while the newest requests go first, otherwise 0</td></tr>
- *   <tr><td>{@code shedder.shed}</td><td>{@code criticality}, {@code reason}</td><td>rejected requests</td></tr>
+ *   <tr><td>{@code ratelimiter.available}, {@code ratelimiter.rejected}</td><td></td><td>free permits, and rejected requests</td></tr>
+ *   <tr><td>{@code keyedlimiter.rejected}, {@code keyedlimiter.forgotten}</td><td></td><td>rejected requests, and busy keys that were forgotten</td></tr>
+ *   <tr><td>{@code bulkhead.inflight}, {@code bulkhead.limit}, {@code bulkhead.queue}</td><td></td><td>running calls, permits, waiting callers</td></tr>
+ *   <tr><td>{@code bulkhead.overloaded}</td><td></td><td>1 while the newest calls go first, otherwise 0</td></tr>
+ *   <tr><td>{@code bulkhead.rejected}</td><td>{@code criticality}</td><td>rejected calls</td></tr>
  *   <tr><td>{@code hedge.attempts}</td><td>{@code outcome=made|won|unaffordable}</td><td>extra attempts, those that were faster, and those that
  *   the budget prevented</td></tr>
  *   <tr><td>{@code retry.attempts}</td><td></td><td>attempts after a first one</td></tr>
@@ -87,23 +64,13 @@ import org.jspecify.annotations.Nullable;
  * not keep a guard alive.
  *
  * <p>Two guards of one kind need different names: binding a second one with the same name replaces
- * the meters of the first, and logs a warning. A guard that a {@code Registry} creates again
- * replaces the old one. Requires {@code io.micrometer:micrometer-core}, an optional dependency.
- * Thread-safe.
+ * the meters of the first, and logs a warning. Add the guards before you call {@link #bindTo}.
+ * Requires {@code io.micrometer:micrometer-core}, an optional dependency. Thread-safe.
  */
 public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   private static final String PREFIX = "ashlar.resilience.";
 
   private final List<Consumer<MeterSet>> bindings = new CopyOnWriteArrayList<>();
-
-  /** By the name of the guard that rejected the call, and by the class of the exception. */
-  private final Registry<Registry<Rejections>> rejections =
-      Registry.of(
-          name -> Registry.of(exception -> new Rejections(name, exception, new LongAdder())));
-
-  private record Rejections(String name, String exception, LongAdder count) {}
-
-  private volatile boolean countsRejections;
 
   private final Tags commonTags;
   private final Queue<Runnable> removals = new ConcurrentLinkedQueue<>();
@@ -134,7 +101,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   public void bindTo(MeterRegistry registry) {
     MeterSet set = new MeterSet(Objects.requireNonNull(registry, "registry"));
     removals.add(set::remove);
-    bindRejections(set);
+
     bindings.forEach(binding -> binding.accept(set));
   }
 
@@ -146,69 +113,12 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics breaker(CircuitBreaker breaker) {
     Objects.requireNonNull(breaker, "breaker");
-    bindings.add(set -> bind(breaker.name(), breaker, b -> b, set));
+    bindings.add(set -> bind(breaker, set));
     return this;
   }
 
-  /**
-   * Adds the meters of all circuit breakers of a registry, including those that it creates later.
-   *
-   * @param breakers the registry
-   * @return this
-   */
-  public ResilienceMetrics breakers(Registry<CircuitBreaker> breakers) {
-    Objects.requireNonNull(breakers, "breakers");
-    bindings.add(set -> {
-      Map<String, Current> byName = new ConcurrentHashMap<>();
-      breakers.forEach(breaker ->
-          byName
-              .computeIfAbsent(
-                  breaker.name(),
-                  name -> {
-                    Current current = new Current();
-                    bind(name, current, Current::breaker, set);
-                    return current;
-                  })
-              .set(breaker));
-    });
-    return this;
-  }
-
-  /** The latest breaker of a name. The registry of breakers keeps this object alive. */
-  private static final class Current {
-    private volatile WeakReference<@Nullable CircuitBreaker> latest = new WeakReference<>(null);
-
-    void set(CircuitBreaker breaker) {
-      latest = new WeakReference<>(breaker);
-    }
-
-    @Nullable CircuitBreaker breaker() {
-      return latest.get();
-    }
-  }
-
-  /** The meters of a source that returns a breaker, or null if there is none any more. */
-  private record BreakerMeters<S>(
-      Meters<S> meters, Function<S, @Nullable CircuitBreaker> breakerOf) {
-    void gauge(String what, Tags tags, String description, ToDoubleFunction<CircuitBreaker> value) {
-      meters.gauge(what, tags, description, source -> valueOf(source, value));
-    }
-
-    void counter(
-        String what, Tags tags, String description, ToDoubleFunction<CircuitBreaker> value) {
-      meters.counter(what, tags, description, source -> valueOf(source, value));
-    }
-
-    private double valueOf(S source, ToDoubleFunction<CircuitBreaker> value) {
-      CircuitBreaker breaker = breakerOf.apply(source);
-      return breaker == null ? Double.NaN : value.applyAsDouble(breaker);
-    }
-  }
-
-  private <S> void bind(
-      String name, S source, Function<S, @Nullable CircuitBreaker> breakerOf, MeterSet set) {
-    BreakerMeters<S> meters =
-        new BreakerMeters<>(new Meters<>("circuitbreaker.", name, source, set), breakerOf);
+  private void bind(CircuitBreaker breaker, MeterSet set) {
+    Meters<CircuitBreaker> meters = new Meters<>("circuitbreaker.", breaker.name(), breaker, set);
     for (CircuitState state : CircuitState.values()) {
       meters.gauge(
           "state",
@@ -230,50 +140,6 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
     meters.counter("calls", outcome("expired"), uncounted, stat(CircuitStats::expired));
   }
 
-  /**
-   * Returns a listener that counts rejected calls. Rate limiters and bulkheads do not count them,
-   * because a rejection should cost next to nothing. The counters of the rate limiters and
-   * bulkheads that were added here start at zero.
-   *
-   * <pre>{@code
-   * Pipeline.builder().rateLimiter(limiter).onEvent(metrics.rejections()).build();
-   * }</pre>
-   *
-   * @return a listener for pipelines and event streams; it ignores other events
-   */
-  public Consumer<ResilienceEvent> rejections() {
-    countsRejections = true;
-    return event -> {
-      if (event instanceof RejectionEvent rejected) {
-        String exception = rejected.rejection().getClass().getSimpleName();
-        rejections.get(rejected.name()).get(exception).count.increment();
-      }
-    };
-  }
-
-  /**
-   * Registers a counter at zero, because Prometheus sees no increase in a counter that first
-   * appears with the value 1.
-   */
-  private void expectRejections(String name, Class<?> exception) {
-    bindings.add(set -> {
-      if (countsRejections) {
-        Rejections unused = rejections.get(name).get(exception.getSimpleName());
-      }
-    });
-  }
-
-  private void bindRejections(MeterSet set) {
-    rejections.forEach(byException ->
-        byException.forEach(rejected ->
-            new Meters<>("", rejected.name, rejected.count, set)
-                .counter(
-                    "rejected",
-                    Tags.of("exception", rejected.exception),
-                    "Calls that a pipeline rejected",
-                    LongAdder::sum)));
-  }
-
   private static ToDoubleFunction<CircuitBreaker> stat(ToDoubleFunction<CircuitStats> value) {
     return breaker -> value.applyAsDouble(breaker.stats());
   }
@@ -283,26 +149,19 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   }
 
   /**
-   * Adds the meter of a rate limiter.
+   * Adds the meters of a rate limiter.
    *
    * @param limiter the limiter
    * @return this
    */
   public ResilienceMetrics rateLimiter(RateLimiter limiter) {
     Objects.requireNonNull(limiter, "limiter");
-    expectRejections(limiter.name(), RateLimitedException.class);
-    bindings.add(set ->
-        set.add(
-            PREFIX + "ratelimiter.wait",
-            commonTags.and("name", limiter.name()),
-            TimeGauge.builder(
-                        PREFIX + "ratelimiter.wait",
-                        limiter,
-                        TimeUnit.NANOSECONDS,
-                        l -> l.estimate(1, l.now()))
-                    .tags(commonTags.and("name", limiter.name()))
-                    .description("Time until one permit is free")
-                ::register));
+    bindings.add(set -> {
+      Meters<RateLimiter> meters = new Meters<>("ratelimiter.", limiter.name(), limiter, set);
+      meters.gauge(
+          "available", Tags.empty(), "Permits that are free", RateLimiter::availablePermits);
+      meters.counter("rejected", Tags.empty(), "Requests rejected", RateLimiter::rejected);
+    });
     return this;
   }
 
@@ -318,27 +177,10 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
       Meters<KeyedLimiter> meters = new Meters<>("keyedlimiter.", limiter.name(), limiter, set);
       meters.counter("rejected", Tags.empty(), "Requests rejected", KeyedLimiter::rejected);
       meters.counter(
-          "crowded",
+          "forgotten",
           Tags.empty(),
-          "Requests that had to share a bucket",
-          KeyedLimiter::overflowRequests);
-    });
-    return this;
-  }
-
-  /**
-   * Adds the meters of a limiter in Redis.
-   *
-   * @param limiter the limiter
-   * @return this
-   */
-  public ResilienceMetrics redisLimiter(RedisLimiter limiter) {
-    Objects.requireNonNull(limiter, "limiter");
-    bindings.add(set -> {
-      Meters<RedisLimiter> meters = new Meters<>("redislimiter.", limiter.name(), limiter, set);
-      meters.counter("rejected", Tags.empty(), "Requests rejected", RedisLimiter::rejected);
-      meters.counter(
-          "local", Tags.empty(), "Requests decided without Redis", RedisLimiter::decidedLocally);
+          "Busy keys forgotten for lack of capacity",
+          KeyedLimiter::forgottenKeys);
     });
     return this;
   }
@@ -350,102 +192,23 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    * @return this
    */
   public ResilienceMetrics bulkhead(Bulkhead bulkhead) {
-    expectRejections(bulkhead.name(), BulkheadFullException.class);
-    return permits(
-        "bulkhead.",
-        bulkhead.name(),
-        bulkhead,
-        Bulkhead::inFlight,
-        Bulkhead::limit,
-        Bulkhead::waiting);
-  }
-
-  /**
-   * Adds the meters of an adaptive bulkhead.
-   *
-   * @param bulkhead the bulkhead
-   * @return this
-   */
-  public ResilienceMetrics bulkhead(AdaptiveBulkhead bulkhead) {
-    expectRejections(bulkhead.name(), BulkheadFullException.class);
-    return permits(
-        "bulkhead.",
-        bulkhead.name(),
-        bulkhead,
-        AdaptiveBulkhead::inFlight,
-        AdaptiveBulkhead::limit,
-        null);
-  }
-
-  /**
-   * Adds the meters of a bulkhead with its own threads.
-   *
-   * @param bulkhead the bulkhead
-   * @return this
-   */
-  public ResilienceMetrics bulkhead(PoolBulkhead bulkhead) {
-    expectRejections(bulkhead.name(), BulkheadFullException.class);
-    return permits(
-        "bulkhead.",
-        bulkhead.name(),
-        bulkhead,
-        PoolBulkhead::inFlight,
-        null,
-        PoolBulkhead::waiting);
-  }
-
-  /**
-   * Adds the meters that guards with permits have in common; null for those that one does not know.
-   */
-  private <M> ResilienceMetrics permits(
-      String kind,
-      String name,
-      M mechanism,
-      ToDoubleFunction<M> inFlight,
-      @Nullable ToDoubleFunction<M> limit,
-      @Nullable ToDoubleFunction<M> waiting) {
+    Objects.requireNonNull(bulkhead, "bulkhead");
     bindings.add(set -> {
-      Meters<M> meters = new Meters<>(kind, name, mechanism, set);
-      meters.gauge("inflight", Tags.empty(), "Calls in flight", inFlight);
-      if (limit != null) {
-        meters.gauge("limit", Tags.empty(), "How many may be in flight", limit);
-      }
-      if (waiting != null) {
-        meters.gauge("queue", Tags.empty(), "Callers that wait", waiting);
-      }
-    });
-    return this;
-  }
-
-  /**
-   * Adds the meters of a load shedder.
-   *
-   * @param shedder the shedder
-   * @return this
-   */
-  public ResilienceMetrics shedder(LoadShedder shedder) {
-    permits(
-        "shedder.",
-        shedder.name(),
-        shedder,
-        LoadShedder::inFlight,
-        LoadShedder::limit,
-        LoadShedder::waiting);
-    bindings.add(set -> {
-      Meters<LoadShedder> meters = new Meters<>("shedder.", shedder.name(), shedder, set);
+      Meters<Bulkhead> meters = new Meters<>("bulkhead.", bulkhead.name(), bulkhead, set);
+      meters.gauge("inflight", Tags.empty(), "Calls in flight", Bulkhead::inFlight);
+      meters.gauge("limit", Tags.empty(), "How many may be in flight", Bulkhead::limit);
+      meters.gauge("queue", Tags.empty(), "Callers that wait", Bulkhead::waiting);
       meters.gauge(
           "overloaded",
           Tags.empty(),
           "1 while the newest go first, otherwise 0",
-          s -> s.isOverloaded() ? 1 : 0);
+          b -> b.isOverloaded() ? 1 : 0);
       for (Criticality criticality : Criticality.values()) {
-        for (ShedReason reason : ShedReason.values()) {
-          meters.counter(
-              "shed",
-              Tags.of("criticality", lowerCase(criticality), "reason", lowerCase(reason)),
-              "Requests sent away",
-              s -> s.shed(criticality, reason));
-        }
+        meters.counter(
+            "rejected",
+            Tags.of("criticality", lowerCase(criticality)),
+            "Calls rejected",
+            b -> b.rejected(criticality));
       }
     });
     return this;

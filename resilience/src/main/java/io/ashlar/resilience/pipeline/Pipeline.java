@@ -29,11 +29,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>hedge: so does each extra attempt;
  *   <li>circuit breaker: records the outcome of each attempt;
  *   <li>rate limiter: takes no permit for calls that the breaker rejects;
- *   <li>load shedder;
- *   <li>bulkhead, fixed or adaptive: its permits are held until the calls have ended;
+ *   <li>bulkhead: its permits are held until the calls have ended;
  *   <li>time limiter: an attempt's time begins when it has its permits, so that the caller's own
- *       queues never count against the service. The waits for the shedder and for the bulkhead are
- *       each limited to the same duration.
+ *       queues never count against the service. The wait for the bulkhead is limited to the same
+ *       duration.
  * </ol>
  *
  * <p>For another order, or for a guard of your own, combine pipelines and guards with {@link
@@ -44,13 +43,13 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Pipeline implements Guard {
-  private final Stage outermost;
+  private final Guard guards;
 
   /** From the outside to the inside. */
-  private final List<Object> parts;
+  private final List<Guard> parts;
 
-  Pipeline(Stage outermost, List<Object> parts) {
-    this.outermost = outermost;
+  Pipeline(Guard guards, List<Guard> parts) {
+    this.guards = guards;
     this.parts = List.copyOf(parts);
   }
 
@@ -62,14 +61,19 @@ public final class Pipeline implements Guard {
   @Override
   public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
     Objects.requireNonNull(call, "call");
-    return outermost.run(call);
+    return guards.call(call);
   }
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Call<? extends CompletionStage<T>, ?> call) {
     Objects.requireNonNull(call, "call");
-    return outermost.<T>begin(call).toCompletableFuture();
+    return guards.callAsync(call);
+  }
+
+  @Override
+  public Guard around(Guard inner) {
+    return guards.around(inner);
   }
 
   /**

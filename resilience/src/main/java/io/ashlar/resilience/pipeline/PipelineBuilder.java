@@ -2,22 +2,18 @@ package io.ashlar.resilience.pipeline;
 
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.ResilienceEvent;
-import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.resilience.hedge.Hedge;
+import io.ashlar.resilience.bulkhead.Criticality;
+import io.ashlar.resilience.call.Arguments;
 import io.ashlar.resilience.limiter.RateLimiter;
+import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
-import io.ashlar.resilience.shedding.Criticality;
-import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * does not matter. Not thread-safe.
  */
 public final class PipelineBuilder {
-  private static final Duration LONGEST = Duration.ofDays(366);
 
   private @Nullable Duration deadline;
   private @Nullable Retry retry;
@@ -34,12 +29,9 @@ public final class PipelineBuilder {
   private @Nullable CircuitBreaker breaker;
   private @Nullable RateLimiter rateLimiter;
   private @Nullable TimeLimiter timeLimiter;
-  private @Nullable LoadShedder shedder;
   private Criticality criticality = Criticality.NORMAL;
   private @Nullable Bulkhead bulkhead;
-  private @Nullable AdaptiveBulkhead adaptive;
   private LongSupplier ticker = System::nanoTime;
-  private @Nullable Consumer<? super ResilienceEvent> listener;
 
   PipelineBuilder() {}
 
@@ -52,10 +44,7 @@ public final class PipelineBuilder {
    * @throws IllegalArgumentException if the limit is out of range
    */
   public PipelineBuilder deadline(Duration limit) {
-    Objects.requireNonNull(limit, "limit");
-    if (limit.isNegative() || limit.isZero() || limit.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException("limit=" + limit + ", must be from 1 ns to " + LONGEST);
-    }
+    Arguments.positive("limit", limit);
     this.deadline = limit;
     return this;
   }
@@ -72,7 +61,7 @@ public final class PipelineBuilder {
   }
 
   /**
-   * Adds a hedge. Blocking calls then run in its threads.
+   * Adds a hedge. The pipeline then supports only asynchronous calls.
    *
    * @param hedge starts a second attempt at slow calls
    * @return this builder
@@ -116,39 +105,25 @@ public final class PipelineBuilder {
   }
 
   /**
-   * Adds a load shedder. Pipelines of different criticality may share one.
-   *
-   * @param shedder queues calls above its limit and rejects those that wait too long
-   * @param criticality the class of this pipeline's calls
-   * @return this builder
-   */
-  public PipelineBuilder shedder(LoadShedder shedder, Criticality criticality) {
-    this.shedder = Objects.requireNonNull(shedder, "shedder");
-    this.criticality = Objects.requireNonNull(criticality, "criticality");
-    return this;
-  }
-
-  /**
-   * Adds a bulkhead with a fixed limit. Replaces an adaptive one.
+   * Adds a bulkhead.
    *
    * @param bulkhead limits how many calls run concurrently
    * @return this builder
    */
   public PipelineBuilder bulkhead(Bulkhead bulkhead) {
-    this.bulkhead = Objects.requireNonNull(bulkhead, "bulkhead");
-    this.adaptive = null;
-    return this;
+    return bulkhead(bulkhead, Criticality.NORMAL);
   }
 
   /**
-   * Adds an adaptive bulkhead. Replaces one with a fixed limit.
+   * Adds a bulkhead that pipelines of different criticality share.
    *
    * @param bulkhead limits how many calls run concurrently
+   * @param criticality the class of this pipeline's calls
    * @return this builder
    */
-  public PipelineBuilder bulkhead(AdaptiveBulkhead bulkhead) {
-    this.adaptive = Objects.requireNonNull(bulkhead, "bulkhead");
-    this.bulkhead = null;
+  public PipelineBuilder bulkhead(Bulkhead bulkhead, Criticality criticality) {
+    this.bulkhead = Objects.requireNonNull(bulkhead, "bulkhead");
+    this.criticality = Objects.requireNonNull(criticality, "criticality");
     return this;
   }
 
@@ -165,78 +140,31 @@ public final class PipelineBuilder {
   }
 
   /**
-   * Sets a listener for rejected calls and exceeded time limits. Default: none.
-   *
-   * @param listener called by the calling thread; its exceptions are logged. Put an {@code
-   *     EventStream} in front of a slow listener
-   * @return this builder
-   */
-  public PipelineBuilder onEvent(Consumer<? super ResilienceEvent> listener) {
-    this.listener = Objects.requireNonNull(listener, "listener");
-    return this;
-  }
-
-  /**
    * Builds the pipeline.
    *
    * @return a new pipeline
    * @throws IllegalStateException if it has no part
    */
   public Pipeline build() {
-    List<Object> parts = new ArrayList<>();
-    Stage stage = new Stage.Innermost();
-    if (timeLimiter != null) {
-      stage = new Stage.GuardStage(added(timeLimiter, parts), stage);
-    }
-    if (bulkhead != null && timeLimiter != null) {
-      stage = new Stage.GuardStage(added(bulkhead, parts).withMaxWait(timeLimiter.limit()), stage);
-    } else if (bulkhead != null) {
-      stage = new Stage.BulkheadStage(added(bulkhead, parts), stage);
-    } else if (adaptive != null) {
-      stage = new Stage.AdaptiveBulkheadStage(added(adaptive, parts), stage);
-    }
-    if (shedder != null) {
-      parts.add(0, shedder);
-      Guard guard =
-          timeLimiter == null
-              ? shedder.forCriticality(criticality)
-              : shedder.forCriticality(criticality, timeLimiter.limit());
-      stage = new Stage.GuardStage(guard, stage);
-    }
-
-    if (rateLimiter != null) {
-      stage = new Stage.RateLimiterStage(added(rateLimiter, parts), stage);
-    }
-    if (breaker != null) {
-      boolean mayQueue = rateLimiter != null || shedder != null || bulkhead != null;
-      stage =
-          new Stage.BreakerStage(
-              added(breaker, parts),
-              mayQueue ? breaker.around(new Stage.Remainder(stage)) : null,
-              stage);
-    }
-    if (hedge != null) {
-      stage = new Stage.GuardStage(added(hedge, parts), stage);
-    }
-    if (retry != null) {
-      stage = new Stage.RetryStage(added(retry, parts), stage);
-    }
-    if (deadline != null) {
-      long nanos = deadline.toNanos();
-      parts.add(0, "Deadline[limit=" + deadline + "]");
-      stage = new Stage.DeadlineStage(nanos, ticker, stage);
-    }
+    Guard total = deadline == null ? null : new DeadlineGuard(deadline, ticker);
+    List<Guard> parts = present(total, retry, hedge, breaker, rateLimiter, bulkhead, timeLimiter);
     if (parts.isEmpty()) {
       throw new IllegalStateException("no part: add at least one");
     }
-    if (listener != null) {
-      stage = new Stage.ListenerStage(listener, new AtomicLong(), stage);
-    }
-    return new Pipeline(stage, parts);
+    List<Guard> nested = present(total, retry, hedge, breaker, rateLimiter, innermost());
+    return new Pipeline(nested.stream().reduce(Guard::around).orElseThrow(), parts);
   }
 
-  private static <P> P added(P part, List<Object> parts) {
-    parts.add(0, part);
-    return part;
+  private @Nullable Guard innermost() {
+    if (bulkhead == null) {
+      return timeLimiter;
+    }
+    return timeLimiter == null
+        ? bulkhead.forCriticality(criticality)
+        : bulkhead.withTimeLimit(timeLimiter, criticality);
+  }
+
+  private static List<Guard> present(@Nullable Guard... guards) {
+    return Arrays.stream(guards).filter(Objects::nonNull).toList();
   }
 }

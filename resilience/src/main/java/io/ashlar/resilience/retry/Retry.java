@@ -5,13 +5,12 @@ import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.Outcome;
-import io.ashlar.resilience.call.Attempt;
-import io.ashlar.resilience.call.AttemptedEndpoints;
+import io.ashlar.resilience.call.CallContext;
+import io.ashlar.resilience.call.CallbackFailures;
 import io.ashlar.resilience.call.Calls;
-import io.ashlar.resilience.call.UnclaimedResultHandler;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,10 +34,9 @@ import org.slf4j.LoggerFactory;
  * example because the circuit has opened meanwhile, the caller gets the exception of the last
  * attempt that may have been executed.
  *
- * <p>Calls that say nothing about the service are <b>never retried</b> ({@link Outcome#NONE}):
- * interrupted and cancelled ones, and rejections by limiters, breakers and bulkheads, which exist
- * to prevent an immediate retry. No predicate changes that. To wait for a permit, use the option
- * {@code maxWait} of the guard that rejects.
+ * <p>Interrupted and cancelled calls are <b>never retried</b>, and neither are rejections by
+ * limiters, breakers and bulkheads, which exist to prevent an immediate retry. No predicate changes
+ * that. To wait for a permit, use the option {@code maxWait} of the guard that rejects.
  *
  * <p>A call is <b>not retried by default</b> if its exception indicates that a retry is unsafe, as
  * for a remote call that timed out and is not idempotent: see {@link
@@ -53,27 +51,13 @@ import org.slf4j.LoggerFactory;
  * completes the future itself, no retry begins.
  *
  * <p><b>Nested retries multiply</b>: three nested layers of three attempts each make up to 27
- * calls. Such retries are counted, and the first one is logged.
+ * calls. Retry at only one level.
  *
  * <p>A call that succeeds immediately costs one evaluation of the result predicate, if there is
  * one, and a read of the budget. The clock is read only if there is a limit on time. Thread-safe.
  */
 public final class Retry implements Guard {
   private static final Logger LOG = LoggerFactory.getLogger(Retry.class);
-
-  /** Set while a thread makes an attempt that is not the first one. */
-  private static final ThreadLocal<@Nullable ActiveRetries> REPEATING = new ThreadLocal<>();
-
-  /**
-   * The names of the nested retries that are active in this thread, and their combined
-   * amplification factor.
-   */
-  private record ActiveRetries(String names, long calls) {
-    ActiveRetries within(Retry inner) {
-      return new ActiveRetries(
-          names + " > " + inner.options.name(), calls * inner.options.maxAttempts());
-    }
-  }
 
   /** Returned instead of a wait if no retry follows. */
   static final long GIVES_UP = -1;
@@ -84,21 +68,18 @@ public final class Retry implements Guard {
   private final @Nullable RetryBudget budget;
   private final @Nullable Predicate<? super @Nullable Object> retryIfResult;
   private final long maxElapsedNanos;
-
-  private final UnclaimedResultHandler unclaimed;
   private final LongAdder retries = new LongAdder();
   private final LongAdder recovered = new LongAdder();
   private final LongAdder exhausted = new LongAdder();
   private final AtomicLong unaffordable = new AtomicLong();
-  private final AtomicLong nested = new AtomicLong();
-  private final AtomicLong failedCallbacks = new AtomicLong();
+  private final CallbackFailures failedCallbacks;
 
   Retry(RetryBuilder.Options options) {
     this.options = options;
     this.budget = options.budget();
     this.retryIfResult = options.retryIfResult();
     this.maxElapsedNanos = options.maxElapsedNanos();
-    this.unclaimed = new UnclaimedResultHandler("retry " + options.name(), options.unclaimed());
+    this.failedCallbacks = new CallbackFailures(LOG, "retry", options.name());
   }
 
   /**
@@ -121,78 +102,71 @@ public final class Retry implements Guard {
     return options.name();
   }
 
+  /** {@return the budget that pays for retries, unless the retry was built without one} */
+  public Optional<RetryBudget> budget() {
+    return Optional.ofNullable(budget);
+  }
+
   @Override
   public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
     Objects.requireNonNull(call, "call");
     long start = startNanos();
-    T result;
+    CallContext before = CallContext.current().trackingEndpoints().enter();
     try {
-      result = Calls.make(call);
-    } catch (Throwable failure) {
-      if (isFinal(null, failure)) {
-        throw failure;
-      }
-      return retryAfterFirstAttempt(call, start, null, failure);
+      AttemptResult<T> first = attempt(call);
+      return (isFinal(first.result(), first.failure(), false) ? first : repeat(call, start, first))
+          .<X>get();
+    } finally {
+      CallContext.restore(before);
     }
-    return isFinal(result, null) ? result : retryAfterFirstAttempt(call, start, result, null);
   }
 
-  /**
-   * Returns the start time to pass to {@link #retryAfterFirstAttempt}. This low-level method is for
-   * callers that make the first attempt themselves, to avoid allocating a {@link Call} unless that
-   * attempt fails.
-   *
-   * @return the time if there is a limit on it; otherwise 0, and the clock is not read
-   */
-  public long startNanos() {
+  private long startNanos() {
     return maxElapsedNanos > 0 ? options.ticker().getAsLong() : 0;
   }
 
-  /**
-   * Returns whether the first attempt's outcome is final, which means that the call will not be
-   * retried. Must be called once for each call, because a success pays into the budget.
-   *
-   * @param result the result; ignored if the attempt threw an exception
-   * @param failure the exception, or null
-   * @return false if the call should be {@linkplain #retryAfterFirstAttempt repeated}
-   */
-  public boolean isFinal(@Nullable Object result, @Nullable Throwable failure) {
-    return isFinal(result, failure, false);
+  private static <T extends @Nullable Object> AttemptResult<T> attempt(Call<T, ?> call) {
+    try {
+      return new AttemptResult<>(Calls.make(call), null);
+    } catch (Throwable failure) {
+      return new AttemptResult<>(null, failure);
+    }
   }
 
-  /**
-   * Retries after a first attempt that was not {@linkplain #isFinal final}.
-   *
-   * @param call the call
-   * @param startNanos the start of the first attempt, from {@link #startNanos}
-   * @param firstResult the result of the first attempt; ignored if it threw an exception
-   * @param firstFailure the exception of the first attempt, or null
-   * @param <T> the type of the result
-   * @param <X> the type of the call's checked exceptions
-   * @return the result of the last attempt
-   * @throws X if the last attempt throws it
-   */
-  public <T extends @Nullable Object, X extends Exception> T retryAfterFirstAttempt(
-      Call<T, X> call, long startNanos, @Nullable T firstResult, @Nullable Throwable firstFailure)
-      throws X {
-    Objects.requireNonNull(call, "call");
-    ActiveRetries outer = REPEATING.get();
-    AttemptedEndpoints tried = AttemptedEndpoints.afterFirstAttempt();
-    AttemptResult<T> last = new AttemptResult<>(firstResult, firstFailure);
+  /** Makes the attempts after a first one that has failed, and returns the outcome of the call. */
+  private <T extends @Nullable Object> AttemptResult<T> repeat(
+      Call<T, ?> call, long startNanos, AttemptResult<T> first) {
+    AttemptResult<T> last = first;
     AttemptResult<T> executed = null;
     long delay = 0;
     for (int attempt = 1; ; attempt++) {
       delay = waitedDelay(attempt, delay, startNanos, last);
       if (delay == GIVES_UP) {
-        return last.after(executed).<X>get();
+        return last.after(executed);
       }
       executed = last.maybeExecuted() ? last : executed;
-      discard(last);
-      noteNesting(outer);
-      last = again(() -> tried.call(call), outer);
+      last = attempt(call);
       if (isFinal(last.result(), last.failure(), true)) {
-        return last.after(executed).<X>get();
+        return last.after(executed);
       }
+    }
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> callAsync(
+      Call<? extends CompletionStage<T>, ?> call) {
+    Objects.requireNonNull(call, "call");
+    try {
+      long start = startNanos();
+      CallContext context = CallContext.current().trackingEndpoints();
+      CompletionStage<T> first = context.begin(call);
+      if (retryIfResult == null && Calls.hasSucceeded(first)) {
+        payIn();
+        return first.toCompletableFuture();
+      }
+      return new RetryFuture<T>(this, call, context, options.scheduler(), start).follow(first);
+    } catch (RuntimeException brokenTicker) {
+      return CompletableFuture.failedFuture(brokenTicker);
     }
   }
 
@@ -233,33 +207,28 @@ public final class Retry implements Guard {
     }
   }
 
-  /** Hands a result over that another attempt replaces. */
-  void discard(AttemptResult<?> ending) {
-    if (ending.failure() == null) {
-      unclaimed.accept(ending.result());
-    }
-  }
-
-  UnclaimedResultHandler unclaimed() {
-    return unclaimed;
-  }
-
   /** Waits after a failed attempt. Returns the time waited, or {@link #GIVES_UP}. */
   private long waitedDelay(int attempt, long lastNanos, long begin, AttemptResult<?> last) {
     try {
-      long delay = nextDelay(attempt, lastNanos, begin, last, Deadline.current());
+      CallContext context = CallContext.current();
+      long delay = nextDelay(attempt, lastNanos, begin, last, context, context.earliest());
       return delay != GIVES_UP && isWaitedOut(delay) ? delay : GIVES_UP;
     } catch (RuntimeException broken) {
       // The caller gets the outcome of the attempt, not that the clock is broken.
-      logFailure("the clock failed", broken);
+      failedCallbacks.add("the clock failed", broken);
       return GIVES_UP;
     }
   }
 
   /** Returns the wait after a failed attempt, or {@link #GIVES_UP}. */
   long nextDelay(
-      int attempt, long lastNanos, long begin, AttemptResult<?> last, @Nullable Deadline deadline) {
-    if (attempt >= options.maxAttempts()) {
+      int attempt,
+      long lastNanos,
+      long begin,
+      AttemptResult<?> last,
+      CallContext context,
+      @Nullable Deadline deadline) {
+    if (attempt >= options.maxAttempts() || context.hasExpired()) {
       exhausted.increment();
       return GIVES_UP;
     }
@@ -273,7 +242,7 @@ public final class Retry implements Guard {
       return GIVES_UP;
     }
     retries.increment();
-    notifyListener(attempt, delay, last.failure());
+    notifyListener(attempt, delay, last);
     return delay;
   }
 
@@ -309,43 +278,6 @@ public final class Retry implements Guard {
     return true;
   }
 
-  @Override
-  public <T extends @Nullable Object> CompletableFuture<T> callAsync(
-      Call<? extends CompletionStage<T>, ?> call) {
-    Objects.requireNonNull(call, "call");
-    long start;
-    try {
-      start = startNanos();
-    } catch (RuntimeException brokenTicker) {
-      return CompletableFuture.failedFuture(brokenTicker);
-    }
-    CompletionStage<T> first = Calls.begin(call);
-    if (retryIfResult == null && Calls.hasSucceeded(first)) {
-      payIn();
-      return first.toCompletableFuture();
-    }
-    return new RetryFuture<T>(this, call, options.scheduler(), start).startWith(first);
-  }
-
-  private <T extends @Nullable Object> AttemptResult<T> again(
-      Call<T, ?> call, @Nullable ActiveRetries outer) {
-    REPEATING.set(
-        outer == null
-            ? new ActiveRetries(options.name(), options.maxAttempts())
-            : outer.within(this));
-    try {
-      return new AttemptResult<>(Calls.make(call), null);
-    } catch (Throwable failure) {
-      return new AttemptResult<>(null, failure);
-    } finally {
-      if (outer == null) {
-        REPEATING.remove();
-      } else {
-        REPEATING.set(outer);
-      }
-    }
-  }
-
   private void payIn() {
     if (budget != null) {
       budget.onSuccess();
@@ -359,19 +291,19 @@ public final class Retry implements Guard {
     try {
       return !retryIfResult.test(result);
     } catch (Throwable failure) {
-      logFailure("the predicate for results failed", failure);
+      failedCallbacks.add("the predicate for results failed", failure);
       return true;
     }
   }
 
   private boolean isWorthRepeating(Throwable failure) {
-    if (Attempt.isStopped() || Outcome.of(failure) == Outcome.NONE) {
+    if (Calls.isRejectedOrCancelled(failure)) {
       return false;
     }
     try {
-      return options.retryIf().test(failure);
+      return options.retryIf().test(Calls.cause(failure));
     } catch (Throwable broken) {
-      logFailure("the predicate for exceptions failed", broken);
+      failedCallbacks.add("the predicate for exceptions failed", broken);
       return false;
     }
   }
@@ -383,7 +315,7 @@ public final class Retry implements Guard {
       Duration hint = hint(last);
       return hint == null ? wanted : Math.max(wanted, nanos(hint));
     } catch (Throwable broken) {
-      logFailure("the backoff or the retry-after function failed", broken);
+      failedCallbacks.add("the backoff or the retry-after function failed", broken);
       return wanted;
     }
   }
@@ -391,7 +323,7 @@ public final class Retry implements Guard {
   private @Nullable Duration hint(AttemptResult<?> last) {
     Throwable failure = last.failure();
     if (failure != null) {
-      return options.retryAfter().apply(failure);
+      return options.retryAfter().apply(Calls.cause(failure));
     }
     return options.retryAfterResult() == null
         ? null
@@ -413,16 +345,22 @@ public final class Retry implements Guard {
     return maxElapsedNanos > 0 && delay >= maxElapsedNanos - (options.ticker().getAsLong() - begin);
   }
 
-  private void notifyListener(int attempt, long delay, @Nullable Throwable failure) {
+  private void notifyListener(int attempt, long delay, AttemptResult<?> last) {
     if (options.listener() == null) {
       return;
     }
     try {
       options
           .listener()
-          .accept(new RetryEvent(options.name(), attempt, Duration.ofNanos(delay), failure));
+          .accept(
+              new RetryEvent(
+                  options.name(),
+                  attempt,
+                  Duration.ofNanos(delay),
+                  last.result(),
+                  last.failure() == null ? null : Calls.cause(last.failure())));
     } catch (Throwable broken) {
-      logFailure("the listener failed", broken);
+      failedCallbacks.add("the listener failed", broken);
     }
   }
 
@@ -439,27 +377,6 @@ public final class Retry implements Guard {
     return !Thread.currentThread().isInterrupted();
   }
 
-  private void noteNesting(@Nullable ActiveRetries outer) {
-    if (outer != null && nested.getAndIncrement() == 0) {
-      ActiveRetries all = outer.within(this);
-      LOG.atWarn()
-          .addKeyValue("name", all.names)
-          .log("nested retries multiply: {} make up to {} calls of one", all.names, all.calls);
-    }
-  }
-
-  /** Counts all failures and logs the 1st, 2nd, 4th, 8th..., so that they do not flood the log. */
-  private void logFailure(String what, Throwable failure) {
-    long count = failedCallbacks.incrementAndGet();
-    if ((count & (count - 1)) == 0) {
-      LOG.atWarn()
-          .addKeyValue("name", options.name())
-          .addKeyValue("count", count)
-          .setCause(failure)
-          .log("retry={}, {}, {} such failures so far", options.name(), what, count);
-    }
-  }
-
   /** {@return a snapshot of the statistics} */
   public RetryStats stats() {
     return new RetryStats(
@@ -467,8 +384,7 @@ public final class Retry implements Guard {
         recovered.sum(),
         exhausted.sum(),
         unaffordable.get(),
-        nested.get(),
-        failedCallbacks.get());
+        failedCallbacks.count());
   }
 
   @Override

@@ -1,8 +1,7 @@
 package io.ashlar.resilience.retry;
 
-import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.FailureKind;
-import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.call.Arguments;
 import io.ashlar.resilience.call.SharedThreads;
 import java.time.Duration;
 import java.util.Objects;
@@ -36,7 +35,6 @@ public final class RetryBuilder {
       Function<? super Throwable, ? extends @Nullable Duration> retryAfter,
       @Nullable Function<? super @Nullable Object, ? extends @Nullable Duration> retryAfterResult,
       @Nullable Consumer<? super RetryEvent> listener,
-      @Nullable Consumer<? super @Nullable Object> unclaimed,
       LongSupplier ticker,
       RandomGenerator random,
       LongConsumer park,
@@ -51,22 +49,16 @@ public final class RetryBuilder {
   private Predicate<? super Throwable> retryIf =
       failure -> failure instanceof Exception && FailureKind.of(failure).retryable();
   private @Nullable Predicate<? super @Nullable Object> retryIfResult;
-  private Function<? super Throwable, ? extends @Nullable Duration> retryAfter =
-      RetryBuilder::ofRejection;
+  private Function<? super Throwable, ? extends @Nullable Duration> retryAfter = failure -> null;
   private @Nullable Function<? super @Nullable Object, ? extends @Nullable Duration>
       retryAfterResult;
   private @Nullable Consumer<? super RetryEvent> listener;
-  private @Nullable Consumer<? super @Nullable Object> unclaimed;
   private LongSupplier ticker = System::nanoTime;
   private RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
   private LongConsumer park = LockSupport::parkNanos;
   private ScheduledExecutorService scheduler = SharedThreads.TIMER;
 
   RetryBuilder() {}
-
-  private static @Nullable Duration ofRejection(Throwable failure) {
-    return failure instanceof CallRejectedException rejection ? rejection.retryAfter() : null;
-  }
 
   /**
    * Sets the name, for metrics and messages. Default: {@code "retry"}.
@@ -76,11 +68,7 @@ public final class RetryBuilder {
    * @throws IllegalArgumentException if the name is blank
    */
   public RetryBuilder name(String name) {
-    Objects.requireNonNull(name, "name");
-    if (name.isBlank()) {
-      throw new IllegalArgumentException("name=\"" + name + "\", must not be blank");
-    }
-    this.name = name;
+    this.name = Arguments.name(name);
     return this;
   }
 
@@ -159,8 +147,9 @@ public final class RetryBuilder {
    * Sets which exceptions are worth another attempt. Default: those that are {@linkplain
    * FailureKind#retryable retryable}. An {@code Error} is not retried by default.
    *
-   * <p>The predicate is not called for exceptions with the outcome {@link Outcome#NONE}: rejected,
-   * cancelled and interrupted calls are never retried.
+   * <p>The predicate decides about every exception, and sees it without a {@code
+   * CompletionException} or {@code ExecutionException} around it. Only calls that a guard has
+   * rejected or the caller has cancelled are never retried.
    *
    * @param predicate returns true for such exceptions; if it throws, the call is not retried
    * @return this builder
@@ -172,7 +161,7 @@ public final class RetryBuilder {
 
   /**
    * Sets which results are worth another attempt. Default: none. Results that are replaced by those
-   * of another attempt go to {@link #onUnclaimed}.
+   * of another attempt go to {@link #onRetry}, which can close them.
    *
    * @param predicate returns true for such results and accepts null if a call returns it; if it
    *     throws, the call is not retried
@@ -185,7 +174,7 @@ public final class RetryBuilder {
 
   /**
    * Sets a function that extracts a retry-after hint from an exception. The retry waits at least
-   * that long. By default, only rejections provide a hint.
+   * that long. Default: no hint.
    *
    * @param hint returns a time, or null if the exception has none
    * @return this builder
@@ -217,18 +206,6 @@ public final class RetryBuilder {
    */
   public RetryBuilder onRetry(Consumer<? super RetryEvent> listener) {
     this.listener = Objects.requireNonNull(listener, "listener");
-    return this;
-  }
-
-  /**
-   * Sets a consumer of results that reach no caller, for example to close them: those that {@link
-   * #retryIfResult} rejects, and those whose caller has given up. Default: they are dropped.
-   *
-   * @param consumer runs in the thread that produced the result; its exceptions are logged
-   * @return this builder
-   */
-  public RetryBuilder onUnclaimed(Consumer<? super @Nullable Object> consumer) {
-    this.unclaimed = Objects.requireNonNull(consumer, "consumer");
     return this;
   }
 
@@ -304,7 +281,6 @@ public final class RetryBuilder {
             retryAfter,
             retryAfterResult,
             listener,
-            unclaimed,
             ticker,
             random,
             park,

@@ -2,11 +2,9 @@ package io.ashlar.resilience.retry;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
-import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.call.AttemptedEndpoints;
-import io.ashlar.resilience.call.AttemptsFuture;
 import io.ashlar.resilience.call.CallContext;
-import io.ashlar.resilience.call.Calls;
+import io.ashlar.resilience.call.CarriedContext;
+import io.ashlar.resilience.call.GuardFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -19,108 +17,97 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the result
  */
-final class RetryFuture<T extends @Nullable Object> extends AttemptsFuture<T> {
+final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
   private final Retry retry;
   private final Call<? extends CompletionStage<T>, ?> call;
+  private final CarriedContext caller;
   private final ScheduledExecutorService scheduler;
   private final long begin;
-  private final CallContext context = new CallContext();
-  private final AttemptedEndpoints tried = AttemptedEndpoints.afterFirstAttempt();
-  private final @Nullable Deadline deadline = Deadline.current();
 
-  private volatile boolean unwanted;
+  // Used by one attempt at a time. The scheduler orders the attempts.
+  private int attempt = 1;
+  private long delay;
 
   /** The last attempt that may have had an effect. */
-  private volatile Retry.@Nullable AttemptResult<T> executed;
-
-  /** The wait for the next attempt. */
-  private volatile @Nullable Future<?> timer;
+  private Retry.@Nullable AttemptResult<T> executed;
 
   /** Cleared by the timer or by the caller that leaves, whichever ends the wait first. */
   private final AtomicBoolean isWaiting = new AtomicBoolean();
 
+  private volatile @Nullable Future<?> timer;
+
   RetryFuture(
       Retry retry,
       Call<? extends CompletionStage<T>, ?> call,
+      CallContext context,
       ScheduledExecutorService scheduler,
       long begin) {
     this.retry = retry;
     this.call = call;
+    this.caller = new CarriedContext(context);
     this.scheduler = scheduler;
     this.begin = begin;
   }
 
-  /** Follows the first attempt, which the caller's thread has begun. */
-  RetryFuture<T> startWith(CompletionStage<T> first) {
-    follow(1, 0, first);
-    return this;
-  }
-
-  private void follow(int number, long lastNanos, CompletionStage<T> stage) {
-    attempt(
-        stage,
-        (result, failure) ->
-            onDelivery(number, lastNanos, new Retry.AttemptResult<>(result, failure)));
-  }
-
-  private boolean onDelivery(int number, long lastNanos, Retry.AttemptResult<T> ending) {
-    long delay;
+  @Override
+  protected void onResult(@Nullable T result, @Nullable Throwable failure) {
+    Retry.AttemptResult<T> last = new Retry.AttemptResult<>(result, failure);
     try {
-      delay =
-          retry.isFinal(ending.result(), ending.failure(), number > 1) || unwanted
-              ? Retry.GIVES_UP
-              : retry.nextDelay(number, lastNanos, begin, ending, deadline);
-    } catch (RuntimeException | Error brokenTicker) {
-      delay = Retry.GIVES_UP;
+      if (!retry.isFinal(result, failure, attempt > 1) && !isUnwanted() && planNext(last)) {
+        return;
+      }
+    } catch (RuntimeException | Error brokenTickerOrScheduler) {
+      // The caller gets the outcome of the attempt.
     }
-    if (ending.maybeExecuted()) {
-      executed = ending;
-    }
-    if (delay == Retry.GIVES_UP || !isPlanned(number + 1, delay)) {
-      return finish(ending.result(), ending.after(executed).failure())
-          || (ending.failure() == null && retry.unclaimed().take(ending.result()));
-    }
-    retry.discard(ending);
-    return true;
+    finish(last);
   }
 
-  /** Returns false if the scheduler is shut down. */
-  private boolean isPlanned(int number, long delay) {
-    isWaiting.set(true);
-    try {
-      timer = scheduler.schedule(() -> attemptAgain(number, delay), delay, TimeUnit.NANOSECONDS);
-    } catch (RuntimeException rejected) {
+  private boolean planNext(Retry.AttemptResult<T> last) {
+    CallContext context = caller.context();
+    delay = retry.nextDelay(attempt++, delay, begin, last, context, context.deadline());
+    if (delay == Retry.GIVES_UP) {
       return false;
     }
-    if (unwanted) {
-      stopWaiting();
+    executed = last.maybeExecuted() ? last : executed;
+    isWaiting.set(true);
+    timer = scheduler.schedule(() -> attemptAgain(last), delay, TimeUnit.NANOSECONDS);
+    if (isUnwanted()) {
+      onUnwanted();
     }
     return true;
   }
 
-  private void attemptAgain(int number, long delay) {
-    if (isWaiting.getAndSet(false)) {
-      follow(number, delay, Calls.begin(() -> context.call(() -> tried.call(call))));
-      if (unwanted) { // The caller left while the attempt was starting.
-        leaveAttempts();
-      }
+  private void attemptAgain(Retry.AttemptResult<T> last) {
+    if (!isWaiting.getAndSet(false)) {
+      return;
     }
+    if (hasExpired()) {
+      finish(last);
+    } else {
+      var unused = follow(caller.begin(call));
+    }
+  }
+
+  private boolean hasExpired() {
+    try {
+      return caller.context().hasExpired();
+    } catch (RuntimeException brokenTicker) {
+      return true;
+    }
+  }
+
+  private void finish(Retry.AttemptResult<T> last) {
+    deliver(last.result(), last.after(executed).failure());
   }
 
   @Override
   protected void onUnwanted() {
-    unwanted = true;
-    stopWaiting();
-    super.onUnwanted();
-  }
-
-  private void stopWaiting() {
     Future<?> pending = timer;
     if (pending != null) {
       pending.cancel(false);
     }
     if (isWaiting.getAndSet(false)) {
-      finish(null, new CallAbandonedException("the caller left before the next attempt", null));
+      deliver(null, new CallAbandonedException("the caller left before the next attempt", null));
     }
   }
 }

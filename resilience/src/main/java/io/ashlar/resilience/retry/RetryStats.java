@@ -7,13 +7,7 @@ package io.ashlar.resilience.retry;
  * @param recovered the calls that succeeded after a failure
  * @param exhausted the calls that ended because they ran out of attempts or time
  * @param unaffordable the calls that ended because the budget was empty
- * @param nested the retries within a repeated attempt of another retry, where attempts multiply
  * @param failedCallbacks the predicates, backoffs and listeners that threw an exception
  */
 public record RetryStats(
-    long retries,
-    long recovered,
-    long exhausted,
-    long unaffordable,
-    long nested,
-    long failedCallbacks) {}
+    long retries, long recovered, long exhausted, long unaffordable, long failedCallbacks) {}

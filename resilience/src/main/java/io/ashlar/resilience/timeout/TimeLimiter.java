@@ -6,20 +6,22 @@ import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.ResilienceException;
-import io.ashlar.resilience.call.AbandonedWork;
 import io.ashlar.resilience.call.Attempt;
+import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.Calls;
-import io.ashlar.resilience.call.UnclaimedResultHandler;
-import io.ashlar.resilience.call.WorkerTask;
+import io.ashlar.resilience.call.CarriedContext;
+import io.ashlar.resilience.call.GuardFuture;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +29,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +43,12 @@ import org.jspecify.annotations.Nullable;
  * call in another thread, with the caller's context, and interrupts it when the limit expires.
  * {@link #callAsync} leaves the call's stage alone, because other callers may wait for it; see
  * {@link Call#cancellable}. A call that ignores the interrupt keeps running. To limit how many such
- * calls there are, use a {@code Bulkhead}, inside or outside of the limiter: it keeps its permits
- * until the calls have ended.
+ * calls there are, put a {@code Bulkhead} inside the limiter, or both in a pipeline. The result of
+ * such a call is dropped, so a call should close its own resources.
+ *
+ * <p><b>The limit is the call's {@link Deadline}</b> while the call runs. Asynchronous work that
+ * the call starts is stopped if the limit expires, and goes on without a limit if the call returns
+ * in time. The timer of an asynchronous call starts when the call has returned its stage.
  *
  * <p><b>Three exceptions</b> tell what happened: {@link TimeLimitExceededException} if this limit
  * expired during the call, {@link CallAbandonedException} if the caller's own {@link Deadline}
@@ -62,7 +67,6 @@ public final class TimeLimiter implements Guard {
   private final long limitNanos;
   private final @Nullable Executor executor;
   private final ScheduledExecutorService scheduler;
-  private final UnclaimedResultHandler unclaimed;
   private final LongSupplier ticker;
   private final LongAdder exceeded = new LongAdder();
 
@@ -72,7 +76,7 @@ public final class TimeLimiter implements Guard {
     this.limitNanos = options.limit.toNanos();
     this.executor = options.executor;
     this.scheduler = options.scheduler;
-    this.unclaimed = new UnclaimedResultHandler("time limiter " + name, options.unclaimed);
+
     this.ticker = options.ticker;
   }
 
@@ -119,207 +123,229 @@ public final class TimeLimiter implements Guard {
     return exceeded.sum();
   }
 
-  /** The time for one call: the own limit, or less if the caller's deadline is shorter. */
-  private record Budget(
-      long nanos, Deadline deadline, @Nullable Supplier<ResilienceException> outersExpiry) {}
-
-  private Budget budget() {
-    Deadline outer = Deadline.current();
-    long left = outer == null ? Long.MAX_VALUE : outer.leftNanos();
-    if (left <= 0) {
-      throw new DeadlineExceededException(name);
-    }
-    return outer != null && left < limitNanos
-        ? new Budget(left, outer, Attempt.expiry(outer))
-        : new Budget(limitNanos, Deadline.at(ticker.getAsLong() + limitNanos, ticker), null);
-  }
-
-  /** Returns the attempt at a call. Guards inside may notice first that its time has expired. */
-  private Attempt attempt(Budget budget) {
-    Attempt attempt = new Attempt();
-    if (budget.outersExpiry == null) {
-      AtomicBoolean counted = new AtomicBoolean();
-      attempt.setLimit(
-          budget.deadline,
-          () -> {
-            if (counted.compareAndSet(false, true)) {
-              exceeded.increment();
-            }
-            return new TimeLimitExceededException(name, limit);
-          });
-    }
-    return attempt;
-  }
-
   @Override
   public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
     Objects.requireNonNull(call, "call");
-    Budget budget = budget();
-    Attempt attempt = attempt(budget);
+    LimitedCall limited = new LimitedCall();
+    long nanos = Waits.withinDeadline(limitNanos);
     return executor == null
-        ? callHere(call, budget, attempt)
-        : callThere(call, budget, attempt, executor);
-  }
-
-  private <T extends @Nullable Object, X extends Exception> T callThere(
-      Call<T, X> call, Budget budget, Attempt attempt, Executor workers) throws X {
-    WorkerTask<T> task = new WorkerTask<>(() -> bound(call, budget, attempt), unclaimed);
-    try {
-      workers.execute(task);
-    } catch (RejectedExecutionException full) {
-      task.abandon();
-      throw new CallRejectedException(name, "the executor of time limiter " + name + " is full", 0);
-    }
-    try {
-      return task.get(budget.nanos, TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      ResilienceException reason = expiry(budget, attempt, task.withdraw());
-      if (leave(task, attempt, reason.outcome())) {
-        throw reason;
-      }
-      return task.<X>result(); // it has ended after all, at the last moment
-    } catch (InterruptedException e) {
-      if (!leave(task, attempt, Outcome.NONE)) {
-        task.abandonResult();
-      }
-      throw Calls.interrupted(e);
-    } catch (ExecutionException e) {
-      throw Calls.<X>rethrow(e.getCause());
-    }
-  }
-
-  private static <T extends @Nullable Object, X extends Exception> T bound(
-      Call<T, X> call, Budget budget, Attempt attempt) throws X, InterruptedException {
-    return attempt.call(() -> budget.deadline.call(call));
-  }
-
-  /** Leaves a call behind. Returns false if it has ended. */
-  private static boolean leave(WorkerTask<?> task, Attempt attempt, Outcome outcome) {
-    attempt.stop(outcome);
-    if (!task.abandon()) {
-      attempt.end();
-      return false;
-    }
-    var unused =
-        task.end()
-            .handle((nothing, failure) -> {
-              attempt.end();
-              return true;
-            });
-    AbandonedWork.add(task.end());
-    return true;
-  }
-
-  /** Returns what the caller gets when its time has expired, and counts it. */
-  private ResilienceException expiry(Budget budget, Attempt attempt, boolean isQueued) {
-    if (!isQueued && !attempt.isWaiting()) {
-      return (budget.outersExpiry == null ? attempt.expiry() : budget.outersExpiry).get();
-    }
-    if (!isQueued) { // Other parts of the call may have been executed.
-      return new CallAbandonedException(
-          "time limit " + name + " expired while the call waited for a permit", null);
-    }
-    return budget.outersExpiry == null
-        ? new CallRejectedException(
-            name, "time limit " + name + " expired before the call began, limit=" + limit, 0)
-        : new DeadlineExceededException(name);
-  }
-
-  private <T extends @Nullable Object, X extends Exception> T callHere(
-      Call<T, X> call, Budget budget, Attempt attempt) throws X {
-    Interrupter interrupter = new Interrupter(budget, attempt);
-    Future<?> timer = scheduler.schedule(interrupter, budget.nanos, TimeUnit.NANOSECONDS);
-    T result;
-    try {
-      result = Calls.make(() -> bound(call, budget, attempt));
-    } catch (Throwable failure) {
-      timer.cancel(false);
-      if (interrupter.hasFired() && !(failure instanceof CallRejectedException)) {
-        throw interrupter.reason();
-      }
-      throw failure; // a rejection inside says more: the call has not begun
-    }
-    timer.cancel(false);
-    if (interrupter.hasFired()) {
-      unclaimed.accept(result);
-      throw interrupter.reason();
-    }
-    return result;
-  }
-
-  /** Interrupts the thread that makes a call, unless the call has ended. */
-  private final class Interrupter implements Runnable {
-    private final Thread thread = Thread.currentThread();
-    private final Budget budget;
-    private final Attempt attempt;
-    private final CompletableFuture<ResilienceException> reason = new CompletableFuture<>();
-    private final AtomicBoolean decided = new AtomicBoolean();
-
-    /** Read before the call: during it, another time limit may interrupt the thread, too. */
-    private final boolean wasInterrupted = thread.isInterrupted();
-
-    Interrupter(Budget budget, Attempt attempt) {
-      this.budget = budget;
-      this.attempt = attempt;
-      attempt.setThread(thread);
-    }
-
-    @Override
-    public void run() {
-      if (decided.compareAndSet(false, true)) {
-        ResilienceException expiry = expiry(budget, attempt, false);
-        attempt.stop(expiry.outcome());
-        thread.interrupt();
-        reason.complete(expiry);
-      }
-    }
-
-    /**
-     * Ends the call. If the interrupt was sent, it has arrived and is cleared, unless the caller or
-     * a time limit around this one has interrupted the thread, too.
-     */
-    @SuppressWarnings({"ThreadInterrupted", "ResultOfMethodCallIgnored"})
-    boolean hasFired() {
-      if (decided.compareAndSet(false, true)) {
-        return false;
-      }
-      ResilienceException unused = reason.join();
-      Thread.interrupted();
-      if (wasInterrupted || Attempt.isThreadStopped()) {
-        thread.interrupt();
-      }
-      attempt.end();
-      return true;
-    }
-
-    ResilienceException reason() {
-      return reason.join();
-    }
+        ? limited.callHere(call, nanos)
+        : limited.callInWorker(call, nanos, executor);
   }
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Call<? extends CompletionStage<T>, ?> call) {
     Objects.requireNonNull(call, "call");
-    Budget budget;
     try {
-      budget = budget();
-    } catch (RuntimeException failure) {
-      return CompletableFuture.failedFuture(failure);
+      return new LimitedCall().start(call);
+    } catch (RuntimeException notStarted) {
+      return CompletableFuture.failedFuture(notStarted);
     }
-    Attempt attempt = attempt(budget);
-    CompletionStage<T> stage = Calls.begin(() -> bound(call, budget, attempt));
-    // A timer could otherwise report a timeout before a failure that is already known is delivered.
-    boolean isDone =
-        stage.getClass() == CompletableFuture.class && stage.toCompletableFuture().isDone();
-    if (isDone && !Calls.hasSucceeded(stage)) {
-      return new LimitedFuture<T>(attempt, unclaimed).follow(stage);
+  }
+
+  /** One call under this limit. */
+  private final class LimitedCall {
+    private final Attempt attempt;
+    private final CallContext context;
+
+    LimitedCall() {
+      CallContext callers = CallContext.current();
+      if (callers.hasExpired()) {
+        throw new DeadlineExceededException(name);
+      }
+      attempt =
+          new Attempt(
+              callers, limitNanos, ticker, () -> new TimeLimitExceededException(name, limit));
+      context = callers.with(attempt);
     }
-    return Calls.hasSucceeded(stage)
-        ? stage.toCompletableFuture()
-        : new LimitedFuture<T>(attempt, unclaimed)
-            .start(scheduler, budget.nanos, () -> expiry(budget, attempt, false))
-            .follow(stage);
+
+    /**
+     * Stops the call because its time is up. Returns false if it has ended or was stopped before.
+     *
+     * @param nanos the time that the call had, which is below the limit if a deadline was closer
+     */
+    private boolean expire(long nanos) {
+      ResilienceException reason =
+          nanos < limitNanos
+              ? new CallAbandonedException("the deadline passed during the call", null)
+              : attempt.reason();
+      boolean stopped = attempt.stop(reason);
+      if (stopped && reason instanceof TimeLimitExceededException) {
+        exceeded.increment();
+      }
+      return stopped;
+    }
+
+    /** A time limiter inside treats this limit as its deadline, and may notice the expiry first. */
+    private boolean isExpiry(@Nullable Throwable failure) {
+      return failure instanceof CallAbandonedException && attempt.hasExpired();
+    }
+
+    <T extends @Nullable Object, X extends Exception> T callInWorker(
+        Call<T, X> call, long nanos, Executor workers) throws X {
+      CarriedContext carried = new CarriedContext(context);
+      // Set by the worker to begin the call, or by the caller to make sure that it never begins.
+      AtomicBoolean claimed = new AtomicBoolean();
+      FutureTask<T> task =
+          new FutureTask<>(() -> {
+            if (claimed.getAndSet(true)) {
+              throw new CancellationException();
+            }
+            return carried.call(() -> Calls.make(call));
+          });
+      try {
+        workers.execute(() -> runAndClearInterrupt(task));
+      } catch (RejectedExecutionException full) {
+        throw new CallRejectedException(
+            name, "the executor of time limiter " + name + " is full", 0);
+      }
+      try {
+        return task.get(nanos, TimeUnit.NANOSECONDS);
+      } catch (TimeoutException e) {
+        if (!claimed.getAndSet(true)) {
+          throw notBegun(nanos);
+        }
+        expire(nanos);
+        throw attempt.reason();
+      } catch (InterruptedException e) {
+        CallAbandonedException reason = Calls.interrupted(e);
+        attempt.stop(reason);
+        throw reason;
+      } catch (ExecutionException e) {
+        throw Calls.<X>rethrow(
+            isExpiry(e.getCause()) && expire(nanos) ? attempt.reason() : e.getCause());
+      } finally {
+        attempt.end();
+        task.cancel(true);
+      }
+    }
+
+    private CallRejectedException notBegun(long nanos) {
+      return nanos < limitNanos
+          ? new DeadlineExceededException(name)
+          : new CallRejectedException(
+              name, "time limit " + name + " expired before the call began, limit=" + limit, 0);
+    }
+
+    <T extends @Nullable Object, X extends Exception> T callHere(Call<T, X> call, long nanos)
+        throws X {
+      Thread thread = Thread.currentThread();
+      boolean wasInterrupted = thread.isInterrupted();
+      CompletableFuture<Boolean> interruptSent = new CompletableFuture<>();
+      Runnable interrupter =
+          () -> {
+            if (expire(nanos)) {
+              attempt.interrupt(thread);
+              interruptSent.complete(true);
+            }
+          };
+      Future<?> timer = scheduler.schedule(interrupter, nanos, TimeUnit.NANOSECONDS);
+      T result;
+      try {
+        result = context.call(() -> Calls.make(call));
+      } catch (Throwable failure) {
+        if (isExpiry(failure)) {
+          interrupter.run();
+        }
+        // A rejection inside says more than a timeout: the call has not begun.
+        if (endHere(timer, interruptSent, wasInterrupted)
+            || failure instanceof CallRejectedException) {
+          throw failure;
+        }
+        throw attempt.reason();
+      }
+      if (!endHere(timer, interruptSent, wasInterrupted)) {
+        throw attempt.reason();
+      }
+      return result;
+    }
+
+    /**
+     * Returns whether the call has ended in time. Otherwise it waits for the interrupt and clears
+     * it, unless the caller or an enclosing time limit has interrupted the thread too.
+     */
+    private boolean endHere(
+        Future<?> timer, CompletableFuture<Boolean> interruptSent, boolean wasInterrupted) {
+      timer.cancel(false);
+      if (attempt.end()) {
+        return true;
+      }
+      boolean unused = interruptSent.join();
+      boolean unusedToo = Thread.interrupted();
+      if (wasInterrupted || attempt.isInterruptedFromOutside()) {
+        Thread.currentThread().interrupt();
+      }
+      return false;
+    }
+
+    <T extends @Nullable Object> CompletableFuture<T> start(
+        Call<? extends CompletionStage<T>, ?> call) {
+      long nanos = context.asyncWait(limitNanos);
+      CompletionStage<T> stage = context.begin(call);
+      if (Calls.hasSucceeded(stage)) {
+        attempt.end();
+        return stage.toCompletableFuture();
+      }
+      return new LimitedFuture<T>().start(stage, nanos);
+    }
+
+    /**
+     * Completed by the call's stage or by a timer. The timer runs on when the caller leaves,
+     * because the guards outside must still notice a service that never responds.
+     */
+    private final class LimitedFuture<T extends @Nullable Object> extends GuardFuture<T> {
+      private volatile @Nullable Future<?> timer;
+
+      CompletableFuture<T> start(CompletionStage<T> stage, long nanos) {
+        var unused = follow(stage);
+        if (!attempt.hasEnded()) {
+          try {
+            timer = scheduler.schedule(() -> onTimer(nanos), nanos, TimeUnit.NANOSECONDS);
+          } catch (RuntimeException noTimer) {
+            completeExceptionally(noTimer);
+          }
+          if (attempt.hasEnded()) {
+            stopTimer();
+          }
+        }
+        return this;
+      }
+
+      private void onTimer(long nanos) {
+        if (expire(nanos)) {
+          abandon(this); // first, so that cancelled work has freed its permit for a retry
+          deliver(null, attempt.reason());
+        }
+      }
+
+      @Override
+      protected void onResult(@Nullable T result, @Nullable Throwable failure) {
+        if (isExpiry(failure)) {
+          onTimer(limitNanos);
+        } else if (attempt.end()) {
+          stopTimer();
+          deliver(result, failure);
+        }
+      }
+
+      private void stopTimer() {
+        Future<?> pending = timer;
+        if (pending != null) {
+          pending.cancel(false);
+        }
+      }
+    }
+  }
+
+  /**
+   * {@link FutureTask} guarantees that the interrupt of a cancellation has arrived when it returns.
+   */
+  private static void runAndClearInterrupt(FutureTask<?> task) {
+    task.run();
+    if (task.isCancelled()) {
+      boolean unused = Thread.interrupted();
+    }
   }
 
   @Override

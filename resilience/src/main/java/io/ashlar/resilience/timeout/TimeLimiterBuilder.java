@@ -1,31 +1,26 @@
 package io.ashlar.resilience.timeout;
 
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.call.Arguments;
 import io.ashlar.resilience.call.SharedThreads;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link TimeLimiter}. Not thread-safe. */
 public final class TimeLimiterBuilder {
-  private static final Duration LONGEST = Duration.ofDays(366);
 
   final Duration limit;
   String name = "timeout";
   @Nullable Executor executor = SharedThreads.LIKE_THE_CALLER;
   ScheduledExecutorService scheduler = SharedThreads.TIMER;
-  @Nullable Consumer<? super @Nullable Object> unclaimed;
   LongSupplier ticker = System::nanoTime;
 
   TimeLimiterBuilder(Duration limit) {
-    Objects.requireNonNull(limit, "limit");
-    if (limit.isNegative() || limit.isZero() || limit.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException("limit=" + limit + ", must be from 1 ns to " + LONGEST);
-    }
+    Arguments.positive("limit", limit);
     this.limit = limit;
   }
 
@@ -37,11 +32,7 @@ public final class TimeLimiterBuilder {
    * @throws IllegalArgumentException if the name is blank
    */
   public TimeLimiterBuilder name(String name) {
-    Objects.requireNonNull(name, "name");
-    if (name.isBlank()) {
-      throw new IllegalArgumentException("name=\"" + name + "\", must not be blank");
-    }
-    this.name = name;
+    this.name = Arguments.name(name);
     return this;
   }
 
@@ -91,18 +82,6 @@ public final class TimeLimiterBuilder {
    */
   public TimeLimiterBuilder ticker(LongSupplier ticker) {
     this.ticker = Objects.requireNonNull(ticker, "ticker");
-    return this;
-  }
-
-  /**
-   * Sets a consumer of results that reach no caller because they came too late, for example to
-   * close them. Default: they are dropped.
-   *
-   * @param consumer runs in the thread that produced the result; its exceptions are logged
-   * @return this builder
-   */
-  public TimeLimiterBuilder onUnclaimed(Consumer<? super @Nullable Object> consumer) {
-    this.unclaimed = Objects.requireNonNull(consumer, "consumer");
     return this;
   }
 

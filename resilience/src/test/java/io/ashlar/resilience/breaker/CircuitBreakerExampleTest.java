@@ -3,13 +3,16 @@ package io.ashlar.resilience.breaker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.pipeline.Fallback;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,45 @@ class CircuitBreakerExampleTest {
   private static void failQuietly(CircuitBreaker breaker) {
     assertThatThrownBy(() -> breaker.call(CircuitBreakerExampleTest::fail))
         .isInstanceOf(UncheckedIOException.class);
+  }
+
+  @Test
+  void servesAFallbackWhileTheCircuitIsOpenAndClosesWhenTheServiceIsBack() throws IOException {
+    CircuitBreaker breaker =
+        CircuitBreaker.builder()
+            .countWindow(4)
+            .failureRate(0.5)
+            .openWait(Duration.ofSeconds(5))
+            .probes(2)
+            .ticker(nanos::get)
+            .build();
+    Fallback<String> fallback = Fallback.<String>builder().toValue("cached price").build();
+    AtomicBoolean isUp = new AtomicBoolean(false);
+    Call<String, IOException> service =
+        () -> {
+          if (!isUp.get()) {
+            throw new IOException("connection refused");
+          }
+          return "live price";
+        };
+
+    // Closed: calls reach the service, until too many of them have failed.
+    for (int i = 0; i < 4; i++) {
+      assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
+      assertThat(fallback.call(() -> breaker.call(service))).isEqualTo("cached price");
+    }
+
+    // Open: the service is not called, even if it is back.
+    isUp.set(true);
+    assertThat(breaker.state()).isEqualTo(CircuitState.OPEN);
+    assertThat(fallback.call(() -> breaker.call(service))).isEqualTo("cached price");
+
+    // Half-open: after the wait, two probes find out whether the service has recovered.
+    nanos.addAndGet(Duration.ofSeconds(5).toNanos());
+    assertThat(fallback.call(() -> breaker.call(service))).isEqualTo("live price");
+    assertThat(breaker.state()).isEqualTo(CircuitState.HALF_OPEN);
+    assertThat(fallback.call(() -> breaker.call(service))).isEqualTo("live price");
+    assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
   }
 
   @Test

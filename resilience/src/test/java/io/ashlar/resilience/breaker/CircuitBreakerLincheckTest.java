@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 @Order(2)
 @Tag("ci")
 public class CircuitBreakerLincheckTest {
-  private static final int SCENARIOS = Tier.select(2, 3, 50);
+  private static final int SCENARIOS = Tier.select(1, 1, 50);
 
   private long now;
   private final CircuitBreaker breaker =

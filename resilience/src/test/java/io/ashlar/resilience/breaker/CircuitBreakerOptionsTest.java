@@ -37,7 +37,6 @@ class CircuitBreakerOptionsTest {
     for (double share : new double[] {0, -1, 1.1, 50, Double.NaN}) {
       assertRejected("failureRate=" + share, () -> builder.failureRate(share));
       assertRejected("slowCallRate=" + share, () -> builder.slowCallRate(share, SECOND));
-      assertRejected("firstShare=" + share, () -> builder.ramp(share, SECOND));
     }
     assertRejected("waitJitter=1.5", () -> builder.waitJitter(1.5));
     assertRejected("waitJitter=-0.1", () -> builder.waitJitter(-0.1));
@@ -50,7 +49,6 @@ class CircuitBreakerOptionsTest {
     assertRejected("probes=1001", () -> builder.probes(1_001));
     assertRejected("probeLease=PT0S", () -> builder.probeLease(Duration.ZERO));
     assertRejected("stableAfter=PT-1S", () -> builder.stableAfter(SECOND.negated()));
-    assertRejected("duration=PT8808H", () -> builder.ramp(0.01, Duration.ofDays(367)));
     assertRejected("atLeast=PT0S", () -> builder.slowCallRate(0.5, Duration.ZERO));
     assertRejected("first=PT0S", () -> builder.openWait(Duration.ZERO, 1, SECOND));
     assertRejected("factor=0.9", () -> builder.openWait(SECOND, 0.9, SECOND));

@@ -326,66 +326,6 @@ class CircuitBreakerPitfallsTest {
   }
 
   @Test
-  void rampsUpTrafficAfterClosing() {
-    CircuitBreaker breaker =
-        builder().probes(1).countWindow(1_000).ramp(0.1, Duration.ofSeconds(100)).build();
-    halfOpen(breaker);
-    breaker.release(breaker.tryAcquire(), breaker.startNanos(), Outcome.SUCCESS);
-    assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
-    List<Integer> admitted = new ArrayList<>();
-
-    long permit = 0;
-    for (int part = 0; part <= 4; part++) {
-      int here = 0;
-      for (int i = 0; i < 1_000; i++) {
-        long granted = breaker.tryAcquire();
-        permit = granted != 0 ? granted : permit;
-        here += granted != 0 ? 1 : 0;
-      }
-      admitted.add(here);
-      clock.advance(Duration.ofSeconds(25));
-    }
-
-    assertThat(admitted.get(0)).isBetween(98, 102);
-    assertThat(admitted.get(1)).isBetween(322, 328);
-    assertThat(admitted.get(2)).isBetween(547, 553);
-    assertThat(admitted.get(3)).isBetween(772, 778);
-    assertThat(admitted.get(4)).isEqualTo(1_000);
-    breaker.release(permit, breaker.startNanos(), Outcome.SUCCESS);
-    assertThat(breaker.stats().calls()).isEqualTo(1);
-  }
-
-  /** A call admitted in the ramp is reported after its end: one phase to calls. */
-  @Test
-  void canReopenDuringRampUp() {
-    CircuitBreaker breaker = builder().probes(1).ramp(0.5, Duration.ofSeconds(10)).build();
-    halfOpen(breaker);
-    breaker.release(breaker.tryAcquire(), breaker.startNanos(), Outcome.SUCCESS);
-    List<Long> permits = new ArrayList<>();
-    while (permits.size() < 2) {
-      long permit = breaker.tryAcquire();
-      if (permit != 0) {
-        permits.add(permit);
-      } else {
-        assertThatThrownBy(
-                () -> {
-                  while (true) {
-                    breaker.acquire();
-                  }
-                })
-            .hasMessage("circuit stock rejected the call, state=CLOSED, retryAfter=PT10S");
-      }
-    }
-    breaker.release(permits.get(0), breaker.startNanos(), Outcome.FAILURE);
-    clock.advance(Duration.ofSeconds(10));
-    breaker.release(breaker.tryAcquire(), breaker.startNanos(), Outcome.NONE);
-
-    breaker.release(permits.get(1), breaker.startNanos(), Outcome.FAILURE);
-
-    assertThat(breaker.state()).isEqualTo(CircuitState.OPEN);
-  }
-
-  @Test
   void staysInManuallySetStates() {
     CircuitBreaker breaker = builder().build();
 

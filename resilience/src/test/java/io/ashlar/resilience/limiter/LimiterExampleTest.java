@@ -3,6 +3,7 @@ package io.ashlar.resilience.limiter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.resilience.Guard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,7 @@ class LimiterExampleTest {
   @Test
   void grantsABurstAndThenTheRate() {
     RateLimiter limiter =
-        RateLimiter.builder()
-            .limit(Limit.tokenBucket(Rate.perSecond(10), 3))
+        RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(10), 3))
             .name("mail")
             .ticker(nanos::get)
             .build();
@@ -35,15 +35,13 @@ class LimiterExampleTest {
   @Test
   void rejectionSaysWhenToRetry() {
     RateLimiter limiter =
-        RateLimiter.builder()
-            .limit(Limit.tokenBucket(Rate.perSecond(10), 1))
+        RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(10), 1))
             .name("mail")
             .ticker(nanos::get)
             .build();
     limiter.acquire();
     nanos.addAndGet(Duration.ofMillis(30).toNanos());
 
-    assertThat(limiter.estimate(1)).isEqualTo(Duration.ofMillis(70));
     assertThatThrownBy(limiter::acquire)
         .isInstanceOfSatisfying(
             RateLimitedException.class,
@@ -60,54 +58,55 @@ class LimiterExampleTest {
   @Test
   void leakyBucketSpacesCallsEvenly() {
     RateLimiter limiter =
-        RateLimiter.builder()
-            .limit(Limit.leakyBucket(Rate.perSecond(4), 10))
-            .ticker(nanos::get)
-            .build();
+        RateLimiter.builder(Limit.leakyBucket(Rate.perSecond(4), 10)).ticker(nanos::get).build();
     List<Long> millis = new ArrayList<>();
 
     for (int i = 0; i < 4; i++) {
-      nanos.addAndGet(limiter.estimate(1).toNanos()); // acquire(1, maxWait) would wait this long
-      assertThat(limiter.tryAcquire()).isTrue();
-      millis.add(nanos.get() / 1_000_000);
+      millis.add(
+          limiter.reserve(1, Duration.ofSeconds(1)).toMillis()); // acquire() sleeps this long
     }
 
     assertThat(millis).containsExactly(0L, 250L, 500L, 750L);
   }
 
   @Test
-  void enforcesSeveralLimitsTogether() {
-    // snippet: limits
-    RateLimiterBuilder builder =
-        RateLimiter.builder()
-            .name("search")
-            .limit(Limit.tokenBucket(Rate.perSecond(10), 10))
-            .limit(Limit.slidingWindow(Rate.of(15, Duration.ofMinutes(1)))); // never more
-    // end
-    RateLimiter limiter = builder.ticker(nanos::get).build();
+  void slidingLogNeverExceedsItsLimitInAnyWindow() {
+    RateLimiter limiter =
+        RateLimiter.builder(Limit.slidingLog(Rate.perMinute(15))).ticker(nanos::get).build();
 
     assertThat(limiter.tryAcquire(10)).isTrue();
-    assertThat(limiter.tryAcquire(5)).isFalse();
-    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+    nanos.addAndGet(Duration.ofSeconds(59).toNanos());
     assertThat(limiter.tryAcquire(6)).isFalse();
     assertThat(limiter.tryAcquire(5)).isTrue();
-    assertThat(limiter)
-        .hasToString(
-            "RateLimiter[name=search, limits=[token bucket 10/PT1S burst 10, "
-                + "sliding window 15/PT1M in 64 slices]]");
+
+    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+    assertThat(limiter.availablePermits()).isEqualTo(10);
+    assertThat(limiter).hasToString("RateLimiter[name=limiter, limit=sliding log 15/PT1M]");
   }
 
   @Test
-  void refundsUnusedPermits() {
-    RateLimiter limiter =
-        RateLimiter.builder()
-            .limit(Limit.tokenBucket(Rate.perSecond(10), 10))
-            .ticker(nanos::get)
-            .build();
-    limiter.tryAcquire(8);
+  void enforcesTwoLimitsByNesting() {
+    // snippet: limits
+    RateLimiter smooth = RateLimiter.of(Limit.tokenBucket(Rate.perSecond(10), 10));
+    RateLimiter quota = RateLimiter.of(Limit.slidingLog(Rate.of(1_000, Duration.ofHours(1))));
+    Guard search = smooth.around(quota);
+    // end
 
-    limiter.refund(3);
+    assertThat(search.call(() -> 7)).isEqualTo(7);
+    assertThat(quota.availablePermits()).isEqualTo(999);
+  }
 
-    assertThat(limiter.availablePermits()).isEqualTo(5);
+  @Test
+  void limitsEachAddress() {
+    // snippet: keyed
+    KeyedLimiter limiter =
+        KeyedLimiter.builder(Limit.tokenBucket(Rate.perMinute(10), 10)).capacity(1_000_000).build();
+
+    boolean granted = limiter.tryAcquire("192.0.2.7");
+    // end
+
+    assertThat(granted).isTrue();
+    assertThat(limiter)
+        .hasToString("KeyedLimiter[name=limiter, limit=token bucket 10/PT1M burst 10]");
   }
 }

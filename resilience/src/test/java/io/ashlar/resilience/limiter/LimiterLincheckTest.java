@@ -11,29 +11,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A token bucket in a frozen instant after a silence so long that it must wake up first: every
- * outcome of concurrent requests and refunds is that of some sequential order. This test fails if
- * {@code Bucket.request} sets the time instead of comparing it.
+ * The public limiters, with callers that reserve and clocks that disagree: every outcome of
+ * concurrent calls is that of some sequential order.
  */
 @Tag("jdk")
-@Order(1)
-@Param(name = "permits", gen = IntGen.class, conf = "1:2")
 @Tag("ci")
+@Order(1)
+@Param(name = "permits", gen = IntGen.class, conf = "1:3")
 public class LimiterLincheckTest {
-  private static final int SCENARIOS = Tier.select(2, 3, 50);
+  private static final int SCENARIOS = Tier.select(2, 3, 200);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(2);
+  private static final Limit SLOW = Limit.tokenBucket(Rate.perSecond(1), 3);
+  private static final long BURST = 3_000_000;
 
-  private static final long WAKES_UP = Duration.ofSeconds(60).toNanos();
-
-  private long now;
-  private final RateLimiter bucket =
-      RateLimiter.builder()
-          .limit(Limit.tokenBucket(Rate.of(999_999_937, Duration.ofSeconds(1)), 3))
-          .ticker(() -> now)
+  private final RateLimiter bucket = RateLimiter.builder(SLOW).ticker(() -> 0).build();
+  private final RateLimiter log =
+      RateLimiter.builder(Limit.slidingLog(Rate.perSecond(3))).ticker(() -> 0).build();
+  private final KeyedLimiter keyed =
+      KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(1_000_000), BURST))
+          .capacity(4)
+          .seeds(() -> 1)
+          .ticker(() -> 0)
           .build();
-
-  public LimiterLincheckTest() {
-    now = WAKES_UP;
-  }
 
   @Operation
   public boolean tryAcquire(@Param(name = "permits") int permits) {
@@ -41,13 +40,28 @@ public class LimiterLincheckTest {
   }
 
   @Operation
-  public void refund(@Param(name = "permits") int permits) {
-    bucket.refund(permits);
+  public long reserveInBucket(@Param(name = "permits") int permits) {
+    return reserve(bucket, permits);
   }
 
   @Operation
-  public long availablePermits() {
-    return bucket.availablePermits();
+  public long reserveInLog(@Param(name = "permits") int permits) {
+    return reserve(log, permits);
+  }
+
+  /** Each caller brings its own reading of the clock, so some readings are stale. */
+  @Operation
+  public long requestForKey(
+      @Param(name = "permits") int millions, @Param(name = "permits") int second) {
+    return keyed.request(7, millions * 1_000_000L, second * 1_000_000_000L);
+  }
+
+  private static long reserve(RateLimiter limiter, int permits) {
+    try {
+      return limiter.reserve(permits, MAX_WAIT).toNanos();
+    } catch (RateLimitedException e) {
+      return -1;
+    }
   }
 
   @Test
@@ -56,7 +70,8 @@ public class LimiterLincheckTest {
         .iterations(SCENARIOS)
         .invocationsPerIteration(100)
         .threads(2)
-        .actorsPerThread(3)
+        .actorsPerThread(4)
+        .actorsBefore(0)
         .check(getClass());
   }
 }

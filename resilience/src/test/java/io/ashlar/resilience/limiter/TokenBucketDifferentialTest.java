@@ -51,8 +51,7 @@ class TokenBucketDifferentialTest {
             .addLimit(l -> l.capacity(burst).refillGreedy(rate.permits(), rate.period()))
             .withCustomTimePrecision(new PermitCounter(clock))
             .build();
-    RateLimiter ours =
-        RateLimiter.builder().limit(Limit.tokenBucket(rate, burst)).ticker(clock).build();
+    RateLimiter ours = RateLimiter.builder(Limit.tokenBucket(rate, burst)).ticker(clock).build();
     double spacing = (double) rate.periodNanos() / rate.permits();
 
     for (int i = 0; i < OPERATIONS; i++) {
@@ -64,18 +63,7 @@ class TokenBucketDifferentialTest {
             default -> (long) (spacing * random.nextExponential());
           });
       long permits = 1 + random.nextInt((int) burst);
-      switch (random.nextInt(5)) {
-        case 0 -> {
-          ours.refund(permits);
-          theirs.addTokens(permits);
-        }
-        case 1 -> {
-          long wait = ours.estimate(permits, clock.now());
-          long rounded = theirs.estimateAbilityToConsume(permits).getNanosToWaitForRefill();
-          assertThat(wait - rounded).isBetween(0L, 1L);
-        }
-        default -> assertThat(ours.tryAcquire(permits)).isEqualTo(theirs.tryConsume(permits));
-      }
+      assertThat(ours.tryAcquire(permits)).isEqualTo(theirs.tryConsume(permits));
       assertThat(ours.availablePermits()).isEqualTo(theirs.getAvailableTokens());
     }
   }

@@ -5,36 +5,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.VirtualTime;
-import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.resilience.bulkhead.PoolBulkhead;
-import io.ashlar.resilience.fallback.Fallback;
-import io.ashlar.resilience.hedge.Hedge;
-import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.bulkhead.BulkheadFullException;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
-import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.resilience.limiter.RateLimiter;
-import io.ashlar.resilience.pipeline.Pipeline;
-import io.ashlar.resilience.registry.Registry;
+import io.ashlar.resilience.pipeline.Fallback;
 import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBudget;
-import io.ashlar.resilience.shedding.Criticality;
-import io.ashlar.resilience.shedding.LoadShedException;
-import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.resilience.timeout.TimeLimiter;
-import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.search.RequiredSearch;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -73,25 +63,10 @@ class ResilienceMetricsTest {
         .isEqualTo(1);
   }
 
-  /** Red when only those are measured that have been made before. */
-  @Test
-  void measuresBreakersThatAreMadeLater() {
-    Registry<CircuitBreaker> breakers = Registry.of(CircuitBreaker::ofDefaults);
-    breakers.get("early");
-    new ResilienceMetrics().breakers(breakers).bindTo(meters);
-
-    breakers.get("late");
-
-    assertThat(meters.get("ashlar.resilience.circuitbreaker.rate").meters())
-        .extracting(meter -> meter.getId().getTag("name"))
-        .containsExactlyInAnyOrder("early", "late");
-  }
-
   @Test
   void measuresLimitersBulkheadsRetriesAndFallbacks() {
     RateLimiter bucket =
-        RateLimiter.builder()
-            .limit(Limit.tokenBucket(Rate.perSecond(1), 1))
+        RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(1), 1))
             .name("search")
             .ticker(clock)
             .build();
@@ -119,8 +94,7 @@ class ResilienceMetricsTest {
             }));
 
     assertThat(result).isZero();
-    assertThat(meter("ratelimiter.wait", "name", "search").timeGauge().value(TimeUnit.SECONDS))
-        .isEqualTo(1);
+    assertThat(meter("ratelimiter.available", "name", "search").gauge().value()).isZero();
     assertThat(meter("bulkhead.inflight", "name", "rooms").gauge().value()).isEqualTo(1);
     assertThat(meter("bulkhead.limit").gauge().value()).isEqualTo(3);
     assertThat(meter("bulkhead.queue").gauge().value()).isZero();
@@ -131,35 +105,6 @@ class ResilienceMetricsTest {
     assertThat(meter("retry.budget").gauge().value()).isEqualTo(budget.balance());
     assertThat(meter("timelimiter.exceeded", "name", "slow").functionCounter().count()).isZero();
     assertThat(meter("fallback.degraded", "name", "modest").functionCounter().count()).isEqualTo(1);
-  }
-
-  @Test
-  void measuresConcurrencyLimits() throws Exception {
-    LoadShedder door =
-        LoadShedder.builder(1).name("door").queue(1).maxWait(Duration.ZERO).ticker(clock).build();
-    AdaptiveBulkhead adaptive = AdaptiveBulkhead.ofDefaults("adaptive");
-    try (PoolBulkhead pool = PoolBulkhead.builder(2).name("pool").build()) {
-      new ResilienceMetrics().shedder(door).bulkhead(adaptive).bulkhead(pool).bindTo(meters);
-
-      door.tryAcquire();
-      adaptive.tryAcquire();
-      assertThatThrownBy(() -> door.acquire(Criticality.NORMAL))
-          .isInstanceOf(LoadShedException.class);
-
-      assertThat(meter("shedder.inflight", "name", "door").gauge().value()).isEqualTo(1);
-      assertThat(meter("shedder.limit").gauge().value()).isEqualTo(1);
-      assertThat(meter("shedder.queue").gauge().value()).isZero();
-      assertThat(meter("shedder.overloaded").gauge().value()).isZero();
-      assertThat(
-              meter("shedder.shed", "criticality", "normal").functionCounters().stream()
-                  .mapToDouble(FunctionCounter::count)
-                  .sum())
-          .isEqualTo(1);
-      assertThat(meter("bulkhead.inflight", "name", "adaptive").gauge().value()).isEqualTo(1);
-      assertThat(meter("bulkhead.limit", "name", "adaptive").gauge().value()).isEqualTo(20);
-      assertThat(meter("bulkhead.inflight", "name", "pool").gauge().value()).isZero();
-      assertThat(meter("bulkhead.queue", "name", "pool").gauge().value()).isZero();
-    }
   }
 
   @Test
@@ -178,53 +123,8 @@ class ResilienceMetricsTest {
 
     assertThat(meter("keyedlimiter.rejected", "name", "users").functionCounter().count())
         .isEqualTo(1);
-    assertThat(meter("keyedlimiter.crowded").functionCounter().count()).isZero();
+    assertThat(meter("keyedlimiter.forgotten").functionCounter().count()).isZero();
     assertThat(meter("hedge.attempts", "name", "twice").functionCounters()).hasSize(3);
-  }
-
-  /** Red when only those are bound that have rejected before. */
-  @Test
-  void countsPipelineRejections() {
-    ResilienceMetrics metrics = new ResilienceMetrics();
-    Pipeline pipeline =
-        Pipeline.builder()
-            .rateLimiter(
-                RateLimiter.builder()
-                    .limit(Limit.tokenBucket(Rate.perSecond(1), 1))
-                    .name("search")
-                    .ticker(clock)
-                    .build())
-            .onEvent(metrics.rejections())
-            .ticker(clock)
-            .build();
-    pipeline.call(() -> 1);
-    metrics.bindTo(meters);
-
-    for (int i = 0; i < 3; i++) {
-      assertThatThrownBy(() -> pipeline.call(() -> 1)).isInstanceOf(RateLimitedException.class);
-    }
-    metrics.rejections().accept(() -> "another event");
-
-    assertThat(
-            meter("rejected", "name", "search", "exception", "RateLimitedException")
-                .functionCounter()
-                .count())
-        .isEqualTo(3);
-  }
-
-  @Test
-  void rejectionsOfAKnownBulkheadStartAtZero() {
-    ResilienceMetrics metrics =
-        new ResilienceMetrics().bulkhead(Bulkhead.builder(1).name("pool").build());
-    Consumer<?> unused = metrics.rejections();
-
-    metrics.bindTo(meters);
-
-    assertThat(
-            meter("rejected", "name", "pool", "exception", "BulkheadFullException")
-                .functionCounter()
-                .count())
-        .isZero();
   }
 
   @Test
@@ -243,26 +143,6 @@ class ResilienceMetricsTest {
         });
   }
 
-  /** Red when the meters of a name stay with the first breaker that had it. */
-  @Test
-  void followsABreakerThatIsCreatedAgain() {
-    Registry<CircuitBreaker> breakers = Registry.of(CircuitBreaker::ofDefaults);
-    new ResilienceMetrics().breakers(breakers).bindTo(meters);
-    breakers.get("stock");
-    breakers.remove("stock");
-
-    breakers.get("stock").transitionTo(CircuitState.OPEN);
-
-    assertThat(
-            meters
-                .get("ashlar.resilience.circuitbreaker.state")
-                .tag("name", "stock")
-                .tag("state", "open")
-                .gauge()
-                .value())
-        .isEqualTo(1);
-  }
-
   /** Red when a second guard of a name has no meters, and no one notices. */
   @Test
   void laterGuardReplacesTheMetersOfOneWithTheSameName() {
@@ -278,7 +158,6 @@ class ResilienceMetricsTest {
     ResilienceMetrics metrics = new ResilienceMetrics();
 
     assertThatThrownBy(() -> metrics.breaker(null)).hasMessage("breaker");
-    assertThatThrownBy(() -> metrics.breakers(null)).hasMessage("breakers");
     assertThatThrownBy(() -> metrics.rateLimiter(null)).hasMessage("limiter");
     assertThatThrownBy(() -> metrics.keyedLimiter(null)).hasMessage("limiter");
     assertThatThrownBy(() -> metrics.hedge(null)).hasMessage("hedge");
@@ -302,5 +181,26 @@ class ResilienceMetricsTest {
       }
       assertThat(own.getMeters()).isEmpty();
     }
+  }
+
+  @Test
+  void countsTheRejectionsOfLimitersAndBulkheads() {
+    Bulkhead door = Bulkhead.builder(1).name("door").build();
+    RateLimiter limiter = RateLimiter.of(Limit.slidingLog(Rate.of(1, Duration.ofDays(1))));
+    new ResilienceMetrics().bulkhead(door).rateLimiter(limiter).bindTo(meters);
+
+    assertThatThrownBy(() -> limiter.around(door).around(door).call(() -> 1))
+        .isInstanceOf(BulkheadFullException.class);
+    assertThat(limiter.tryAcquire()).isFalse();
+    door.acquire();
+
+    assertThat(meter("bulkhead.rejected", "criticality", "normal").functionCounter().count())
+        .isOne();
+    assertThat(meter("bulkhead.inflight", "name", "door").gauge().value()).isOne();
+    assertThat(meter("bulkhead.limit").gauge().value()).isOne();
+    assertThat(meter("bulkhead.queue").gauge().value()).isZero();
+    assertThat(meter("bulkhead.overloaded").gauge().value()).isZero();
+    assertThat(meter("ratelimiter.rejected").functionCounter().count()).isOne();
+    assertThat(meter("ratelimiter.available").gauge().value()).isZero();
   }
 }

@@ -1,410 +1,550 @@
 package io.ashlar.resilience.pipeline;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.Outcome;
-import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
-import io.ashlar.resilience.adaptive.ConcurrencyLimit;
+import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.breaker.CircuitBreaker;
+import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.resilience.event.EventStream;
-import io.ashlar.resilience.fallback.Fallback;
-import io.ashlar.resilience.hedge.Hedge;
+import io.ashlar.resilience.bulkhead.BulkheadBuilder;
+import io.ashlar.resilience.bulkhead.Criticality;
+import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
-import io.ashlar.resilience.retry.RetryBudget;
-import io.ashlar.resilience.retry.RetryBuilder;
-import io.ashlar.resilience.shedding.Criticality;
-import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.resilience.timeout.TimeLimitExceededException;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.simulation.Simulation;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 
 /**
- * A pipeline of all parts, in the default or in any other order, around calls that respond, throw,
- * hang or run on when they are cancelled, while each function that the parts were given throws when
- * the plan says so. Whatever happens meanwhile, at rest nothing is in flight and every permit is
- * back. All in virtual time; a failing plan prints its seed.
+ * Random nestings of guards in virtual time, around blocking and asynchronous calls that succeed,
+ * fail or hang. Callers cancel, and the callbacks of the guards throw. A spy around each guard
+ * checks the guard's own promise after every event.
  */
 @Tag("jdk")
 class FaultPlanTest {
-  private static final int CALLS = 30;
-  private static final Duration HALF_A_SECOND = Duration.ofMillis(500);
+  private static final int REQUESTS = 40;
+  private static final int MAX_ATTEMPTS = 3;
+  private static final Duration LIMIT = Duration.ofSeconds(1);
+  private static final Set<String> DRAWN = ConcurrentHashMap.newKeySet();
+  private static final AtomicInteger PLANS = new AtomicInteger();
 
-  /** What was given to the parts, and may break. */
-  private enum Organ {
-    CLOCK,
-    SCHEDULER,
-    EXECUTOR,
-    PREDICATE,
-    LISTENER,
-    CHANCE,
-    BACKOFF,
-    FALLBACK
+  private enum Kind {
+    RETRY,
+    HEDGE,
+    BREAKER,
+    RATE_LIMITER,
+    BULKHEAD,
+    TIME_LIMITER,
+    PIPELINE
   }
 
-  /** Thrown by an organ. */
-  private static final class BrokenException extends RuntimeException {
+  /** The user's predicates count this exception, whatever its cause. */
+  private static final class OutageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    BrokenException(Organ organ) {
-      super(organ + " is broken");
+    OutageException(Throwable cause) {
+      super("outage", cause, false, false);
     }
   }
 
-  /** Thrown by a call. */
-  private static final class PlannedException extends RuntimeException {
+  /** A callback's failure. */
+  private static final class BrokenException extends RejectedExecutionException {
     private static final long serialVersionUID = 1L;
   }
 
-  private static final AtomicInteger FAULTS = new AtomicInteger();
+  /** One call of a guard, and the calls that the guard has made for it. */
+  private record Visit(long nanos, List<CompletableFuture<?>> attempts) {}
 
-  /** How often each organ fails in this plan. */
-  private final Map<Organ, Double> frailty = new EnumMap<>(Organ.class);
-
-  private final List<Future<?>> calls = new ArrayList<>();
-  private final List<CompletableFuture<Integer>> users = new ArrayList<>();
-  private final List<CompletableFuture<Integer>> results = new ArrayList<>();
+  private final List<String> violations = new ArrayList<>();
+  private final List<Runnable> invariants = new ArrayList<>();
+  private final List<Runnable> finalChecks = new ArrayList<>();
+  private final List<Kind> kinds = new ArrayList<>();
   private SeededRandom random;
   private Simulation simulation;
-  private CircuitBreaker breaker;
-  private Bulkhead bulkhead;
-  private AdaptiveBulkhead adaptive;
-  private LoadShedder shedder;
-  private LoadShedder impatient;
-  private RateLimiter bucket;
 
-  private void mayBreak(Organ organ) {
-    if (random.nextDouble() < frailty.getOrDefault(organ, 0.0)) {
-      FAULTS.incrementAndGet();
-      throw new BrokenException(organ);
+  /** Whether some calls block. No guard may then wait, because one thread runs everything. */
+  private boolean blocks;
+
+  /** How often a callback throws. */
+  private double frailty;
+
+  /** Whether callers cancel or have deadlines. */
+  private boolean isImpatient;
+
+  @Seeds(400)
+  void eachGuardKeepsItsPromiseInEveryNesting(SeededRandom seeded) {
+    random = seeded;
+    simulation = Simulation.of(random.nextLong());
+    blocks = random.nextBoolean();
+    isImpatient = random.nextBoolean();
+    Guard guard = Guard.none();
+    Guard bare = Guard.none();
+    for (int depth = random.nextInt(1, 5); depth > 0; depth--) {
+      Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
+      Spy spy = spy(blocks && kind == Kind.HEDGE ? Kind.BREAKER : kind);
+      bare = nest(bare, spy.guard);
+      guard = guard.around(spy);
+    }
+    frailty = random.nextInt(3) == 0 ? random.nextDouble(0.4) : 0;
+    boolean isFrail = frailty > 0;
+    simulation.always(
+        "promises of " + kinds,
+        () -> {
+          invariants.forEach(Runnable::run);
+          assertThat(violations).isEmpty();
+          return true;
+        });
+
+    List<CompletableFuture<?>> responses = new ArrayList<>();
+    for (int i = 0; i < REQUESTS; i++) {
+      simulation.runFor(Duration.ofMillis(random.nextInt(400)));
+      responses.add(blocks && random.nextBoolean() ? requestBlocking(guard) : requestAsync(guard));
+      assertThat(Deadline.current()).isNull();
+      assertThat(Thread.interrupted()).isFalse();
+    }
+    simulation.runUntilIdle(Duration.ofDays(30));
+
+    assertThat(responses).as("%s", kinds).allMatch(CompletableFuture::isDone);
+    invariants.forEach(Runnable::run);
+    if (!isFrail) {
+      finalChecks.forEach(Runnable::run);
+    }
+    assertThat(violations).as("%s", kinds).isEmpty();
+    PLANS.incrementAndGet();
+  }
+
+  @AfterAll
+  static void drewEverySituation() {
+    if (PLANS.get() >= 100) {
+      assertThat(DRAWN)
+          .contains(
+              "rejected nesting",
+              "broken callback",
+              "cancellation",
+              "interrupt",
+              "queue",
+              "timeout",
+              "retry",
+              "background",
+              "open circuit",
+              "exact count");
+    }
+  }
+
+  private void check(boolean holds, String promise) {
+    if (!holds) {
+      violations.add(promise + " at " + simulation.elapsed());
     }
   }
 
   private long now() {
-    mayBreak(Organ.CLOCK);
     return simulation.ticker().getAsLong();
   }
 
-  private boolean isPlanned(Throwable failure) {
-    mayBreak(Organ.PREDICATE);
-    return failure instanceof PlannedException;
-  }
-
-  private long chance() {
-    mayBreak(Organ.CHANCE);
-    return random.nextLong();
-  }
-
-  private void listen(Object event) {
-    mayBreak(Organ.LISTENER);
-  }
-
-  private long backoff() {
-    mayBreak(Organ.BACKOFF);
-    return random.nextLong(1_000_000_000);
-  }
-
-  private void run(Runnable task) {
-    mayBreak(Organ.EXECUTOR);
-    task.run();
-  }
-
-  /** The simulation's, but for what it rejects. */
-  private ScheduledExecutorService scheduler() {
-    return (ScheduledExecutorService)
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {ScheduledExecutorService.class},
-            (proxy, method, arguments) -> {
-              mayBreak(Organ.SCHEDULER);
-              try {
-                return method.invoke(simulation.executor(), arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            });
-  }
-
-  private RetryBuilder retry() {
-    return Retry.builder()
-        .maxAttempts(3)
-        .budget(RetryBudget.builder().ticker(simulation.ticker()).build())
-        .retryIf(this::isPlanned)
-        .retryIfResult(result -> {
-          mayBreak(Organ.PREDICATE);
-          return Integer.valueOf(13).equals(result);
-        })
-        .onRetry(this::listen)
-        .ticker(this::now)
-        .scheduler(scheduler());
-  }
-
-  /** In virtual time no thread can wait: those that block have no patience. */
-  private Pipeline pipeline(Retry retry, Duration maxWait) {
-    EventStream events = EventStream.of(4, Runnable::run);
-    events.subscribe(this::listen);
-    PipelineBuilder builder =
-        Pipeline.builder()
-            .deadline(Duration.ofSeconds(3))
-            .retry(retry)
-            .hedge(
-                Hedge.builder(scheduler())
-                    .after(Duration.ofMillis(400))
-                    .maxExtra(1, 10)
-                    .executor(this::run)
-                    .onExtraAttempt(this::listen)
-                    .ticker(this::now)
-                    .build())
-            .breaker(breaker)
-            .rateLimiter(bucket)
-            .timeLimiter(
-                TimeLimiter.builder(Duration.ofSeconds(1))
-                    .executor(this::run)
-                    .scheduler(scheduler())
-                    .onUnclaimed(this::listen)
-                    .ticker(this::now)
-                    .build())
-            .shedder(maxWait.isZero() ? impatient : shedder, Criticality.NORMAL)
-            .bulkhead(bulkhead)
-            .onEvent(random.nextBoolean() ? events : this::listen)
-            .ticker(this::now);
-    if (random.nextBoolean()) {
-      builder.bulkhead(adaptive);
-    }
-    return builder.build();
-  }
-
-  private void make() {
-    breaker =
-        CircuitBreaker.builder()
-            .countWindow(6)
-            .probes(2)
-            .probeLease(Duration.ofHours(1))
-            .openWait(HALF_A_SECOND, 1, HALF_A_SECOND)
-            .slowCallRate(0.8, Duration.ofMillis(900))
-            .ramp(0.5, Duration.ofMillis(200))
-            .failureIf(this::isPlanned)
-            .failureIfResult(result -> {
-              mayBreak(Organ.PREDICATE);
-              return Integer.valueOf(13).equals(result);
-            })
-            .onTransition(this::listen)
-            .random(this::chance)
-            .ticker(this::now)
-            .build();
-    bulkhead = Bulkhead.builder(3).build();
-    adaptive =
-        AdaptiveBulkhead.builder(ConcurrencyLimit.aimd().build())
-            .failureIf(this::isPlanned)
-            .onLimitChange(this::listen)
-            .ticker(this::now)
-            .build();
-    shedder =
-        LoadShedder.builder(3)
-            .queue(5)
-            .executor(Runnable::run)
-            .maxWait(HALF_A_SECOND)
-            .ticker(this::now)
-            .build();
-    impatient = LoadShedder.builder(3).maxWait(Duration.ZERO).ticker(this::now).build();
-    bucket =
-        RateLimiter.builder()
-            .limit(Limit.tokenBucket(Rate.perSecond(50), 5))
-            .ticker(this::now)
-            .build();
-  }
-
-  /**
-   * Red when {@code BulkheadStage.run} releases after what went well only; when {@code held} keeps
-   * the place of a call that did not begin, or {@code heldUntilDelivered} that of one rejected
-   * further in; when {@code BreakerStage.begin} keeps the permit of what could not begin, or of
-   * what was cancelled; when an outer bulkhead is left by each attempt.
-   */
-  @Seeds(1_000)
-  void releasesAllPermitsWhicheverCallbackThrows(SeededRandom seeded) {
-    random = seeded;
-    simulation = Simulation.of(seeded.nextLong());
-    simulation.runFor(Duration.ofMillis(1));
-    make();
-    Pipeline blocking = pipeline(retry().backoff(Backoff.none()).build(), Duration.ZERO);
-    Pipeline staged =
-        pipeline(retry().backoff((attempt, last, chance) -> backoff()).build(), HALF_A_SECOND);
-    Fallback<Integer> fallback =
-        Fallback.<Integer>builder()
-            .to(failure -> {
-              mayBreak(Organ.FALLBACK);
-              return 0;
-            })
-            .build();
-    for (Organ organ : Organ.values()) {
-      frailty.put(organ, random.nextInt(3) == 0 ? 0 : random.nextDouble() * 0.6);
-    }
-
-    long when = 0;
-    for (int i = 0; i < CALLS; i++) {
-      when += random.nextLong(300_000_000);
-      boolean blocks = random.nextBoolean();
-      calls.add(
-          simulation
-              .executor()
-              .schedule(
-                  blocks ? () -> callBlocking(fallback, blocking) : () -> callStaged(staged),
-                  when,
-                  TimeUnit.NANOSECONDS));
-    }
-
-    assertAtRest();
-  }
-
-  private void callBlocking(Fallback<Integer> fallback, Pipeline pipeline) {
-    int before = bulkhead.inFlight() + adaptive.inFlight();
-    boolean callersWait = shedder.waiting() > 0;
-    try {
-      fallback.call(() -> pipeline.call(this::serve));
-    } catch (RuntimeException failure) {
-      assertIsExpected(failure);
-    }
-    int after = bulkhead.inFlight() + adaptive.inFlight();
-    if (callersWait) {
-      // An arriving call notices waiters that have timed out, which in some orders held permits.
-      assertThat(after).isLessThanOrEqualTo(before);
-    } else {
-      assertThat(after).isEqualTo(before);
-    }
-    assertThat(Deadline.current()).isNull();
-    assertThat(Thread.currentThread().isInterrupted()).isFalse();
-  }
-
-  private Integer serve() {
-    return switch (random.nextInt(4)) {
-      case 0 -> throw new PlannedException();
-      case 1 -> 13;
-      default -> 7;
-    };
-  }
-
-  private void callStaged(Pipeline pipeline) {
-    CompletableFuture<Integer> future = pipeline.callAsync(this::begin);
-    results.add(future);
-    if (random.nextInt(4) == 0) {
-      simulation
-          .executor()
-          .schedule(
-              () -> future.cancel(true), random.nextLong(1_500_000_000), TimeUnit.NANOSECONDS);
+  private void mayBreak() {
+    if (random.nextDouble() < frailty) {
+      DRAWN.add("broken callback");
+      throw new BrokenException();
     }
   }
 
-  /** Responds now, soon, after its time, or not before it is cancelled; or does not even begin. */
-  private CompletableFuture<Integer> begin() {
-    int kind = random.nextInt(8);
-    if (kind == 0) {
-      throw new PlannedException();
+  private long fragileNow() {
+    mayBreak();
+    return now();
+  }
+
+  /** Excludes all other exceptions, including timeouts that are not those of a time limiter. */
+  private static boolean counts(Throwable failure) {
+    return failure instanceof OutageException || failure instanceof TimeLimitExceededException;
+  }
+
+  private boolean predicate(Throwable failure) {
+    check(!(failure instanceof CompletionException), "a predicate sees no wrapper");
+    check(
+        !(failure instanceof CallRejectedException
+            || failure instanceof CallAbandonedException
+            || failure instanceof CancellationException),
+        "a predicate sees no rejection or cancellation");
+    mayBreak();
+    return counts(failure);
+  }
+
+  private static boolean hasCountingFailure(CompletableFuture<?> future) {
+    return future.isCompletedExceptionally() && counts(failureOf(future));
+  }
+
+  private static Throwable failureOf(CompletableFuture<?> future) {
+    Throwable failure = future.handle((result, thrown) -> thrown).join();
+    return failure instanceof CompletionException ? failure.getCause() : failure;
+  }
+
+  /** Nests the guards without their spies, to see whether the one impossible order is rejected. */
+  private Guard nest(Guard outer, Guard inner) {
+    boolean leaksPermits =
+        inner instanceof TimeLimiter
+            && (kinds.contains(Kind.BULKHEAD) || kinds.contains(Kind.PIPELINE));
+    if (leaksPermits) {
+      DRAWN.add("rejected nesting");
+      assertThatThrownBy(() -> outer.around(inner))
+          .hasMessageContaining("timeLimiter.around(bulkhead)");
+      return outer;
     }
-    if (kind == 1) {
-      return null;
-    }
-    boolean stubborn = kind == 2;
-    CompletableFuture<Integer> user =
-        new CompletableFuture<>() {
-          @Override
-          public boolean cancel(boolean mayInterrupt) {
-            return !stubborn && super.cancel(mayInterrupt);
-          }
+    return outer.around(inner);
+  }
+
+  private Spy spy(Kind kind) {
+    boolean isUndisturbed =
+        !isImpatient
+            && kinds.stream()
+                .noneMatch(EnumSet.of(Kind.TIME_LIMITER, Kind.PIPELINE, Kind.HEDGE)::contains);
+    kinds.add(kind);
+    Spy spy = new Spy();
+    spy.guard =
+        switch (kind) {
+          case RETRY -> retry(spy, isUndisturbed);
+          case HEDGE ->
+              Hedge.builder(simulation.executor())
+                  .after(Duration.ofMillis(400))
+                  .ticker(simulation.ticker())
+                  .build();
+          case BREAKER -> breaker(spy, isUndisturbed);
+          case RATE_LIMITER -> rateLimiter(spy);
+          case BULKHEAD -> bulkhead(spy).forCriticality(Criticality.values()[random.nextInt(3)]);
+          case TIME_LIMITER -> timeLimiter(spy);
+          case PIPELINE ->
+              Pipeline.builder()
+                  .bulkhead(bulkhead(spy))
+                  .timeLimiter(timeLimiter(new Spy()))
+                  .build();
         };
-    users.add(user);
-    if (kind == 3) {
-      simulation.executor().schedule(() -> user.complete(1), 1, TimeUnit.DAYS);
-    } else if (kind == 4) {
-      settle(user);
-    } else {
-      simulation
-          .executor()
-          .schedule(() -> settle(user), random.nextLong(2_000_000_000), TimeUnit.NANOSECONDS);
-    }
-    return user;
+    return spy;
   }
 
-  private void settle(CompletableFuture<Integer> user) {
-    try {
-      user.complete(serve());
-    } catch (PlannedException failure) {
-      user.completeExceptionally(failure);
-    }
-  }
-
-  private static void assertIsExpected(Throwable failure) {
-    assertThat(failure)
-        .isInstanceOfAny(
-            PlannedException.class,
-            BrokenException.class,
-            CallRejectedException.class,
-            TimeLimitExceededException.class,
-            CallAbandonedException.class,
-            CancellationException.class,
-            NullPointerException.class);
-  }
-
-  private void assertAtRest() {
-    simulation.runUntilIdle(Duration.ofDays(3));
-    assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(Duration.ZERO));
-    assertThat(users).allMatch(CompletableFuture::isDone);
-    assertThat(results).allMatch(CompletableFuture::isDone);
-    for (CompletableFuture<Integer> future : results) {
-      try {
-        future.join();
-      } catch (CompletionException failure) {
-        assertIsExpected(failure.getCause());
-      } catch (CancellationException cancelled) {
-        assertThat(future).isCancelled();
+  private Retry retry(Spy spy, boolean isUndisturbed) {
+    finalChecks.add(() -> {
+      for (Visit visit : spy.visits) {
+        List<CompletableFuture<?>> attempts = visit.attempts;
+        check(attempts.size() <= MAX_ATTEMPTS, "a retry keeps to its attempts");
+        for (int i = 0; i < attempts.size() - 1; i++) {
+          DRAWN.add("retry");
+          check(
+              hasCountingFailure(attempts.get(i)), "a retry repeats only what its predicate says");
+        }
+        check(
+            !isUndisturbed
+                || attempts.size() == MAX_ATTEMPTS
+                || !hasCountingFailure(attempts.get(attempts.size() - 1)),
+            "a retry repeats all that its predicate says");
       }
-    }
-    assertThat(bulkhead.inFlight()).isZero();
-    assertThat(adaptive.inFlight()).isZero();
-    assertThat(shedder.inFlight()).isZero();
-    assertThat(impatient.inFlight()).isZero();
-    assertThat(shedder.waiting()).isZero();
-    assertThat(breaker.stats().probes()).isZero();
-    assertThat(FAULTS).as("faults in all plans so far").hasPositiveValue();
-    frailty.clear();
-    simulation.runFor(Duration.ofSeconds(1));
-    assertThat(bucket.availablePermits()).isEqualTo(5);
-    assertRecovers();
+    });
+    return Retry.builder()
+        .maxAttempts(MAX_ATTEMPTS)
+        .withoutBudget()
+        .retryIf(this::predicate)
+        .backoff((attempt, last, chance) -> {
+          mayBreak();
+          return blocks ? 0 : random.nextLong(LIMIT.toNanos());
+        })
+        .onRetry(event -> mayBreak())
+        .ticker(this::fragileNow)
+        .scheduler(simulation.executor())
+        .build();
   }
 
-  /** No lease is taken: probes enough for a verdict are admitted, and none has to expire. */
-  private void assertRecovers() {
-    for (int i = 0; i < 6 && breaker.state() != CircuitState.CLOSED; i++) {
-      simulation.runFor(Duration.ofSeconds(1));
-      breaker.release(breaker.tryAcquire(), breaker.startNanos(), Outcome.SUCCESS);
+  private CircuitBreaker breaker(Spy spy, boolean isUndisturbed) {
+    boolean onlyCounts = random.nextBoolean();
+    CircuitBreakerBuilder builder =
+        CircuitBreaker.builder()
+            .countWindow(onlyCounts ? 100_000 : 6)
+            .probes(2)
+            .openWait(Duration.ofMillis(500))
+            .failureIf(this::predicate)
+            .onTransition(transition -> mayBreak())
+            .ticker(this::fragileNow);
+    CircuitBreaker breaker =
+        (random.nextBoolean() ? builder.slowCallRate(0.9, LIMIT) : builder).build();
+    if (onlyCounts) {
+      breaker.transitionTo(CircuitState.METRICS_ONLY);
     }
-    simulation.runFor(Duration.ofSeconds(1));
-    assertThat(breaker.tryAcquire()).isNotZero();
-    assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
-    assertThat(breaker.stats().expired()).isZero();
+    invariants.add(() -> {
+      check(
+          breaker.stats().probes() <= Math.min(2, spy.running()), "only running calls are probes");
+      DRAWN.add(breaker.state() == CircuitState.OPEN ? "open circuit" : "");
+    });
+    finalChecks.add(() -> {
+      long own = spy.attempts().filter(FaultPlanTest::hasCountingFailure).count();
+      long failed = breaker.stats().failed();
+      check(failed <= own + spy.longCalls, "a breaker judges only its own calls");
+      if (onlyCounts && isUndisturbed) {
+        DRAWN.add("exact count");
+        check(failed == own, "a breaker counts what its predicate says");
+      }
+    });
+    return breaker;
+  }
+
+  private RateLimiter rateLimiter(Spy spy) {
+    Rate rate = Rate.perSecond(3);
+    int choice = random.nextInt(3);
+    Limit limit =
+        List.of(Limit.slidingLog(rate), Limit.leakyBucket(rate, 2), Limit.tokenBucket(rate, 2))
+            .get(choice);
+    invariants.add(() ->
+        check(
+            spy.starts.stream().filter(start -> now() - start < LIMIT.toNanos()).count()
+                <= 3 + choice,
+            "a rate limiter keeps its bound"));
+    return RateLimiter.builder(limit)
+        .maxWait(blocks ? Duration.ZERO : LIMIT)
+        .ticker(this::fragileNow)
+        .scheduler(simulation.executor())
+        .build();
+  }
+
+  private Bulkhead bulkhead(Spy spy) {
+    int limit = random.nextInt(1, 8);
+    BulkheadBuilder builder =
+        Bulkhead.builder(limit)
+            .queue(blocks ? 0 : 3)
+            .maxWait(LIMIT)
+            .ticker(this::fragileNow)
+            .scheduler(simulation.executor())
+            .executor(task -> {
+              mayBreak();
+              task.run();
+            });
+    Bulkhead bulkhead =
+        (random.nextBoolean() ? builder.targetDelay(Duration.ofMillis(50)) : builder).build();
+    invariants.add(() -> {
+      check(bulkhead.inFlight() == spy.running(), "a permit is held exactly while its call runs");
+      check(bulkhead.inFlight() <= limit && bulkhead.waiting() <= 3, "a bulkhead keeps its limits");
+      check(
+          bulkhead.waiting() == 0 || bulkhead.inFlight() == limit,
+          "no caller waits for a free permit");
+      DRAWN.add(bulkhead.waiting() > 0 ? "queue" : "");
+    });
+    return bulkhead;
+  }
+
+  private TimeLimiter timeLimiter(Spy spy) {
+    TimeLimiter limiter =
+        TimeLimiter.builder(LIMIT)
+            .inCallerThread()
+            .ticker(simulation.ticker())
+            .scheduler(simulation.executor())
+            .build();
+    invariants.add(() -> {
+      spy.pending.values().removeIf(CompletableFuture::isDone);
+      check(
+          spy.pending.keySet().stream().allMatch(visit -> now() - visit.nanos <= LIMIT.toNanos()),
+          "a caller gets a response in time");
+      DRAWN.add(limiter.exceeded() > 0 ? "timeout" : "");
+    });
+    return limiter;
+  }
+
+  /** Records what a guard does, and passes its futures on unchanged. */
+  private final class Spy implements Guard {
+    private final List<Visit> visits = new ArrayList<>();
+    private final List<Long> starts = new ArrayList<>();
+    private final List<CompletableFuture<?>> unfinished = new ArrayList<>();
+    private final Map<Visit, CompletableFuture<?>> pending = new IdentityHashMap<>();
+    private Guard guard;
+
+    /** Calls that took half of a time limit, and may therefore be blamed for its expiry. */
+    private int longCalls;
+
+    Stream<CompletableFuture<?>> attempts() {
+      return visits.stream().flatMap(visit -> visit.attempts.stream());
+    }
+
+    int running() {
+      unfinished.removeIf(CompletableFuture::isDone);
+      return unfinished.size();
+    }
+
+    private Visit visit() {
+      Visit visit = new Visit(now(), new ArrayList<>());
+      visits.add(visit);
+      return visit;
+    }
+
+    private <T> CompletableFuture<T> watch(Visit visit, long start, CompletableFuture<T> attempt) {
+      visit.attempts.add(attempt);
+      unfinished.add(attempt);
+      starts.add(start);
+      var unused =
+          attempt.handle(
+              (result, failure) -> longCalls += now() - start >= LIMIT.toNanos() / 2 ? 1 : 0);
+      return attempt;
+    }
+
+    @Override
+    public <T, X extends Exception> T call(Call<T, X> call) throws X {
+      Visit visit = visit();
+      return guard.<T, X>call(() -> {
+        CompletableFuture<T> attempt = watch(visit, now(), new CompletableFuture<>());
+        try {
+          T result = call.call();
+          attempt.complete(result);
+          return result;
+        } catch (Exception e) {
+          attempt.completeExceptionally(e);
+          throw e;
+        }
+      });
+    }
+
+    @Override
+    public <T> CompletableFuture<T> callAsync(Call<? extends CompletionStage<T>, ?> call) {
+      Visit visit = visit();
+      CompletableFuture<T> future =
+          guard.callAsync(() -> watch(visit, now(), Calls.<T>begin(call).toCompletableFuture()));
+      pending.put(visit, future);
+      return future;
+    }
+  }
+
+  private int respond() {
+    RuntimeException failure =
+        switch (random.nextInt(8)) {
+          case 0 -> new OutageException(null);
+          case 1 -> new OutageException(new RejectedExecutionException("the service's own pool"));
+          case 2 -> new UncheckedIOException(new SocketTimeoutException("an expired session"));
+          default -> null;
+        };
+    if (failure != null) {
+      throw random.nextBoolean() ? failure : new CompletionException(failure);
+    }
+    return 7;
+  }
+
+  private CompletableFuture<?> requestBlocking(Guard guard) {
+    List<CompletableFuture<Integer>> audits = new ArrayList<>();
+    long start = now();
+    try {
+      guard.run(() -> {
+        audits.add(startBackgroundWork());
+        Duration latency = Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(1_500) : 0);
+        if (simulation.runUntil(Thread.currentThread()::isInterrupted, latency)) {
+          DRAWN.add("interrupt");
+          boolean unused = Thread.interrupted();
+          throw new InterruptedException();
+        }
+        respond();
+      });
+      if (now() - start < LIMIT.toNanos()) {
+        DRAWN.add("background");
+        finalChecks.add(
+            () -> assertThat(audits).as("background work").allMatch(audit -> audit.join() == 7));
+      }
+      return completedFuture(7);
+    } catch (RuntimeException failure) {
+      return failedFuture(failure);
+    }
+  }
+
+  /** Its second attempt begins after every time limit of the request. */
+  private CompletableFuture<Integer> startBackgroundWork() {
+    Iterator<CompletableFuture<Integer>> attempts =
+        List.<CompletableFuture<Integer>>of(failedFuture(new IOException()), completedFuture(7))
+            .iterator();
+    return Retry.builder()
+        .backoff(Backoff.fixed(LIMIT.multipliedBy(2)))
+        .scheduler(simulation.executor())
+        .build()
+        .callAsync(attempts::next);
+  }
+
+  private CompletableFuture<?> requestAsync(Guard guard) {
+    boolean isCancellable = random.nextBoolean();
+    List<CompletableFuture<Integer>> works = new ArrayList<>();
+    AtomicReference<CompletableFuture<Integer>> response =
+        new AtomicReference<>(new CompletableFuture<>());
+    Call<CompletionStage<Integer>, RuntimeException> call =
+        () -> {
+          check(!response.get().isDone(), "no call begins after its caller has left");
+          works.add(begin());
+          return works.get(works.size() - 1);
+        };
+    Call<CompletionStage<Integer>, RuntimeException> guarded =
+        () -> guard.callAsync(isCancellable ? Call.cancellable(call) : call);
+    response.set(
+        isImpatient && random.nextInt(4) == 0
+            ? Deadline.after(Duration.ofMillis(random.nextInt(1, 2_000)), simulation.ticker())
+                .callAsync(guarded)
+            : Guard.none().callAsync(guarded));
+    if (isImpatient && random.nextInt(3) == 0) {
+      later(
+          random.nextInt(1_500),
+          () -> DRAWN.add(response.get().cancel(true) ? "cancellation" : ""));
+    }
+    invariants.add(() ->
+        check(
+            isCancellable
+                ? !response.get().isDone() || works.stream().allMatch(CompletableFuture::isDone)
+                : works.stream().noneMatch(CompletableFuture::isCancelled),
+            "unwanted work is cancelled if and only if it is cancellable"));
+    return response.get();
+  }
+
+  /** Responds immediately, soon, late or after a day. */
+  private CompletableFuture<Integer> begin() {
+    int choice = random.nextInt(10);
+    if (choice < 2) {
+      return completedFuture(respond());
+    }
+    CompletableFuture<Integer> work = new CompletableFuture<>();
+    later(
+        choice == 2 ? 86_400_000 : random.nextInt(1_500),
+        () -> {
+          try {
+            work.complete(respond());
+          } catch (RuntimeException failure) {
+            work.completeExceptionally(failure);
+          }
+        });
+    return work;
+  }
+
+  private void later(int millis, Runnable task) {
+    var unused = simulation.executor().schedule(task, millis, TimeUnit.MILLISECONDS);
   }
 }

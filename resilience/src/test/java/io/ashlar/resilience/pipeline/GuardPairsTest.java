@@ -9,30 +9,24 @@ import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.Outcome;
-import io.ashlar.resilience.adaptive.AdaptiveBulkhead;
-import io.ashlar.resilience.adaptive.ConcurrencyLimit;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
 import io.ashlar.resilience.call.SharedThreads;
-import io.ashlar.resilience.hedge.Hedge;
-import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
+import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.retry.RetryBudget;
 import io.ashlar.resilience.timeout.TimeLimitExceededException;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -43,19 +37,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Regression tests for interactions between guards, and between concurrent callers. */
 @Timeout(60)
 class GuardPairsTest {
-  private static final long MILLI = 1_000_000;
   private final AtomicLong nanos = new AtomicLong();
 
   static Stream<Guard> queues() {
     return Stream.of(
         Bulkhead.builder(1).queue(5).build(),
-        LoadShedder.builder(1).queue(5).ticker(() -> 0).build());
+        Bulkhead.builder(1).targetDelay(Duration.ofMillis(5)).queue(5).ticker(() -> 0).build());
   }
 
   @ParameterizedTest
@@ -124,7 +116,8 @@ class GuardPairsTest {
     Iterator<CompletableFuture<String>> attempts = List.of(slow, extra).iterator();
     CompletableFuture<String> call =
         Hedge.builder(SharedThreads.TIMER)
-            .maxExtra(1, 1)
+            .budget(
+                RetryBudget.builder().perSuccess(1).capacity(1).oneFreeEvery(Duration.ZERO).build())
             .after(Duration.ofMillis(1))
             .build()
             .callAsync(attempts::next);
@@ -180,7 +173,11 @@ class GuardPairsTest {
     CircuitBreaker breaker = CircuitBreaker.builder().minimumCalls(1).build();
 
     assertThatThrownBy(
-            TimeLimiter.of(Duration.ofMillis(1)).around(breaker).callAsync(CompletableFuture::new)
+            TimeLimiter.builder(Duration.ofMillis(1))
+                    .ticker(nanos::get)
+                    .build()
+                    .around(breaker)
+                    .callAsync(CompletableFuture::new)
                 ::join)
         .hasCauseInstanceOf(TimeLimitExceededException.class);
     assertThat(breaker.state()).isEqualTo(CircuitState.OPEN);
@@ -198,46 +195,6 @@ class GuardPairsTest {
 
     assertThat(LongStream.range(0, 10_000).allMatch(logins::tryAcquire)).isTrue();
     assertThat(logins.tryAcquire("victim")).isFalse();
-    assertThat(logins.overflowRequests()).isPositive();
-  }
-
-  /** The service has unlimited capacity. The limit once fell to 1 and stayed there. */
-  @ParameterizedTest
-  @CsvSource({"40, 10, 1000, 180, 0", "1000, 50, 100, 0, 0.01"})
-  void adaptiveLimitRecoversFromAnOutageAndToleratesRareTimeouts(
-      int rate, int latencyMillis, int seconds, int outageSeconds, double timeoutShare) {
-    record Running(long end, long permit, Outcome outcome) {}
-    AdaptiveBulkhead bulkhead =
-        AdaptiveBulkhead.builder(ConcurrencyLimit.shortQueue())
-            .window(Duration.ofMillis(200), Duration.ofSeconds(1))
-            .minimumSamples(50)
-            .ticker(nanos::get)
-            .build();
-    Queue<Running> running = new PriorityQueue<>(Comparator.comparingLong(Running::end));
-    SplittableRandom random = new SplittableRandom(1);
-    int calls = rate * seconds;
-    int rejectedInSecondHalf = 0;
-    for (int call = 0; call < calls; call++) {
-      long now = nanos.get() + (long) (random.nextExponential() * 1e9 / rate);
-      while (!running.isEmpty() && running.peek().end <= now) {
-        Running ended = running.remove();
-        nanos.set(ended.end);
-        bulkhead.release(ended.permit, ended.outcome);
-      }
-      nanos.set(now);
-      long permit = bulkhead.tryAcquire();
-      boolean timesOut = call < rate * outageSeconds || random.nextDouble() < timeoutShare;
-      if (permit != 0) {
-        running.add(
-            new Running(
-                now + MILLI * (timesOut ? 300 : latencyMillis),
-                permit,
-                timesOut ? Outcome.TIMEOUT : Outcome.SUCCESS));
-      } else if (call > calls / 2) {
-        rejectedInSecondHalf++;
-      }
-    }
-
-    assertThat(rejectedInSecondHalf).isLessThan(calls / 100);
+    assertThat(logins.forgottenKeys()).isPositive();
   }
 }

@@ -139,7 +139,7 @@ class PipelineStageTest {
   @Test
   void rejectsWithoutThrowing() {
     RateLimiter bucket =
-        RateLimiter.builder().limit(Limit.tokenBucket(Rate.perSecond(1), 1)).ticker(clock).build();
+        RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(1), 1)).ticker(clock).build();
     Pipeline limited = Pipeline.builder().rateLimiter(bucket).ticker(clock).build();
     limited.callAsync(() -> CompletableFuture.completedFuture(1)).join();
 

@@ -12,7 +12,6 @@ import io.ashlar.resilience.breaker.CircuitOpenException;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
-import io.ashlar.resilience.fallback.Fallback;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimitedException;
@@ -51,9 +50,7 @@ class PipelineTest {
             .bulkhead(Bulkhead.builder(1).build())
             .timeLimiter(TimeLimiter.of(Duration.ofSeconds(9)))
             .rateLimiter(
-                RateLimiter.builder()
-                    .limit(Limit.tokenBucket(Rate.perSecond(1_000), 1_000))
-                    .build())
+                RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(1_000), 1_000)).build())
             .breaker(CircuitBreaker.ofDefaults("stock"))
             .retry(Retry.ofDefaults("retry"))
             .build();
@@ -87,7 +84,7 @@ class PipelineTest {
   void rejectedCallsUseNoPermitAndDoNotCountAsFailures() {
     CircuitBreaker breaker = CircuitBreaker.builder().countWindow(1).ticker(clock).build();
     RateLimiter bucket =
-        RateLimiter.builder().limit(Limit.tokenBucket(Rate.perSecond(1), 1)).ticker(clock).build();
+        RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(1), 1)).ticker(clock).build();
     Pipeline pipeline =
         Pipeline.builder().rateLimiter(bucket).breaker(breaker).ticker(clock).build();
     breaker.transitionTo(CircuitState.FORCED_OPEN);
@@ -163,10 +160,7 @@ class PipelineTest {
   void guardsShareOneClockReadOnEntry() {
     CircuitBreaker breaker = CircuitBreaker.builder().ticker(clock).build();
     RateLimiter bucket =
-        RateLimiter.builder()
-            .limit(Limit.tokenBucket(Rate.perSecond(100), 100))
-            .ticker(clock)
-            .build();
+        RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(100), 100)).ticker(clock).build();
     Pipeline pipeline =
         Pipeline.builder()
             .retry(retry())
@@ -222,7 +216,7 @@ class PipelineTest {
             .build();
     Bulkhead bulkhead = Bulkhead.builder(1).build();
     RateLimiter bucket =
-        RateLimiter.builder().limit(Limit.tokenBucket(Rate.perSecond(5), 5)).ticker(clock).build();
+        RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(5), 5)).ticker(clock).build();
     Pipeline pipeline =
         Pipeline.builder()
             .retry(retry())

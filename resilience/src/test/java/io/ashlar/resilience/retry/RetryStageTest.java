@@ -86,7 +86,7 @@ class RetryStageTest {
 
     assertThat(future).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("result");
     assertThat(calls[0]).isEqualTo(3);
-    assertThat(retry.stats()).isEqualTo(new RetryStats(2, 1, 0, 0, 0, 0));
+    assertThat(retry.stats()).isEqualTo(new RetryStats(2, 1, 0, 0, 0));
   }
 
   @Test

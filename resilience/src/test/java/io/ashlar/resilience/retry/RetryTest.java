@@ -55,10 +55,10 @@ class RetryTest {
     assertThat(Duration.ofNanos(clock.now() - begin)).isEqualTo(Duration.ofSeconds(1 + 2 + 4));
     assertThat(events)
         .containsExactly(
-            new RetryEvent("stock", 1, SECOND, failure),
-            new RetryEvent("stock", 2, Duration.ofSeconds(2), failure),
-            new RetryEvent("stock", 3, Duration.ofSeconds(4), failure));
-    assertThat(retry.stats()).isEqualTo(new RetryStats(3, 1, 0, 0, 0, 0));
+            new RetryEvent("stock", 1, SECOND, null, failure),
+            new RetryEvent("stock", 2, Duration.ofSeconds(2), null, failure),
+            new RetryEvent("stock", 3, Duration.ofSeconds(4), null, failure));
+    assertThat(retry.stats()).isEqualTo(new RetryStats(3, 1, 0, 0, 0));
     assertThat(retry).hasToString("Retry[name=stock, maxAttempts=4]");
     assertThat(retry.name()).isEqualTo("stock");
   }
@@ -76,25 +76,6 @@ class RetryTest {
     retry.call(failing(2, new IOException("Wed, 21 Oct 2026 07:28:00 GMT")));
 
     assertThat(delays).containsExactly(SECOND, Duration.ofSeconds(2));
-  }
-
-  @Test
-  void continuesAfterAFirstAttemptMadeByTheCaller() throws Exception {
-    Retry retry = builder().maxElapsed(Duration.ofSeconds(2)).build();
-    IOException failure = new IOException("down");
-
-    long start = retry.startNanos();
-
-    assertThat(retry.isFinal("result", null)).isTrue();
-    assertThat(retry.isFinal(null, new InterruptedException())).isTrue();
-    assertThat(retry.isFinal(null, failure)).isFalse();
-    assertThat(retry.retryAfterFirstAttempt(failing(0, failure), start, null, failure))
-        .isEqualTo("result");
-    assertThatThrownBy(
-            () -> retry.retryAfterFirstAttempt(failing(9, failure), start, null, failure))
-        .as("the time of the first attempt counts")
-        .isSameAs(failure);
-    assertThat(retry.stats()).isEqualTo(new RetryStats(1, 1, 1, 0, 0, 0));
   }
 
   @Test
@@ -133,18 +114,15 @@ class RetryTest {
   }
 
   @Test
-  void neverRetriesVirtualMachineErrorsAndOtherErrorsOnlyIfConfigured() {
+  void retriesErrorsOnlyIfThePredicateSaysSo() {
     Retry asked = builder().retryIf(failure -> true).build();
 
-    assertThatThrownBy(() -> asked.call(() -> fail(new StackOverflowError())))
-        .isInstanceOf(StackOverflowError.class);
-    assertThat(calls).hasValue(1);
-    assertThatThrownBy(() -> asked.call(() -> fail(new AssertionError())))
-        .isInstanceOf(AssertionError.class);
-    assertThat(calls).hasValue(4);
     assertThatThrownBy(() -> builder().build().call(() -> fail(new AssertionError())))
         .isInstanceOf(AssertionError.class);
-    assertThat(calls).hasValue(5);
+    assertThat(calls).hasValue(1);
+    assertThatThrownBy(() -> asked.call(() -> fail(new StackOverflowError())))
+        .isInstanceOf(StackOverflowError.class);
+    assertThat(calls).hasValue(4);
   }
 
   private String fail(Error error) {
@@ -254,23 +232,6 @@ class RetryTest {
         .isInstanceOf(IOException.class);
 
     assertThat(calls).hasValue(500);
-  }
-
-  /** Three times three times three. Red when no thread looks whether another retry repeats. */
-  @Test
-  void noticesThatNestedRetriesMultiply() {
-    Retry inner = builder().build();
-    Retry middle = builder().build();
-    Retry outer = builder().build();
-
-    assertThatThrownBy(
-            () -> outer.call(() -> middle.call(() -> inner.call(failing(99, new IOException())))))
-        .isInstanceOf(IOException.class);
-
-    assertThat(calls).hasValue(27);
-    assertThat(outer.stats().nested()).isZero();
-    assertThat(middle.stats().nested()).isEqualTo(4);
-    assertThat(inner.stats().nested()).isEqualTo(16);
   }
 
   @Test

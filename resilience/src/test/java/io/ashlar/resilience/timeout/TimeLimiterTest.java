@@ -80,14 +80,10 @@ class TimeLimiterTest {
   @Test
   void timesOutWhateverTheCallDoes() throws Exception {
     CountDownLatch end = new CountDownLatch(1);
-    AtomicReference<Object> late = new AtomicReference<>();
+
     CountDownLatch began = new CountDownLatch(1);
     TimeLimiter limiter =
-        TimeLimiter.builder(SHORT)
-            .name("stock")
-            .executor(waitingFor(began))
-            .onUnclaimed(late::set)
-            .build();
+        TimeLimiter.builder(SHORT).name("stock").executor(waitingFor(began)).build();
 
     assertThatThrownBy(() ->
             limiter.call(() -> {
@@ -111,9 +107,8 @@ class TimeLimiterTest {
         .hasMessage("time limit stock exceeded, limit=PT0.1S");
 
     assertThat(limiter.exceeded()).isEqualTo(1);
-    assertThat(late.get()).isNull();
+
     end.countDown();
-    Awaitility.await().atMost(BOUND).until(() -> "late".equals(late.get()));
   }
 
   @Test
@@ -309,25 +304,6 @@ class TimeLimiterTest {
   }
 
   @Test
-  void handsALateStagesResultOver() {
-    AtomicReference<Object> late = new AtomicReference<>();
-    TimeLimiter limiter = TimeLimiter.builder(SHORT).onUnclaimed(late::set).build();
-    CompletableFuture<String> stubborn =
-        new CompletableFuture<>() {
-          @Override
-          public boolean cancel(boolean mayInterrupt) {
-            return false;
-          }
-        };
-    CompletableFuture<String> future = limiter.callAsync(() -> stubborn);
-    assertThatThrownBy(future::join).hasCauseInstanceOf(TimeLimitExceededException.class);
-
-    stubborn.complete("late");
-
-    assertThat(late.get()).isEqualTo("late");
-  }
-
-  @Test
   void failsItsFutureAndNeverThrows() throws Exception {
     TimeLimiter limiter = TimeLimiter.of(LONG);
     assertThatThrownBy(() ->
@@ -355,7 +331,7 @@ class TimeLimiterTest {
 
   @Test
   void letsAStageThatCannotBeCancelledRun() {
-    TimeLimiter limiter = TimeLimiter.builder(SHORT).onUnclaimed(this::reject).build();
+    TimeLimiter limiter = TimeLimiter.builder(SHORT).build();
     CompletableFuture<String> source = new CompletableFuture<>();
     CompletionStage<String> minimal = source.minimalCompletionStage();
 
@@ -363,10 +339,6 @@ class TimeLimiterTest {
 
     assertThatThrownBy(future::join).hasCauseInstanceOf(TimeLimitExceededException.class);
     assertThat(source.complete("late")).isTrue();
-  }
-
-  private void reject(Object late) {
-    throw new IllegalStateException("broken, given " + late);
   }
 
   /** Red when calls or timers use the common pool. */
@@ -402,12 +374,11 @@ class TimeLimiterTest {
     }
   }
 
-  /** Red when a result is returned, or lost, that the call made after its time. */
+  /** Red when a result is returned that the call made after its time. */
   @Test
-  void handsOverALateResultOfTheCallersThread() {
-    AtomicReference<Object> late = new AtomicReference<>();
-    TimeLimiter limiter =
-        TimeLimiter.builder(SHORT).inCallerThread().onUnclaimed(late::set).build();
+  void dropsALateResultOfTheCallersThread() {
+
+    TimeLimiter limiter = TimeLimiter.builder(SHORT).inCallerThread().build();
 
     assertThatThrownBy(() ->
             limiter.call(() -> {
@@ -418,7 +389,6 @@ class TimeLimiterTest {
             }))
         .isInstanceOf(TimeLimitExceededException.class);
 
-    assertThat(late).hasValue("late");
     assertThat(limiter.exceeded()).isEqualTo(1);
   }
 
@@ -446,7 +416,7 @@ class TimeLimiterTest {
     assertThatThrownBy(() -> TimeLimiter.builder(LONG).name(" ")).hasMessageContaining("blank");
     assertThatThrownBy(() -> TimeLimiter.builder(LONG).executor(null)).hasMessage("executor");
     assertThatThrownBy(() -> TimeLimiter.builder(LONG).scheduler(null)).hasMessage("scheduler");
-    assertThatThrownBy(() -> TimeLimiter.builder(LONG).onUnclaimed(null)).hasMessage("consumer");
+
     assertThatThrownBy(() -> TimeLimiter.of(LONG).call(null)).hasMessage("call");
     assertThatThrownBy(() -> TimeLimiter.of(LONG).callAsync(null)).hasMessage("call");
   }

@@ -4,8 +4,9 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.hedge.Hedge;
+import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
+import io.ashlar.resilience.retry.RetryBudget;
 import io.ashlar.rpc.ClientInterceptor;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
@@ -35,6 +36,7 @@ final class Attempts {
 
   private final Dispatcher dispatcher;
   private final Retry retry;
+  private final @Nullable RetryBudget budget;
   private final @Nullable Hedge hedge;
   private final ClientInterceptor[] interceptors;
   private final PendingWork<Guarded> guarded = new PendingWork<>(call -> call.response.isDone());
@@ -45,13 +47,16 @@ final class Attempts {
       Dispatcher dispatcher, Retry retry, @Nullable Hedge hedge, ClientInterceptor[] interceptors) {
     this.dispatcher = dispatcher;
     this.retry = retry;
+    this.budget = retry.budget().orElse(null);
     this.hedge = hedge;
     this.interceptors = interceptors;
   }
 
   /** Pays into the retry budget. */
   void onSuccess() {
-    boolean unused = retry.isFinal(null, null);
+    if (budget != null) {
+      budget.onSuccess();
+    }
   }
 
   /** Returns whether even the first attempt of a method is made here. */

@@ -5,7 +5,7 @@ import io.ashlar.loadbalancer.LoadBalancerBuilder;
 import io.ashlar.network.Tls;
 import io.ashlar.network.Transport;
 import io.ashlar.network.codec.Codec;
-import io.ashlar.resilience.hedge.HedgeBuilder;
+import io.ashlar.resilience.retry.HedgeBuilder;
 import io.ashlar.resilience.retry.RetryBuilder;
 import io.ashlar.rpc.ClientInterceptor;
 import java.lang.reflect.Method;

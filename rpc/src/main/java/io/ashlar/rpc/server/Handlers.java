@@ -3,8 +3,8 @@ package io.ashlar.rpc.server;
 import io.ashlar.loadbalancer.policy.LoadMeter;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.network.Transport;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.concurrent.ElasticExecutor;
-import io.ashlar.resilience.shedding.LoadShedder;
 import io.ashlar.rpc.IncomingCall;
 import io.ashlar.rpc.ServerInterceptor;
 import io.ashlar.rpc.call.HandOff;
@@ -85,7 +85,7 @@ public final class Handlers {
     return settings.ticker();
   }
 
-  @Nullable LoadShedder shedder() {
+  @Nullable Bulkhead shedder() {
     return settings.shedder();
   }
 

@@ -7,7 +7,7 @@ import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.rpc.Authenticator;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
@@ -151,7 +151,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   final void start(ByteInput bytes, long now) {
     request = bytes;
     loadBefore = isStreaming() ? -1 : handlers.beginLoad();
-    LoadShedder shedder = handlers.shedder();
+    Bulkhead shedder = handlers.shedder();
     Executor batch = handlers.batch();
     if (shedder != null) {
       runIn(handlers.executorOr(origin.executor()), shedder);
@@ -176,7 +176,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
    * Executes the call in another thread as soon as a load shedder admits it. The call waits without
    * a thread and keeps its permit until the handler has ended.
    */
-  private void runIn(Executor executor, LoadShedder shedder) {
+  private void runIn(Executor executor, Bulkhead shedder) {
     CompletableFuture<@Nullable Void> ending = new CompletableFuture<>();
     permit = ending;
     Guard guard = shedder.forCriticality(metadata().criticality());

@@ -3,7 +3,7 @@ package io.ashlar.rpc.server;
 import io.ashlar.network.Tls;
 import io.ashlar.network.Transport;
 import io.ashlar.network.codec.Codec;
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.rpc.Authenticator;
 import io.ashlar.rpc.ServerInterceptor;
 import java.net.InetSocketAddress;
@@ -32,7 +32,7 @@ public record ServerSettings(
     @Nullable Transport transport,
     @Nullable Executor executor,
     boolean nonBlocking,
-    @Nullable LoadShedder shedder,
+    @Nullable Bulkhead shedder,
     List<ServerInterceptor> interceptors,
     BooleanSupplier health,
     LongSupplier ticker,

@@ -64,7 +64,7 @@ final class ChunkServer implements Node, Chunks {
 
   private static RateLimiter blocksPerSecond(long mebibytes) {
     Limit limit = Limit.tokenBucket(Rate.perSecond((mebibytes << 20) / Block.BYTES), 4);
-    return RateLimiter.builder().limit(limit).maxWait(Duration.ofMinutes(1)).build();
+    return RateLimiter.builder(limit).maxWait(Duration.ofMinutes(1)).build();
   }
 
   @Override

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.examples.shop.attack.Visitor;
 import io.ashlar.examples.shop.attack.Visitor.Reply;
 import io.ashlar.examples.shop.launch.Deployment;
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -209,7 +209,7 @@ class FlashSaleTest {
   void peakIsShed(RunningShop shop) {
     open(shop, 1, 600);
     Visitor buyer = shop.customer();
-    LoadShedder shedder = shop.context.getBean(LoadShedder.class);
+    Bulkhead shedder = shop.context.getBean(Bulkhead.class);
     int permits = shedder.limit();
 
     IntStream.range(0, permits)

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.examples.shop.attack.Visitor;
 import io.ashlar.examples.shop.attack.Visitor.Reply;
 import io.ashlar.examples.shop.platform.Money;
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -169,7 +169,7 @@ class ProductsTest {
       eventually(() -> {
         assertThat(Thread.getAllStackTraces().values().stream().map(Arrays::toString))
             .anyMatch(stack -> stack.contains("ReceivedRequest.of"));
-        assertThat(shop.context.getBean(LoadShedder.class).inFlight()).isZero();
+        assertThat(shop.context.getBean(Bulkhead.class).inFlight()).isZero();
       });
     }
   }

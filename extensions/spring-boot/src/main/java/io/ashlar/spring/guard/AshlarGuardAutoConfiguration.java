@@ -93,7 +93,8 @@ class AshlarGuardAutoConfiguration {
     @Lazy(false)
     FailureKind.Registration ashlarClientErrors() {
       return FailureKind.register(
-          Exception.class, e -> isClientError(e) ? FailureKind.APPLICATION_ERROR : null);
+          Exception.class,
+          e -> isClientError(e) ? FailureKind.APPLICATION_ERROR : FailureRules.timeoutOfADriver(e));
     }
 
     private static boolean isClientError(Exception failure) {
@@ -140,7 +141,7 @@ class AshlarGuardAutoConfiguration {
     @Bean
     ResilienceMetrics ashlarGuardMetrics(Guards guards) {
       ResilienceMetrics metrics = new ResilienceMetrics();
-      guards.addListener(metrics.rejections());
+
       for (NamedGuard guard : guards.all()) {
         Optional.ofNullable(guard.retry).ifPresent(metrics::retry);
         Optional.ofNullable(guard.breaker).ifPresent(metrics::breaker);

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which exceptions of a guard are retried, count against its circuit, and reach its
@@ -68,7 +69,18 @@ final class FailureRules {
         || (retried.isEmpty() ? !isMistake(failure) : isListed(failure, retried));
   }
 
+  /** The timeouts of drivers have no common supertype, and must not be retried by default. */
+  static @Nullable FailureKind timeoutOfADriver(Throwable failure) {
+    return classNamesOf(failure).anyMatch(name -> name.matches(".*Timeout(Cancellation)?Exception"))
+        ? FailureKind.TIMED_OUT
+        : null;
+  }
+
   boolean records(Throwable thrown) {
+    Outcome outcome = Outcome.of(thrown);
+    if (outcome != Outcome.FAILURE) {
+      return outcome == Outcome.TIMEOUT;
+    }
     Throwable failure = BrokenStream.unwrap(thrown);
     return !ignores(failure)
         && (failure instanceof RetryHint

@@ -2,18 +2,14 @@ package io.ashlar.spring.guard;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.ResilienceEvent;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.spring.HealthCheck;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 
@@ -24,7 +20,6 @@ import org.springframework.beans.factory.ListableBeanFactory;
  */
 public final class Guards implements HealthCheck {
   private final Map<String, NamedGuard> guards;
-  private final List<Consumer<ResilienceEvent>> listeners = new CopyOnWriteArrayList<>();
 
   private final boolean isDisabled;
   private final boolean hasTransactionManager;
@@ -43,8 +38,8 @@ public final class Guards implements HealthCheck {
     guards = new TreeMap<>();
     hasTransactionManager = CommitOnce.hasManager(beans);
     hasReactiveManager = CommitOnce.hasReactiveManager(beans);
-    Consumer<ResilienceEvent> all = event -> listeners.forEach(listener -> listener.accept(event));
-    properties.forEach((name, own) -> guards.put(name, new NamedGuard(name, own, all)));
+
+    properties.forEach((name, own) -> guards.put(name, new NamedGuard(name, own)));
   }
 
   /**
@@ -161,10 +156,6 @@ public final class Guards implements HealthCheck {
 
   Collection<NamedGuard> all() {
     return guards.values();
-  }
-
-  void addListener(Consumer<ResilienceEvent> listener) {
-    listeners.add(listener);
   }
 
   @Override

@@ -1,12 +1,11 @@
 package io.ashlar.spring.guard;
 
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.ResilienceEvent;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.bulkhead.BulkheadBuilder;
-import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
@@ -25,7 +24,6 @@ import io.ashlar.spring.guard.GuardProperties.RetrySettings;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +54,7 @@ final class NamedGuard {
   /** Whether a call may wait for a permit. An asynchronous call then starts in another thread. */
   final boolean mayWait;
 
-  NamedGuard(String name, GuardProperties properties, Consumer<ResilienceEvent> listener) {
+  NamedGuard(String name, GuardProperties properties) {
     this.name = name;
     section = new Section("ashlar.guards." + name);
     rules = new FailureRules(properties, section);
@@ -69,8 +67,8 @@ final class NamedGuard {
         rate == null || !rate.perKey() ? null : keyedLimiter(rate, section.child("rate-limit"));
     timeLimiter = timeLimiter(properties.timeLimit());
     bulkhead = bulkhead(properties.bulkhead(), section.child("bulkhead"));
-    pipeline = pipeline(properties.deadline(), retry, listener);
-    withoutRetry = pipeline(properties.deadline(), null, listener);
+    pipeline = pipeline(properties.deadline(), retry);
+    withoutRetry = pipeline(properties.deadline(), null);
     BulkheadSettings calls = properties.bulkhead();
     mayWait =
         (rate != null && isWait(rate.maxWait())) || (calls != null && isWait(calls.maxWait()));
@@ -80,13 +78,12 @@ final class NamedGuard {
     return maxWait != null && !maxWait.isZero();
   }
 
-  private Guard pipeline(
-      @Nullable Duration deadline, @Nullable Retry withRetry, Consumer<ResilienceEvent> listener) {
+  private Guard pipeline(@Nullable Duration deadline, @Nullable Retry withRetry) {
     if (Stream.of(deadline, withRetry, breaker, rateLimiter, timeLimiter, bulkhead)
         .allMatch(Objects::isNull)) {
       return Guard.none();
     }
-    PipelineBuilder builder = Pipeline.builder().onEvent(listener);
+    PipelineBuilder builder = Pipeline.builder();
     section.set("deadline", deadline, builder::deadline);
     section.set("retry", withRetry, builder::retry);
     section.set("breaker", breaker, builder::breaker);
@@ -165,7 +162,7 @@ final class NamedGuard {
   }
 
   private RateLimiter rateLimiter(RateLimitSettings settings, Section at) {
-    RateLimiterBuilder builder = RateLimiter.builder().name(name).limit(limit(settings, at));
+    RateLimiterBuilder builder = RateLimiter.builder(limit(settings, at)).name(name);
     at.set("max-wait", settings.maxWait(), builder::maxWait);
     return at.build(builder::build);
   }

@@ -54,8 +54,9 @@ class EverydayTroubleTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"NTLM", "Negotiate"})
-  void authenticatedConnectionStaysWithItsClient(String scheme) throws IOException {
+  @CsvSource({"NTLM abc, 400", "Negotiate TlRMTVNTUAAB, 400", "Negotiate YIIabc, 200"})
+  void credentialsNeverAuthenticateAnotherRequest(String credentials, int status)
+      throws IOException {
     ThreadLocal<Boolean> authenticated =
         ThreadLocal.withInitial(() -> false); // one thread for each connection
     UnaryOperator<String> server =
@@ -63,16 +64,12 @@ class EverydayTroubleTest {
           authenticated.set(authenticated.get() || request.contains("Authorization"));
           return Origin.response(authenticated.get() ? 200 : 401, "");
         };
-    try (Origin first = Origin.responding(server);
-        Origin second = Origin.responding(server);
-        ReverseProxy proxy = Proxies.start(TWO, first, second, "");
-        Client user = new Client(proxy.address())) {
-      user.request("GET /", "Authorization: " + scheme + " abc").response();
+    try (Origin origin = Origin.responding(server);
+        ReverseProxy proxy = Proxies.start(ONE, origin)) {
+      assertThat(Proxies.get(proxy, "/", "Authorization: " + credentials))
+          .startsWith("HTTP/1.1 " + status);
 
-      for (int i = 0; i < 3; i++) {
-        assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 401");
-        assertThat(user.get("/").response()).startsWith("HTTP/1.1 200");
-      }
+      assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 401");
     }
   }
 
@@ -170,14 +167,9 @@ class EverydayTroubleTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "HTTP/1.1 500 Bug\r\nContent-Length: 0\r\n\r\n",
-        "HTTP/1.1 503 Bug\r\nContent-Length: 0\r\n\r\n",
-        "Hello\r\n\r\n"
-      })
-  void oneBrokenPageDoesNotEjectAServer(String broken) throws IOException {
+  @Test
+  void oneBrokenPageDoesNotEjectAServer() throws IOException {
+    String broken = "HTTP/1.1 500 Bug\r\nContent-Length: 0\r\n\r\n";
     try (Origin first = Origin.of(broken);
         Origin second = Origin.of(broken);
         ReverseProxy proxy = Proxies.start(TWO, first, second, "")) {
@@ -192,14 +184,14 @@ class EverydayTroubleTest {
 
   @Test
   void serverThatFailsWhereOthersSucceedIsEjected() throws IOException {
-    try (Origin sick = Origin.of(Origin.response(500, ""));
+    try (Origin sick = Origin.of(Origin.response(503, ""));
         Origin well = Origin.named("ok");
         ReverseProxy proxy = Proxies.start(TWO, sick, well, "policy: round-robin")) {
       for (int i = 0; i < 20; i++) {
         Proxies.get(proxy, "/");
       }
       assertThat(Proxies.admin(proxy, "/status"))
-          .contains("\"reasons\":\"ejected\",\"lastFailure\":\"status 500\"");
+          .contains("\"reasons\":\"ejected\",\"lastFailure\":\"status 503\"");
     }
   }
 
@@ -270,7 +262,7 @@ class EverydayTroubleTest {
               TWO,
               sick,
               well,
-              "check: {path: /other, timeout: 1m}, slowStart: 1s, breaker: true, ejection: false, maxRequests: 5"));
+              "check: {path: /other, timeout: 1m}, slowStart: 1s, ejection: {window: 20}, maxRequests: 5"));
 
       for (int i = 0; i < 10; i++) {
         assertThat(Proxies.get(proxy, "/")).endsWith("ok");
@@ -344,26 +336,6 @@ class EverydayTroubleTest {
     }
   }
 
-  /** The next user on the connection of a front proxy was served as the previous one. */
-  @Test
-  void authenticatedConnectionIsNotSharedByTheClientsOfATrustedProxy() throws IOException {
-    ThreadLocal<Boolean> authenticated = ThreadLocal.withInitial(() -> false);
-    try (Origin origin =
-            Origin.responding(request -> {
-              authenticated.set(authenticated.get() || request.contains("Authorization"));
-              return Origin.response(authenticated.get() ? 200 : 401, "");
-            });
-        ReverseProxy proxy = Proxies.start("trustedProxies: 127.0.0.1\n" + ONE, origin);
-        Client front = new Client(proxy.address())) {
-      front.request("GET /", "X-Forwarded-For: 192.0.2.1", "Authorization: NTLM a").response();
-
-      assertThat(front.request("GET /", "X-Forwarded-For: 192.0.2.1").response())
-          .startsWith("HTTP/1.1 200");
-      assertThat(front.request("GET /", "X-Forwarded-For: 192.0.2.2").response())
-          .startsWith("HTTP/1.1 401");
-    }
-  }
-
   /** PHP turns dots into underscores, so a client could forge a field that the route removes. */
   @Test
   void namesWithOtherPunctuationAreRemovedToo() throws IOException {
@@ -406,7 +378,7 @@ class EverydayTroubleTest {
         """
         timeout: none
         tunnelTimeout: none
-        clusters: {a: {endpoints: '%s', ejection: false, responseTimeout: none, breaker: {openFor: 1ms}}}
+        clusters: {a: {endpoints: '%s', responseTimeout: none, failureOn: 5xx, ejection: {duration: 1ms}}}
         routes: [{cluster: a}]
         """;
     try (Origin origin = Origin.responding(server);

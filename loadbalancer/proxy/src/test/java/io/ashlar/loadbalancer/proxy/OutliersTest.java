@@ -2,17 +2,15 @@ package io.ashlar.loadbalancer.proxy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Servers are compared with each other, even in a cluster of two. */
+/** Passive health checks, and what counts against a server. */
 class OutliersTest {
   private static final String CONFIG =
       "clusters: {a: {endpoints: ['%s', '%s'], %s}}\nroutes: [{cluster: a}]";
@@ -30,7 +28,7 @@ class OutliersTest {
   @Test
   void failingServerIsEjectedWhateverThePaths() throws IOException {
     try (Origin healthy = Origin.named("a");
-        Origin broken = Origin.of(Origin.response(500, ""));
+        Origin broken = Origin.of(Origin.response(503, ""));
         ReverseProxy proxy = Proxies.start(CONFIG, healthy, broken, "");
         Client client = new Client(proxy.address())) {
       for (int i = 0; i < 80; i++) {
@@ -65,8 +63,8 @@ class OutliersTest {
   @Test
   void twoFailingServersDoNotHideEachOther() throws IOException {
     try (Origin healthy = Origin.named("a");
-        Origin b = Origin.of(Origin.response(500, ""));
-        Origin c = Origin.of(Origin.response(500, ""));
+        Origin b = Origin.of(Origin.response(503, ""));
+        Origin c = Origin.of(Origin.response(503, ""));
         ReverseProxy proxy = Proxies.of(healthy, b, c);
         Client client = new Client(proxy.address())) {
       for (int i = 0; i < 150; i++) {
@@ -74,24 +72,6 @@ class OutliersTest {
       }
 
       assertThat(healthy.requests).hasSizeGreaterThan(90);
-    }
-  }
-
-  @Test
-  void oneBrokenQueryEjectsNoServer() throws IOException {
-    UnaryOperator<String> site =
-        request -> Origin.response(request.contains("broken") ? 500 : 200, "");
-    try (Origin a = Origin.responding(site);
-        Origin b = Origin.responding(site);
-        ReverseProxy proxy = Proxies.start(CONFIG, a, b, "policy: round-robin");
-        Client client = new Client(proxy.address())) {
-      for (int i = 0; i < 20; i++) {
-        client.get("/item?id=broken").response();
-        client.get("/item?id=1").response();
-      }
-
-      assertThat(Proxies.admin(proxy, "/metrics"))
-          .doesNotContainPattern("endpoint_failures.*} [1-9]");
     }
   }
 
@@ -110,17 +90,16 @@ class OutliersTest {
 
   @ParameterizedTest
   @CsvSource({
-    "' backup', 'failureOn: error'",
+    "' backup', 'failureOn: 503'",
     "'', 'policy: ring, key: path'",
     "'', 'affinity: true'"
   })
-  void serverWithoutAComparisonIsEjectedAfterItHasFailedEverythingForAWhile(
-      String role, String policy) throws IOException {
-    AtomicLong nanos = new AtomicLong();
+  void requestsLeaveAFailingServerWhateverTiesThemToIt(String role, String policy)
+      throws IOException {
+
     try (Origin a = breakable("a");
         Origin b = breakable("b");
-        ReverseProxy proxy =
-            ReverseProxy.start(Proxies.yaml(CONFIG, a, b + role, policy), Map.of(), nanos::get)) {
+        ReverseProxy proxy = Proxies.start(CONFIG, a, b + role, policy)) {
       String first = Proxies.send(proxy, "POST /", "");
       brokenServer = first.substring(first.length() - 1);
       String cookie =
@@ -129,33 +108,19 @@ class OutliersTest {
                   ? first.replaceAll("(?s).*Set-Cookie: ([^;]*).*", "$1")
                   : "a=b");
 
-      for (int i = 0; i < 30; i++) {
-        assertThat(Proxies.request(proxy.address(), "PUT /", cookie))
-            .as("a burst of errors moves no write")
-            .endsWith(brokenServer);
-      }
-      nanos.addAndGet(TimeUnit.SECONDS.toNanos(10));
-
       await()
+          .pollInterval(Duration.ofMillis(1))
           .until(
               () -> Proxies.request(proxy.address(), "POST /", cookie).startsWith("HTTP/1.1 200"));
       assertThat(Proxies.admin(proxy, "/status")).contains("ejected");
     }
   }
 
-  /** A primary that failed on all pages but one was never ejected. */
-  @Test
-  void clusterWithABackupMustSayWhenToFailOver() {
-    assertThatThrownBy(() -> Proxies.yaml(CONFIG, "a:1", "b:1 backup", ""))
-        .hasMessageContaining("add a check, or failureOn");
-    assertThat(Proxies.yaml(CONFIG, "a:1", "b:1 backup", "breaker: true")).isNotNull();
-  }
-
   @Test
   void backupFromASourceReplacesAPrimaryOnWhichOnePageStillWorks() throws IOException {
     try (Origin primary =
             Origin.responding(
-                request -> Origin.response(request.contains("/logo") ? 200 : 500, "a"));
+                request -> Origin.response(request.contains("/logo") ? 200 : 503, "a"));
         Origin backup = Origin.named("backup");
         ReverseProxy proxy =
             ReverseProxy.start(
@@ -165,7 +130,7 @@ class OutliersTest {
                     EndpointSource.fixed(List.of(endpoint(primary, 0), endpoint(backup, 1)))))) {
       await()
           .until(() -> {
-            for (int i = 0; i < 6; i++) {
+            for (int i = 0; i < 9; i++) {
               Proxies.get(proxy, "/orders");
             }
             return Proxies.get(proxy, "/logo").endsWith("backup");
@@ -185,7 +150,7 @@ class OutliersTest {
 
   private Origin breakable(String name) throws IOException {
     return Origin.responding(
-        request -> Origin.response(name.equals(brokenServer) ? 500 : 200, name));
+        request -> Origin.response(name.equals(brokenServer) ? 503 : 200, name));
   }
 
   /** A few WebSocket requests opened the circuit breakers of all gRPC servers. */
@@ -194,7 +159,7 @@ class OutliersTest {
     try (Http2Origin origin = new Http2Origin((request, out) -> out.write(request.ok()));
         ReverseProxy proxy =
             Proxies.start(
-                "clusters: {a: {endpoints: '%s', protocol: http2, breaker: true}}\nroutes: [{cluster: a}]",
+                "clusters: {a: {endpoints: '%s', protocol: http2}}\nroutes: [{cluster: a}]",
                 origin)) {
       for (int i = 0; i < 10; i++) {
         Proxies.get(proxy, "/", "Connection: upgrade", "Upgrade: websocket");
@@ -215,14 +180,28 @@ class OutliersTest {
               return false;
             });
         ReverseProxy proxy =
-            Proxies.start(
-                "clusters: {a: {endpoints: '%s', breaker: true}}\nroutes: [{cluster: a}]",
-                origin)) {
+            Proxies.start("clusters: {a: {endpoints: '%s'}}\nroutes: [{cluster: a}]", origin)) {
       for (int i = 0; i < 6; i++) {
         Proxies.request(proxy.address(), "UNKNOWN /");
       }
 
       assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 200");
+    }
+  }
+
+  /** Requests with a cookie counted as turns, so round robin skipped every other server. */
+  @ParameterizedTest
+  @ValueSource(strings = {"round-robin", "least-connections"})
+  void returningVisitorsDoNotSkewTheSpreadOfNewOnes(String policy) throws IOException {
+    try (Origin a = Origin.named("a");
+        Origin b = Origin.named("b");
+        ReverseProxy proxy = Proxies.start(CONFIG, a, b, "affinity: true, policy: " + policy)) {
+      for (int i = 0; i < 20; i++) {
+        String cookie = Proxies.get(proxy, "/").replaceAll("(?s).*Set-Cookie: ([^;]*).*", "$1");
+        Proxies.get(proxy, "/", "Cookie: " + cookie);
+      }
+
+      assertThat(a.requests).hasSizeBetween(10, 30);
     }
   }
 }

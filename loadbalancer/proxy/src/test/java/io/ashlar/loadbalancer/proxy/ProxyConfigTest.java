@@ -110,7 +110,6 @@ class ProxyConfigTest {
           | protocol: https | | not http1 or http2
           | tls: on | | not true, false or a map
           | tls: {ca: no.pem} | | no.pem
-          | breaker: {failureRate: 0} | | clusters.a.breaker
           | ejection: {failureRate: 0} | | clusters.a.ejection
           | source: registry | | either endpoints or a source
           | | {host: 'shop.example:8080', cluster: a} | without scheme and port

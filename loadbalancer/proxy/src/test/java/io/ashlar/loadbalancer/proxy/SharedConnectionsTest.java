@@ -187,8 +187,7 @@ class SharedConnectionsTest {
   @Test
   void malformedGrpcCallsOpenNoCircuit() throws IOException {
     try (StockServer server = StockServer.grpc(Status.OK);
-        ReverseProxy proxy =
-            Proxies.start(CONFIG.replace("http2", "http2, breaker: true"), List.of(server))) {
+        ReverseProxy proxy = Proxies.start(CONFIG, List.of(server))) {
       for (int i = 0; i < 8; i++) {
         assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 4");
         Proxies.request(proxy.address(), "POST " + StockServer.PATH, GRPC, "Content-Length: 0");

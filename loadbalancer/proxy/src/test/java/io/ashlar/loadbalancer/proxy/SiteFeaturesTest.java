@@ -128,14 +128,15 @@ class SiteFeaturesTest {
   }
 
   @Test
-  void openCircuitRejectsRequests() throws IOException {
-    try (Origin origin = Origin.of(Origin.response(500, ""));
-        ReverseProxy proxy = Proxies.start(CLUSTER, "'" + origin + "'", "breaker: {openFor: 1h}")) {
-      for (int i = 0; i < 10; i++) {
+  void onlyServerStillGetsRequestsWhileItIsEjected() throws IOException {
+    try (Origin origin = Origin.of(Origin.response(503, ""));
+        ReverseProxy proxy =
+            Proxies.start(CLUSTER, "'" + origin + "'", "ejection: {duration: 1h}")) {
+      for (int i = 0; i < 15; i++) {
         Proxies.get(proxy, "/");
       }
-      assertThat(origin.requests).hasSize(5);
-      Proxies.awaitCause(proxy, "no-server", 5);
+      assertThat(Proxies.admin(proxy, "/status")).contains("\"reasons\":\"ejected\"");
+      assertThat(origin.requests).hasSize(15);
     }
   }
 

@@ -2,10 +2,10 @@ package io.ashlar.examples.course.homework;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.loadbalancer.hash.KeyDistribution;
-import io.ashlar.loadbalancer.hash.KeyMovement;
+import io.ashlar.examples.simulators.balancing.KeyDistribution;
+import io.ashlar.examples.simulators.balancing.KeyMovement;
+import io.ashlar.examples.simulators.balancing.RingAnalyzer;
 import io.ashlar.loadbalancer.hash.Placement;
-import io.ashlar.loadbalancer.hash.RingAnalyzer;
 import io.ashlar.loadbalancer.hash.RingSvg;
 import java.io.IOException;
 import java.nio.file.Files;

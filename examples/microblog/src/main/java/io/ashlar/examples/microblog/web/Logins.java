@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ashlar.examples.microblog.platform.RequestException;
 import io.ashlar.examples.microblog.social.Accounts;
 import io.ashlar.examples.microblog.social.Sessions;
-import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import java.io.IOException;

@@ -13,13 +13,12 @@ import io.ashlar.examples.microblog.platform.Telemetry;
 import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.bulkhead.Criticality;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.resilience.metrics.ResilienceMetrics;
-import io.ashlar.resilience.shedding.Criticality;
-import io.ashlar.resilience.shedding.LoadShedder;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.config.SizeUnit;
@@ -61,7 +60,7 @@ public final class Site implements AutoCloseable {
   private final Telemetry telemetry;
   private final Views views;
   private final LiveUpdates live;
-  private final LoadShedder shedder;
+  private final Bulkhead shedder;
   private final KeyedLimiter writes =
       KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(10), 100)).name("writes").build();
   private final Map<String, Timer> timers = new ConcurrentHashMap<>();
@@ -82,13 +81,13 @@ public final class Site implements AutoCloseable {
     live = new LiveUpdates(services.graph());
     notices.listen(live::onNotice);
     shedder =
-        LoadShedder.builder(64)
+        Bulkhead.builder(64)
+            .targetDelay(Duration.ofMillis(5), timeouts.step())
             .name("site")
             .queue(128)
-            .interval(timeouts.step())
             .maxWait(timeouts.step())
             .build();
-    telemetry.bind(new ResilienceMetrics().shedder(shedder).keyedLimiter(writes));
+    telemetry.bind(new ResilienceMetrics().bulkhead(shedder).keyedLimiter(writes));
     server =
         Servers.create(config -> {
           config.http.maxRequestSize = 100_000;

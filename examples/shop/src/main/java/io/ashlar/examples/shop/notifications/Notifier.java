@@ -8,7 +8,7 @@ import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.task.Task;
 import io.ashlar.messaging.task.TaskOptions;
 import io.ashlar.messaging.task.TaskQueue;
-import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.spring.InboxListener;
 import io.lettuce.core.RedisClient;

@@ -4,7 +4,7 @@ import io.ashlar.examples.shop.contract.Catalog;
 import io.ashlar.examples.shop.contract.Payments;
 import io.ashlar.examples.shop.platform.Problems;
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.spring.Guarded;
 import io.ashlar.spring.guard.Guards;
 import java.time.Instant;
@@ -26,7 +26,7 @@ class FlashSales {
   private final Fulfilment fulfilment;
   private final History history;
   private final TransactionTemplate transactions;
-  private final LoadShedder shedder;
+  private final Bulkhead shedder;
   private final Guard withoutGate;
 
   FlashSales(
@@ -36,7 +36,7 @@ class FlashSales {
       Fulfilment fulfilment,
       History history,
       TransactionTemplate transactions,
-      LoadShedder shedder,
+      Bulkhead shedder,
       Guards guards) {
     this.sales = sales;
     this.gate = gate;

@@ -1,15 +1,16 @@
 package io.ashlar.examples.shop.platform;
 
-import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.bulkhead.Bulkhead;
+import io.ashlar.resilience.bulkhead.Criticality;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.resilience.metrics.ResilienceMetrics;
-import io.ashlar.resilience.shedding.Criticality;
-import io.ashlar.resilience.shedding.LoadShedder;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
 import org.springframework.core.Ordered;
@@ -32,17 +33,21 @@ class Admission extends OncePerRequestFilter {
 
   private final KeyedLimiter addresses;
   private final KeyedLimiter logins;
-  private final LoadShedder shedder;
+  private final Bulkhead shedder;
 
   /** Separate, so that requests that wait for a failed database cannot displace cached pages. */
-  private final LoadShedder cachedPages;
+  private final Bulkhead cachedPages;
 
-  Admission(ShopProperties.Limits limits, LoadShedder shedder, ResilienceMetrics metrics) {
+  Admission(ShopProperties.Limits limits, Bulkhead shedder, ResilienceMetrics metrics) {
     this.shedder = shedder;
-    cachedPages = LoadShedder.builder(shedder.limit()).name("cached-pages").build();
+    cachedPages =
+        Bulkhead.builder(shedder.limit())
+            .targetDelay(Duration.ofMillis(5))
+            .name("cached-pages")
+            .build();
     addresses = limits.address().limiter("address");
     logins = limits.login().limiter("login");
-    metrics.keyedLimiter(addresses).keyedLimiter(logins).shedder(shedder).shedder(cachedPages);
+    metrics.keyedLimiter(addresses).keyedLimiter(logins).bulkhead(shedder).bulkhead(cachedPages);
   }
 
   @Override
@@ -54,7 +59,7 @@ class Admission extends OncePerRequestFilter {
       String post = request.getMethod().equals("POST") ? request.getServletPath() : "";
       limit(request, post);
       HttpServletRequest received = ReceivedRequest.of(request); // A slow upload holds no permit.
-      LoadShedder door = isCached(request) ? cachedPages : shedder;
+      Bulkhead door = isCached(request) ? cachedPages : shedder;
       door.acquire(criticality(post));
       try {
         chain.doFilter(received, response);

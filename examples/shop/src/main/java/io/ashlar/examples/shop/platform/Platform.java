@@ -1,6 +1,6 @@
 package io.ashlar.examples.shop.platform;
 
-import io.ashlar.resilience.shedding.LoadShedder;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.resource.Delay;
 import io.netty.resolver.DefaultAddressResolverGroup;
@@ -16,8 +16,11 @@ import org.springframework.context.annotation.Configuration;
 @EnableConfigurationProperties({ShopProperties.class, ShopProperties.Limits.class})
 class Platform {
   @Bean
-  LoadShedder shedder(ShopProperties.Limits limits) {
-    return LoadShedder.builder(limits.concurrentRequests()).name("requests").build();
+  Bulkhead shedder(ShopProperties.Limits limits) {
+    return Bulkhead.builder(limits.concurrentRequests())
+        .targetDelay(Duration.ofMillis(5))
+        .name("requests")
+        .build();
   }
 
   /** By default, Lettuce queues commands while Redis is down, and each request would wait. */

@@ -1,6 +1,6 @@
 package io.ashlar.examples.shop.platform;
 
-import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import java.net.URI;

@@ -1,10 +1,7 @@
 package io.ashlar.examples.simulators.balancing;
 
-import io.ashlar.loadbalancer.hash.KeyDistribution;
-import io.ashlar.loadbalancer.hash.KeyMovement;
 import io.ashlar.loadbalancer.hash.KeyOwner;
 import io.ashlar.loadbalancer.hash.Placement;
-import io.ashlar.loadbalancer.hash.RingAnalyzer;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;

@@ -94,8 +94,7 @@ record Policies(
     breaker.ifPresent(numbers -> builder.breaker(breakerIn(world, numbers)));
     ratePerSecond.ifPresent(rate ->
         builder.rateLimiter(
-            RateLimiter.builder()
-                .limit(Limit.tokenBucket(Rate.perSecond(rate), rate))
+            RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(rate), rate))
                 .ticker(world.ticker())
                 .build()));
     maxConcurrent.ifPresent(

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.loadbalancer.policy.Policies;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +43,7 @@ class PolicySimulationTest {
     return PolicySimulation.run(
         scenario,
         seeds,
-        (options, probe) -> options.policy(Policies.named(policy)).outliers(OutlierRules.none()));
+        (options, probe) -> options.policy(Policies.named(policy)).withoutBreaker());
   }
 
   /**

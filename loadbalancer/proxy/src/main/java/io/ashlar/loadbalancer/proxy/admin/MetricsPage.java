@@ -7,13 +7,14 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.tracer.common.SpanContext;
+import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /** The proxy's own registry, which {@code /metrics} serves to Prometheus. Thread-safe. */
 public final class MetricsPage {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(
-          PrometheusConfig.DEFAULT, new PrometheusRegistry(), Clock.SYSTEM, new SampledTrace());
+          new Config(), new PrometheusRegistry(), Clock.SYSTEM, new SampledTrace());
 
   public MetricsPage(Engine engine) {
     engine.observe(new ProxyMeters(engine, registry, Tags.empty())::refresh);
@@ -28,6 +29,19 @@ public final class MetricsPage {
 
   String render(String contentType) {
     return registry.scrape(contentType);
+  }
+
+  /** Micrometer's default adds exemplars to counts. Prometheus before 2.43 rejects such a page. */
+  private static final class Config implements PrometheusConfig {
+    @Override
+    public @Nullable String get(String key) {
+      return null;
+    }
+
+    @Override
+    public Properties prometheusProperties() {
+      return new Properties();
+    }
   }
 
   /** The proxy passes traces on, but has no spans of its own. */

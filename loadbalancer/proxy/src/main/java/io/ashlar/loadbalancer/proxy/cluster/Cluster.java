@@ -16,6 +16,7 @@ import io.ashlar.loadbalancer.proxy.config.ClusterConfig;
 import io.ashlar.loadbalancer.proxy.config.HealthConfig;
 import io.ashlar.loadbalancer.proxy.log.RequestStats;
 import io.ashlar.loadbalancer.proxy.message.RequestHead;
+import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.breaker.CircuitTransition;
 import io.ashlar.resilience.retry.RetryBudget;
@@ -62,7 +63,6 @@ public final class Cluster {
   private final RequestStats stats = new RequestStats();
   private final RetryBudget budget = RetryBudget.ofDefaults();
   private final RequestLimit limit = new RequestLimit();
-  private final ServerComparison comparison = new ServerComparison();
 
   /** The latest failure of each listed server, by its id. */
   private final Map<String, String> failures = new ConcurrentHashMap<>();
@@ -99,18 +99,16 @@ public final class Cluster {
     this.config = config;
     this.prober = prober;
     this.scheduler = scheduler;
-    // As in other proxies, health is ignored only if no server is healthy.
+
     this.balancer =
         LoadBalancer.builder()
             .name(name)
             .source(feed)
             .policy(config.policy())
             .slowStart(config.slowStart())
-            .outliers(config.health().ejection())
-            .panicThreshold(0)
             .build();
     this.discovery = new Discovery(scheduler, this::publish);
-    setBreaker(config.health().breaker());
+    setBreaker(config.health().ejection());
     balancer.setChecks(checks(config.health().check()));
   }
 
@@ -130,11 +128,9 @@ public final class Cluster {
       if (!before.slowStart().equals(next.slowStart())) {
         balancer.setSlowStart(next.slowStart());
       }
-      if (!before.health().ejection().equals(next.health().ejection())) {
-        balancer.setOutliers(next.health().ejection());
-      }
-      if (!Objects.equals(before.health().breaker(), next.health().breaker())) {
-        setBreaker(next.health().breaker());
+
+      if (!Objects.equals(before.health().ejection(), next.health().ejection())) {
+        setBreaker(next.health().ejection());
       }
       if (!Objects.equals(before.health().check(), next.health().check())) {
         balancer.setChecks(checks(next.health().check()));
@@ -148,7 +144,7 @@ public final class Cluster {
     }
   }
 
-  private void setBreaker(HealthConfig.@Nullable Breaker breaker) {
+  private void setBreaker(HealthConfig.@Nullable Ejection breaker) {
     balancer.setBreaker(
         breaker == null
             ? null
@@ -196,7 +192,7 @@ public final class Cluster {
     hasBackups = endpoints.stream().anyMatch(Cluster::isBackup);
     failures.keySet().retainAll(listed.keySet());
     tripped.retainAll(listed.keySet());
-    comparison.retain(listed.keySet());
+
     feed.publish(endpoints);
     onServersChanged.run();
   }
@@ -244,19 +240,6 @@ public final class Cluster {
 
   public RequestLimit limit() {
     return limit;
-  }
-
-  /**
-   * Returns the results that count against a server without a comparison. A backup gets no requests
-   * to compare, so if a source adds one to a cluster without a failover rule, all failures count.
-   */
-  public HealthConfig.Failures countedFailures() {
-    HealthConfig health = config.health();
-    return hasBackups && !health.hasFailoverRule() ? HealthConfig.Failures.ALL : health.failures();
-  }
-
-  public ServerComparison comparison() {
-    return comparison;
   }
 
   public RetryBudget retryBudget() {
@@ -359,12 +342,13 @@ public final class Cluster {
             && balancer.snapshot().members().stream()
                 .anyMatch(member -> isServing(member) && regular.test(member.endpoint()));
     Lease lease =
-        preferred == null
+        preferred == null || tried.contains(preferred)
             ? null
-            : lease(
-                key,
-                (prefersRegular ? regular : untried)
-                    .and(endpoint -> endpoint.id().equals(preferred)));
+            : balancer.leaseEndpoint(preferred).orElse(null);
+    if (lease != null && prefersRegular && isBackup(lease.endpoint())) {
+      lease.close(Outcome.NONE); // The session returns to a regular server.
+      lease = null;
+    }
     if (lease == null && prefersRegular) {
       lease = lease(key, regular);
     }

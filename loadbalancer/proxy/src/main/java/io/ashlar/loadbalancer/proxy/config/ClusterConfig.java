@@ -81,12 +81,7 @@ public record ClusterConfig(
           "the policy " + policy.name() + " ignores keys; use a hashing policy such as ring");
     }
     HealthConfig health = HealthConfig.parse(section);
-    if (endpoints.stream().anyMatch(endpoint -> endpoint.priority() > 0)
-        && !health.hasFailoverRule()) {
-      throw section.error(
-          "endpoints",
-          "a backup gets no requests with which a failing server could be compared, so say when to fail over: add a check, or failureOn, for example [503, timeout, error]");
-    }
+
     ConfigSection affinity = section.section("affinity", null);
     return new ClusterConfig(
         endpoints,

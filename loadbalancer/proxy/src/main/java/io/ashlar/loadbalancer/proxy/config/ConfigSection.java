@@ -182,6 +182,9 @@ final class ConfigSection {
   }
 
   private List<?> items(String key) {
+    if (!has(key) && value(key) instanceof String byDefault && byDefault.startsWith("[")) {
+      return List.of(byDefault.substring(1, byDefault.length() - 1).split(", "));
+    }
     if (!(value(key) instanceof List<?> list)) {
       return isNone(key) ? List.of() : List.of(value(key));
     }

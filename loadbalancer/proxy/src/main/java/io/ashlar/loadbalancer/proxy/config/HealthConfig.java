@@ -1,6 +1,5 @@
 package io.ashlar.loadbalancer.proxy.config;
 
-import io.ashlar.loadbalancer.health.OutlierRules;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
 import java.time.Duration;
@@ -14,18 +13,10 @@ import org.jspecify.annotations.Nullable;
  * The health options of a cluster.
  *
  * @param check null without active checks
- * @param ejection the rules of passive checks
- * @param breaker null without circuit breakers
- * @param failures the results that always count against a server
- * @param hasFailoverRule whether the user has said how to recognize a failing server without
- *     comparing it with others
+ * @param ejection null without passive checks
+ * @param failures the results that count against a server
  */
-public record HealthConfig(
-    @Nullable Check check,
-    OutlierRules ejection,
-    @Nullable Breaker breaker,
-    Failures failures,
-    boolean hasFailoverRule) {
+public record HealthConfig(@Nullable Check check, @Nullable Ejection ejection, Failures failures) {
   /** An active check. Its path is null if it only connects. */
   public record Check(
       @Nullable String path,
@@ -36,29 +27,20 @@ public record HealthConfig(
       int rise,
       int fall) {}
 
-  /** The options of each circuit breaker. */
-  public record Breaker(double failureRate, int window, Duration openFor)
+  /** The options of each server's circuit breaker. */
+  public record Ejection(double failureRate, int window, Duration duration)
       implements UnaryOperator<CircuitBreakerBuilder> {
     @Override
     public CircuitBreakerBuilder apply(CircuitBreakerBuilder builder) {
       return builder
           .failureRate(failureRate)
           .countWindow(window)
-          .minimumCalls(Math.min(5, window))
-          .probes(3)
-          .openWait(openFor, 1, openFor);
+          .openWait(duration, 2, duration.multipliedBy(2));
     }
   }
 
   /** Kinds of results. An error is an invalid or incomplete response, or none at all. */
   public record Failures(Set<Integer> statuses, boolean timeouts, boolean errors) {
-    public static final Failures ALL = new Failures(failureStatuses("5xx"), true, true);
-
-    /**
-     * The default with a circuit breaker. Errors need a comparison, because any client can make a
-     * healthy server reset a stream or close a connection, and could thus open all circuits.
-     */
-    static final Failures WITH_BREAKER = new Failures(ALL.statuses, true, false);
 
     /** Returns false for 501 and 505, with which a healthy server rejects an unusual request. */
     public static boolean isServerError(int status) {
@@ -76,13 +58,11 @@ public record HealthConfig(
   public static HealthConfig parse(ConfigSection cluster) {
     ConfigSection check = cluster.section("check", "path");
     ConfigSection ejection = cluster.section("ejection", null);
-    ConfigSection breaker = cluster.section("breaker", null);
+
     return new HealthConfig(
         check == null ? null : check(check),
-        ejection == null ? OutlierRules.none() : ejection(ejection),
-        breaker == null ? null : breaker(breaker),
-        failures(cluster, breaker != null),
-        check != null || breaker != null || cluster.has("failureOn"));
+        ejection == null ? null : ejection(ejection),
+        failures(cluster));
   }
 
   private static Check check(ConfigSection section) {
@@ -117,34 +97,20 @@ public record HealthConfig(
     return sets.stream().flatMap(Set::stream).collect(Collectors.toUnmodifiableSet());
   }
 
-  private static OutlierRules ejection(ConfigSection section) {
-    int consecutive = section.number("consecutiveFailures", 0, 1_000_000);
-    double rate = section.parsed("failureRate", Values::share);
-    int minRequests = section.number("minRequests", 1, 1_000_000);
-    Duration duration = section.parsed("duration", Values::positiveDuration);
-    double maxShare = section.parsed("maxShare", Values::share);
-    return section.validated(() ->
-        OutlierRules.ofDefaults()
-            .failures(consecutive, rate, minRequests)
-            .ejections(duration, duration.multipliedBy(10), maxShare));
-  }
-
-  private static Breaker breaker(ConfigSection section) {
-    Breaker breaker =
-        new Breaker(
+  private static Ejection ejection(ConfigSection section) {
+    Ejection ejection =
+        new Ejection(
             section.parsed("failureRate", Values::share),
             section.number("window", 1, 10_000),
-            section.parsed("openFor", Values::positiveDuration));
+            section.parsed("duration", Values::positiveDuration));
     CircuitBreaker unused =
-        section.validated(() -> breaker.apply(CircuitBreaker.builder()).build());
-    return breaker;
+        section.validated(() -> ejection.apply(CircuitBreaker.builder()).build());
+    return ejection;
   }
 
-  private static Failures failures(ConfigSection cluster, boolean hasBreaker) {
+  private static Failures failures(ConfigSection cluster) {
     List<String> words = cluster.list("failureOn", word -> word);
-    if (words.equals(List.of("auto"))) {
-      return hasBreaker ? Failures.WITH_BREAKER : new Failures(Set.of(), false, false);
-    }
+
     return new Failures(
         union(
             cluster.list(

@@ -4,7 +4,7 @@ import io.ashlar.loadbalancer.proxy.message.HeadParser;
 import io.ashlar.loadbalancer.proxy.route.AddressRange;
 import io.ashlar.network.Tls;
 import io.ashlar.network.TlsContext;
-import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import java.io.UncheckedIOException;

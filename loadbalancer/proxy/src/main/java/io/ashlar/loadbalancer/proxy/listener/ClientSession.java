@@ -10,7 +10,6 @@ import io.ashlar.loadbalancer.proxy.relay.ProxyLoop;
 import io.ashlar.loadbalancer.proxy.transport.MemoryBudget;
 import io.ashlar.loadbalancer.proxy.transport.MessageChannel;
 import io.ashlar.loadbalancer.proxy.transport.TlsHandler;
-import io.ashlar.loadbalancer.proxy.upstream.PinnedConnection;
 import io.ashlar.network.TlsContext;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -83,8 +82,6 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
   private long lingerEnd;
   private boolean isLingering;
   private boolean resetsOnClose;
-
-  private final PinnedConnection pinned = new PinnedConnection();
   private long progressNanos;
   private int relayedBytes;
 
@@ -190,11 +187,6 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
   @Override
   public Sender peer() {
     return peer;
-  }
-
-  @Override
-  public PinnedConnection pinned() {
-    return pinned;
   }
 
   @Override
@@ -334,7 +326,6 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
     } else if (admission != null) {
       loop.context().rejectionPermits().release();
     }
-    pinned.close();
   }
 
   /** Reads the ClientHello, and starts TLS with the certificate for its server name. */

@@ -6,6 +6,7 @@ import java.util.Locale;
 public enum Cause {
   NONE(0, ""),
   MALFORMED_REQUEST(400, "the request is malformed"),
+  NTLM(400, "NTLM is not supported: use a scheme that authenticates each request"),
   ADDRESS_DENIED(403, "the address is not allowed"),
   NO_ROUTE(404, "no route"),
   REQUEST_TIMEOUT(408, "the request takes too long"),

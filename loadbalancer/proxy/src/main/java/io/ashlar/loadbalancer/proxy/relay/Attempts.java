@@ -6,7 +6,6 @@ import io.ashlar.loadbalancer.proxy.cluster.Cluster;
 import io.ashlar.loadbalancer.proxy.config.HealthConfig;
 import io.ashlar.loadbalancer.proxy.log.Cause;
 import io.ashlar.loadbalancer.proxy.message.RequestHead;
-import io.ashlar.loadbalancer.proxy.upstream.PinnedConnection;
 import io.ashlar.loadbalancer.proxy.upstream.Requester;
 import io.ashlar.loadbalancer.proxy.upstream.ServerPool;
 import io.ashlar.loadbalancer.proxy.upstream.ServerStream;
@@ -44,9 +43,6 @@ final class Attempts {
 
   /** Describes the attempts that have failed, for the access log. */
   private String history = "";
-
-  /** The value that selected the server, or null if any server could have been chosen. */
-  private @Nullable String routingKey;
 
   // The current attempt.
   private @Nullable Lease lease;
@@ -98,17 +94,12 @@ final class Attempts {
 
   private boolean selectServer() {
     RequestHead request = requester.request();
-    PinnedConnection pinned = requester.pinned();
-    String preferred =
-        pinned == null || pinned.serverId() == null
-            ? cluster.stickyServer(request)
-            : pinned.serverId();
+    String preferred = cluster.stickyServer(request);
     String key = cluster.config().key().of(request, client);
     Lease next = cluster.lease(key, preferred, tried);
     if (next != null) {
       lease = next;
       last = next.member();
-      routingKey = preferred == null ? key : client;
     }
     return next != null;
   }
@@ -213,7 +204,7 @@ final class Attempts {
 
   /** Ends the current attempt with a failure of its server. */
   void reportFailure(Cause cause, String detail) {
-    HealthConfig.Failures failures = cluster.countedFailures();
+    HealthConfig.Failures failures = cluster.config().health().failures();
     boolean isTimeout = cause.status() == 504;
     reportFailure(
         isTimeout ? Outcome.TIMEOUT : Outcome.FAILURE,
@@ -221,25 +212,14 @@ final class Attempts {
         cause.label() + (detail.isEmpty() ? "" : ": " + detail));
   }
 
-  /**
-   * A failure that the request may have caused counts only if the server does worse than the
-   * others.
-   */
-  private void reportFailure(Outcome outcome, boolean alwaysCounts, String description) {
+  private void reportFailure(Outcome outcome, boolean counts, String description) {
     if (cluster.config().protocol().http2() && requester.request().upgrade() != null) {
       // The client has made the proxy use HTTP/1.1, which a healthy server need not understand.
       close(Outcome.NONE);
       return;
     }
     cluster.noteFailure(Objects.requireNonNull(last).endpoint(), description);
-    close(
-        alwaysCounts
-                || cluster
-                    .comparison()
-                    .recordFailure(
-                        serverId(), requester.request(), routingKey, loop.resources().coarseNanos())
-            ? outcome
-            : Outcome.NONE);
+    close(counts ? outcome : Outcome.NONE);
   }
 
   /**
@@ -247,21 +227,15 @@ final class Attempts {
    *
    * @param status differs from the HTTP status if a gRPC call has failed
    */
-  void onResponse(int httpStatus, int status) {
+  void onResponse(int status) {
     if (lease == null) {
       return; // An overdue probe has been reported already.
     }
-    HealthConfig health = cluster.config().health();
-    // gRPC servers respond to malformed calls with INTERNAL, so anyone could open all circuits.
-    boolean mayBeProvoked = status == 500 && httpStatus == 200 && health.breaker() != null;
-    boolean alwaysCounts =
-        status >= 300 && !mayBeProvoked && cluster.countedFailures().statuses().contains(status);
-    if (alwaysCounts || HealthConfig.Failures.isServerError(status)) {
-      reportFailure(Outcome.FAILURE, alwaysCounts, "status " + status);
+    boolean counts =
+        status >= 300 && cluster.config().health().failures().statuses().contains(status);
+    if (counts || HealthConfig.Failures.isServerError(status)) {
+      reportFailure(Outcome.FAILURE, counts, "status " + status);
     } else {
-      cluster
-          .comparison()
-          .recordSuccess(serverId(), requester.request(), loop.resources().coarseNanos());
       cluster.retryBudget().onSuccess();
       close(Outcome.SUCCESS);
     }

@@ -2,7 +2,6 @@ package io.ashlar.loadbalancer.proxy.relay;
 
 import io.ashlar.loadbalancer.proxy.config.ListenerConfig;
 import io.ashlar.loadbalancer.proxy.message.Sender;
-import io.ashlar.loadbalancer.proxy.upstream.PinnedConnection;
 
 /** What an {@link Exchange} knows about the connection that its request has come from. */
 public interface ClientConnection {
@@ -12,8 +11,6 @@ public interface ClientConnection {
 
   /** Returns the current options of the listener. */
   ListenerConfig listener();
-
-  PinnedConnection pinned();
 
   /** Records that a part of a body was passed on, in either direction. */
   void recordProgress(int bytes);

@@ -14,7 +14,6 @@ import io.ashlar.loadbalancer.proxy.message.RequestHead;
 import io.ashlar.loadbalancer.proxy.message.ResponseHead;
 import io.ashlar.loadbalancer.proxy.route.Action;
 import io.ashlar.loadbalancer.proxy.route.Route;
-import io.ashlar.loadbalancer.proxy.upstream.PinnedConnection;
 import io.ashlar.loadbalancer.proxy.upstream.Requester;
 import io.ashlar.loadbalancer.proxy.upstream.ServerStream;
 import io.netty.buffer.ByteBuf;
@@ -60,6 +59,7 @@ public final class Exchange implements Requester, Runnable {
 
   private State state = State.NEW;
   private boolean isRequestSent;
+  private boolean isResponseLengthKnown;
   private boolean isTunnelInputEnded;
   private boolean isTunnelOutputEnded;
   private long deadline;
@@ -181,13 +181,6 @@ public final class Exchange implements Requester, Runnable {
   }
 
   @Override
-  public @Nullable PinnedConnection pinned() {
-    return client.isMultiplexed()
-        ? null
-        : client.session().pinned().claim(context.sender().client());
-  }
-
-  @Override
   public boolean isDone() {
     return state == State.DONE;
   }
@@ -303,6 +296,7 @@ public final class Exchange implements Requester, Runnable {
   public void onHead(ResponseHead head, BodyLength body) {
     long now = loop.context().nanoTime();
     status = head.status();
+    isResponseLengthKnown = body.isKnown();
     state = status == 101 ? State.TUNNEL : State.RESPONDING;
     effectiveStatus = GrpcStatus.asHttpStatus(head.headers(), status);
     loop.resources().memory().mayGrow(head.headers().headBytes());
@@ -338,7 +332,7 @@ public final class Exchange implements Requester, Runnable {
   public void onEnd(Headers trailers) {
     server = null;
     effectiveStatus = GrpcStatus.asHttpStatus(trailers, effectiveStatus);
-    attempts().onResponse(status, effectiveStatus);
+    attempts().onResponse(effectiveStatus);
     client.session().recordProgress(BASE_BYTES); // Small requests are progress too.
 
     // This comes first, so that a client with a response finds it in the metrics.
@@ -384,7 +378,7 @@ public final class Exchange implements Requester, Runnable {
   public void check(long now) {
     if (attempts != null && attempts.isOverdueProbe(now)) {
       if (status != 0) {
-        attempts.onResponse(status, effectiveStatus);
+        attempts.onResponse(effectiveStatus);
       } else if (acceptsRequest()) {
         attempts.close(); // A slow upload says nothing about the server.
       }
@@ -403,7 +397,8 @@ public final class Exchange implements Requester, Runnable {
         }
       }
       case RESPONDING -> {
-        if (acceptsResponse() && isRequestSent) {
+        // A stream of events may have nothing to say, so its silence is not a failure.
+        if (acceptsResponse() && isRequestSent && isResponseLengthKnown) {
           attempts().reportFailure(Cause.STREAM_TIMEOUT, "");
         }
         reject(acceptsResponse() ? Cause.STREAM_TIMEOUT : Cause.CLIENT_READ_TIMEOUT, "");
@@ -436,7 +431,7 @@ public final class Exchange implements Requester, Runnable {
   /** Ends the exchange without writing to the client. */
   public void cancel(Cause cause, String detail) {
     if (state == State.TUNNEL && cause == Cause.CLIENT_CLOSED) {
-      attempts().onResponse(status, status); // the usual end of a tunnel
+      attempts().onResponse(status); // the usual end of a tunnel
       finish(status, Cause.NONE, "");
     } else if (status == 0 || cause.status() == 499) {
       finish(status == 0 ? cause.status() : status, cause, detail);

@@ -16,6 +16,7 @@ import io.ashlar.loadbalancer.proxy.route.Route;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * @param detail further information for the log
  */
 record LocalResponse(ResponseHead head, String body, Cause cause, String detail) {
+  /** Also matches an NTLM message inside Negotiate, which begins with "NTLMSSP" in Base64. */
+  private static final Pattern NTLM = Pattern.compile("(?i)(^|,)\\s*(NTLM\\b|Negotiate +TlRMTVNT)");
+
   /**
    * Returns the response to a request that is rejected or needs no server, or null if it is to be
    * forwarded.
@@ -60,6 +64,10 @@ record LocalResponse(ResponseHead head, String body, Cause cause, String detail)
     String via = request.headers().get(HeaderName.VIA);
     if (via != null && via.contains(proxy.name())) {
       return error(Cause.LOOP, "");
+    }
+    String credentials = request.headers().get(HeaderName.AUTHORIZATION);
+    if (credentials != null && NTLM.matcher(credentials).find()) {
+      return error(Cause.NTLM, "");
     }
     if (request.body().bytes() > route.maxBodyBytes()) {
       return bodyTooLarge(route);

@@ -7,7 +7,7 @@ import io.ashlar.loadbalancer.proxy.message.Sender;
 import io.ashlar.loadbalancer.proxy.route.Action;
 import io.ashlar.loadbalancer.proxy.route.Route;
 import io.ashlar.loadbalancer.proxy.route.RouteMatch;
-import io.ashlar.resilience.keyed.KeyedLimiter;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import java.util.HashMap;
 import java.util.List;

@@ -98,11 +98,6 @@ final class HealthRequest implements Requester {
   }
 
   @Override
-  public @Nullable PinnedConnection pinned() {
-    return null;
-  }
-
-  @Override
   public boolean isDone() {
     return result.isDone();
   }

@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  * An HTTP/1.1 connection to a server. It serves one request at a time, and waits in its pool
  * between them. Confined to its event loop.
  *
- * <p>NTLM and Negotiate authenticate the connection, not the request. A connection that has carried
- * one of them never returns to the pool: it is pinned to its client, or closed.
+ * <p>With Negotiate, a server may authenticate the connection instead of the request. A connection
+ * that has carried such credentials is therefore closed after its response.
  */
 final class Http1ServerConnection extends ChannelInboundHandlerAdapter implements ServerStream {
   private static final Pattern CONNECTION_AUTH =
-      Pattern.compile("(?i)(^|,)\\s*(NTLM|Negotiate|Kerberos)\\b");
+      Pattern.compile("(?i)(^|,)\\s*(Negotiate|Kerberos)\\b");
 
   private final ServerPool pool;
   private final MessageChannel channel;
@@ -65,10 +65,6 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
 
   boolean isOpen() {
     return channel.isOpen();
-  }
-
-  boolean isUsableIn(ServerPool other) {
-    return pool.equals(other) && isOpen();
   }
 
   /** Writes the head of a request. */
@@ -220,24 +216,14 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
       response = null;
       body = null;
       // First, because the client's next request may follow immediately.
-      if (!isReusable) {
+      if (!isReusable || isAuthenticated) {
         channel.close();
-      } else if (isAuthenticated) {
-        pinTo(current.pinned());
       } else {
         pool.release(this);
       }
       current.onEnd(decoder.trailers());
     }
     return false;
-  }
-
-  private void pinTo(@Nullable PinnedConnection pinned) {
-    if (pinned == null) {
-      abort();
-    } else {
-      pinned.pin(this, pool.connector().endpoint().id());
-    }
   }
 
   @Override

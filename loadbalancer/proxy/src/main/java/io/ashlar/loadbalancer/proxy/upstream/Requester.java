@@ -7,7 +7,6 @@ import io.ashlar.loadbalancer.proxy.message.Headers;
 import io.ashlar.loadbalancer.proxy.message.RequestHead;
 import io.ashlar.loadbalancer.proxy.message.ResponseHead;
 import io.netty.buffer.ByteBuf;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a request to a server and consumes the response: a client's exchange, or a health check.
@@ -23,9 +22,6 @@ public interface Requester {
 
   /** Writes the header lines, except for those of the host, the framing and the connection. */
   void writeRequestFields(HeadBytes out, String authority);
-
-  /** Returns where an authenticated connection is kept, or null if it must be closed. */
-  @Nullable PinnedConnection pinned();
 
   /** Returns whether the requester has ended, for example while it waited for a connection. */
   boolean isDone();

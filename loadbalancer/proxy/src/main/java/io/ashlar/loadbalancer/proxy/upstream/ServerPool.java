@@ -3,7 +3,6 @@ package io.ashlar.loadbalancer.proxy.upstream;
 import io.ashlar.loadbalancer.proxy.transport.MessageChannel;
 import io.netty.channel.ChannelFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /** The connections of one event loop to one server. Confined to that loop. */
 public final class ServerPool {
@@ -24,7 +23,7 @@ public final class ServerPool {
 
   /** Starts a request on an existing connection, or on a new one. */
   public void connect(Requester requester) {
-    Http1ServerConnection connection = usesHttp2(requester) ? null : takeIdle(requester);
+    Http1ServerConnection connection = usesHttp2(requester) ? null : idle.take(requester.request());
     if (connection == null) {
       reconnect(requester);
     } else {
@@ -35,17 +34,6 @@ public final class ServerPool {
   /** An upgrade needs an HTTP/1.1 connection of its own. */
   private boolean usesHttp2(Requester requester) {
     return connector.protocol().http2() && requester.request().upgrade() == null;
-  }
-
-  private @Nullable Http1ServerConnection takeIdle(Requester requester) {
-    PinnedConnection pinned = requester.pinned();
-    if (pinned != null
-        && pinned.connection() instanceof Http1ServerConnection own
-        && own.isUsableIn(this)) {
-      pinned.clear();
-      return own;
-    }
-    return idle.take(requester.request());
   }
 
   /** Starts a request without using an idle HTTP/1.1 connection. */

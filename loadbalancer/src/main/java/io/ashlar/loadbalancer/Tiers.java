@@ -1,0 +1,60 @@
+package io.ashlar.loadbalancer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * The one rule for priorities, zones and panic.
+ *
+ * <p>Members are ordered by priority, and within a priority the caller's zone comes first. Tiers
+ * are added in that order until at least half of the included members are healthy, and the healthy
+ * ones serve. If no member is healthy, health is ignored, because the checks themselves may be at
+ * fault. Drained members and those without a weight never serve, and count as unhealthy.
+ *
+ * @param serving the indices of the members that the policy gets, ascending
+ * @param standbys the healthy members of the remaining tiers, in order, for calls that no serving
+ *     member can take
+ * @param isPanic whether health is ignored
+ */
+record Tiers(List<Integer> serving, List<List<Integer>> standbys, boolean isPanic) {
+  /**
+   * Applies the rule.
+   *
+   * @param zone the caller's zone; empty if zones do not matter
+   */
+  static Tiers of(List<Member> members, String zone) {
+    Map<Long, List<Integer>> tiers = new TreeMap<>();
+    for (int index = 0; index < members.size(); index++) {
+      Endpoint endpoint = members.get(index).endpoint();
+      boolean isNear = zone.isEmpty() || zone.equals(endpoint.zone());
+      tiers
+          .computeIfAbsent(2L * endpoint.priority() + (isNear ? 0 : 1), rank -> new ArrayList<>())
+          .add(index);
+    }
+    List<Integer> serving = new ArrayList<>();
+    List<List<Integer>> standbys = new ArrayList<>();
+    int included = 0;
+    for (List<Integer> tier : tiers.values()) {
+      List<Integer> healthy =
+          tier.stream().filter(index -> members.get(index).isHealthy()).toList();
+      if (serving.isEmpty() || 2 * serving.size() < included) {
+        serving.addAll(healthy);
+        included += tier.size();
+      } else {
+        standbys.add(healthy);
+      }
+    }
+    if (serving.isEmpty()) {
+      List<Integer> all =
+          IntStream.range(0, members.size())
+              .filter(index -> members.get(index).mayServe())
+              .boxed()
+              .toList();
+      return new Tiers(all, List.of(), !all.isEmpty());
+    }
+    return new Tiers(serving.stream().sorted().toList(), List.copyOf(standbys), false);
+  }
+}

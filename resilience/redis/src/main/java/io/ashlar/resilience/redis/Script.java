@@ -1,0 +1,117 @@
+package io.ashlar.resilience.redis;
+
+import io.ashlar.resilience.call.Calls;
+import io.ashlar.resilience.call.SharedThreads;
+import io.lettuce.core.LettuceFutures;
+import io.lettuce.core.RedisCommandTimeoutException;
+import io.lettuce.core.RedisException;
+import io.lettuce.core.RedisFuture;
+import io.lettuce.core.RedisNoScriptException;
+import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Lua script with one key that returns an integer. It is called by its hash; a server that does
+ * not know it, because it is new or was restarted, gets the text.
+ */
+final class Script {
+  private final RedisScriptingAsyncCommands<String, String> redis;
+  private final long timeoutNanos;
+  private final String text;
+  private final String hash;
+
+  /**
+   * Creates a script.
+   *
+   * @param file its name next to this class
+   */
+  Script(RedisScriptingAsyncCommands<String, String> redis, Duration timeout, String file) {
+    this.redis = redis;
+    this.timeoutNanos = timeout.toNanos();
+    this.text = read(file);
+    this.hash = redis.digest(text);
+  }
+
+  private static String read(String file) {
+    try (InputStream stream = Script.class.getResourceAsStream(file)) {
+      return new String(
+          Objects.requireNonNull(stream, file).readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(file, e);
+    }
+  }
+
+  /**
+   * Runs the script and waits for the result.
+   *
+   * @throws RedisException if there is none in time, or it is an error; the script may have run
+   */
+  long run(String key, String... arguments) {
+    String[] keys = {key};
+    try {
+      return await(redis.evalsha(hash, ScriptOutputType.INTEGER, keys, arguments));
+    } catch (RedisNoScriptException unknown) {
+      return await(redis.eval(text, ScriptOutputType.INTEGER, keys, arguments));
+    }
+  }
+
+  /** Starts the script. The future fails as {@link #run} does. */
+  CompletableFuture<Long> start(String key, String... arguments) {
+    String[] keys = {key};
+    CompletableFuture<Long> response = new CompletableFuture<>();
+    try {
+      RedisFuture<Long> known = redis.evalsha(hash, ScriptOutputType.INTEGER, keys, arguments);
+      var unused =
+          known.handle((result, failure) -> {
+            if (failure != null && Calls.cause(failure) instanceof RedisNoScriptException) {
+              RedisFuture<Long> sent = redis.eval(text, ScriptOutputType.INTEGER, keys, arguments);
+              return sent.handle((later, again) -> settle(response, later, again));
+            }
+            // The timer reports a cancelled command as a timeout.
+            return known.isCancelled() || settle(response, result, failure);
+          });
+      Future<?> timer =
+          SharedThreads.TIMER.schedule(
+              () -> {
+                known.cancel(true); // Otherwise the client would send it after it has reconnected.
+                settle(response, null, new RedisCommandTimeoutException("no response in time"));
+              },
+              timeoutNanos,
+              TimeUnit.NANOSECONDS);
+      var unusedToo = response.handle((result, failure) -> timer.cancel(false));
+    } catch (RuntimeException closed) {
+      settle(response, null, closed);
+    }
+    return response;
+  }
+
+  @SuppressWarnings("NullAway") // a script has a result unless it fails
+  private static boolean settle(
+      CompletableFuture<Long> response, @Nullable Long result, @Nullable Throwable failure) {
+    return failure == null ? response.complete(result) : response.completeExceptionally(failure);
+  }
+
+  private long await(RedisFuture<Long> response) {
+    return LettuceFutures.awaitOrCancel(response, timeoutNanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Checks a time: from 1 millisecond to 1 minute. */
+  static Duration checkMaxWait(Duration maxWait) {
+    Objects.requireNonNull(maxWait, "maxWait");
+    if (maxWait.compareTo(Duration.ofMillis(1)) < 0
+        || maxWait.compareTo(Duration.ofMinutes(1)) > 0) {
+      throw new IllegalArgumentException("maxWait=" + maxWait + ", must be from 1 ms to 1 min");
+    }
+    return maxWait;
+  }
+}

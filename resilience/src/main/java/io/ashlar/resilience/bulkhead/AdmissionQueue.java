@@ -1,0 +1,199 @@
+package io.ashlar.resilience.bulkhead;
+
+import io.ashlar.resilience.concurrent.Waits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of the queue, without threads or clocks: which request gets the next permit, and which
+ * ones are rejected. Guarded by the lock of its {@link Bulkhead}.
+ *
+ * <h2>The next request</h2>
+ *
+ * More critical requests go first. But priority alone would starve the others: while there are
+ * enough requests of higher classes, lower ones would get nothing. So a class that was passed over
+ * {@value #MAX_SKIPS} times gets the next permit. Only the critical class can prevent that: while
+ * its oldest request has waited longer than the target, no other class goes before it. So all
+ * critical requests are served as long as they fit into the capacity.
+ *
+ * <h2>Rejected requests</h2>
+ *
+ * The queue first rejects requests whose deadline has passed, and then those that are overdue
+ * according to their {@link CoDelQueue}. If the queue is full, it rejects the last request of a
+ * lower class. The only request of a class is displaced only by a critical request, because
+ * otherwise its class would never be served.
+ *
+ * <p>Adding and taking are O(1), apart from the requests that are rejected at the same time.
+ */
+final class AdmissionQueue {
+  /** How often a class is passed over at most while no critical request is late. */
+  static final int MAX_SKIPS = 15;
+
+  private static final Criticality[] CLASSES = Criticality.values();
+
+  private final int capacity;
+  private final long targetNanos;
+  private final CoDelQueue[] lanes;
+  private final int[] passedOver = new int[CLASSES.length];
+  private int size;
+
+  /** Requests that must be notified of their outcome, in order. */
+  private final List<Waiter> settled = new ArrayList<>();
+
+  /**
+   * Creates an empty queue. With an unlimited target and interval, each class is first in, first
+   * out.
+   */
+  AdmissionQueue(int capacity, long targetNanos, long intervalNanos) {
+    this.capacity = capacity;
+    this.targetNanos = targetNanos;
+    this.lanes = new CoDelQueue[CLASSES.length];
+    for (Criticality criticality : CLASSES) {
+      lanes[rank(criticality)] =
+          new CoDelQueue(
+              targetNanos,
+              intervalNanos,
+              criticality == Criticality.CRITICAL && targetNanos != Waits.UNLIMITED);
+    }
+  }
+
+  int size() {
+    return size;
+  }
+
+  boolean isOverloaded(long nowNanos) {
+    for (CoDelQueue lane : lanes) {
+      if (lane.isStanding(nowNanos)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private CoDelQueue lane(Criticality criticality) {
+    return lanes[rank(criticality)];
+  }
+
+  /** Adds a request, or rejects it, or rejects another one in its favor. */
+  void offer(Waiter waiter, long nowNanos) {
+    tidy(nowNanos);
+    if (size >= capacity && !makeRoom(waiter.criticality, nowNanos)) {
+      settle(waiter, Waiter.State.REJECTED);
+      return;
+    }
+    lane(waiter.criticality).add(waiter, nowNanos);
+    size++;
+  }
+
+  private boolean makeRoom(Criticality newcomer, long nowNanos) {
+    int fewest = newcomer == Criticality.CRITICAL ? 1 : 2;
+    for (int i = 0; i < rank(newcomer); i++) {
+      if (lanes[i].size() >= fewest) {
+        return evict(lanes[i].last(nowNanos));
+      }
+    }
+    CoDelQueue own = lane(newcomer);
+    return own.isNewestFirst(nowNanos) && evict(own.oldest());
+  }
+
+  private boolean evict(@Nullable Waiter victim) {
+    if (victim == null) {
+      return false;
+    }
+    shed(victim);
+    return true;
+  }
+
+  /** Admits the next request that is still in time. Returns false if no request waits. */
+  boolean admitNext(long nowNanos) {
+    tidy(nowNanos);
+    for (int turn = turn(nowNanos); turn >= 0; turn = turn(nowNanos)) {
+      Waiter next = Objects.requireNonNull(lanes[turn].next(nowNanos));
+      if (next.isLate(nowNanos)) {
+        shed(next);
+        continue;
+      }
+      for (int i = 0; i < turn; i++) {
+        passedOver[i] += lanes[i].size() > 0 ? 1 : 0;
+      }
+      passedOver[turn] = 0;
+      unlink(next);
+      settle(next, Waiter.State.ADMITTED);
+      return true;
+    }
+    return false;
+  }
+
+  /** Returns the number of the class that is served next, or -1. */
+  private int turn(long nowNanos) {
+    if (!isCriticalLate(nowNanos)) {
+      for (int i = 0; i < lanes.length; i++) {
+        if (lanes[i].size() > 0 && passedOver[i] >= MAX_SKIPS) {
+          return i;
+        }
+      }
+    }
+    int highest = lanes.length - 1;
+    while (highest >= 0 && lanes[highest].size() == 0) {
+      highest--;
+    }
+    return highest;
+  }
+
+  private boolean isCriticalLate(long nowNanos) {
+    Waiter first = lane(Criticality.CRITICAL).oldest();
+    return first != null
+        && (first.waited(nowNanos) > targetNanos || first.hasUsedHalfOfItsWait(nowNanos));
+  }
+
+  /** Rejects the oldest requests while they must not wait any longer. */
+  private void tidy(long nowNanos) {
+    for (CoDelQueue lane : lanes) {
+      Waiter oldest = lane.oldest();
+      while (oldest != null && (oldest.isLate(nowNanos) || lane.overdue(nowNanos) != null)) {
+        shed(oldest);
+        oldest = lane.oldest();
+      }
+    }
+  }
+
+  /** Removes a request whose caller has given up. */
+  void leave(Waiter waiter) {
+    unlink(waiter);
+    waiter.settle(Waiter.State.LEFT);
+  }
+
+  private void shed(Waiter waiter) {
+    unlink(waiter);
+    settle(waiter, Waiter.State.REJECTED);
+  }
+
+  private void settle(Waiter waiter, Waiter.State state) {
+    waiter.settle(state);
+    settled.add(waiter);
+  }
+
+  private void unlink(Waiter waiter) {
+    CoDelQueue lane = lane(waiter.criticality);
+    lane.remove(waiter);
+    if (lane.size() == 0) {
+      passedOver[rank(waiter.criticality)] = 0;
+    }
+    size--;
+  }
+
+  /** Returns the requests that must be notified, in order, and forgets them. */
+  List<Waiter> takeSettled() {
+    List<Waiter> taken = List.copyOf(settled);
+    settled.clear();
+    return taken;
+  }
+
+  /** The order of declaration is the order of importance, and nothing is stored. */
+  @SuppressWarnings("EnumOrdinal")
+  private static int rank(Criticality value) {
+    return value.ordinal();
+  }
+}

@@ -1,0 +1,161 @@
+package io.ashlar.resilience.limiter;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+
+/** The permits that a rate limiter has granted or reserved. Implementations are thread-safe. */
+sealed interface Schedule {
+  /**
+   * Books the next moment at which permits are free, unless that is too far away.
+   *
+   * @return the nanoseconds until that moment if it was booked, and otherwise their negative
+   */
+  long reserve(long permits, long maxWaitNanos);
+
+  long availablePermits();
+
+  Limit limit();
+
+  /** Changes the limit to another one of the same family: bucket or log. */
+  void setLimit(Limit limit);
+
+  /**
+   * A token bucket or a leaky bucket. A grant is one compare-and-set, and a rejection writes
+   * nothing.
+   */
+  final class OfBucket implements Schedule {
+    private final LongSupplier ticker;
+    private final AtomicReference<Bucket> state;
+
+    OfBucket(Limit limit, LongSupplier ticker) {
+      this.ticker = ticker;
+      this.state =
+          new AtomicReference<>(new Bucket(BucketParameters.of(limit), ticker.getAsLong(), 0));
+    }
+
+    private Bucket bucket() {
+      return Objects.requireNonNull(state.get());
+    }
+
+    @Override
+    public long reserve(long permits, long maxWaitNanos) {
+      while (true) {
+        Bucket bucket = bucket();
+        long now = ticker.getAsLong();
+        long wait = bucket.waitFor(permits, now);
+        if (wait > 0 && (wait > maxWaitNanos || wait > bucket.terms().longestWaitNanos())) {
+          return -wait;
+        }
+        if (state.compareAndSet(bucket, bucket.charge(permits, now))) {
+          return wait;
+        }
+      }
+    }
+
+    @Override
+    public long availablePermits() {
+      return bucket().availablePermits(ticker.getAsLong());
+    }
+
+    @Override
+    public Limit limit() {
+      return bucket().terms().limit();
+    }
+
+    @Override
+    public void setLimit(Limit limit) {
+      BucketParameters terms = BucketParameters.of(limit);
+      state.updateAndGet(bucket -> bucket.under(terms, ticker.getAsLong()));
+    }
+  }
+
+  /** A sliding log: the grants of the last period, each of which counts for one period. */
+  final class OfLog implements Schedule {
+    private record Grant(long nanos, long permits) {}
+
+    private final LongSupplier ticker;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    // Guarded by the lock. The grants are in the order of their times, and may lie in the future.
+    private final Deque<Grant> grants = new ArrayDeque<>();
+    private long used;
+    private volatile Limit limit;
+
+    OfLog(Limit limit, LongSupplier ticker) {
+      this.limit = limit;
+      this.ticker = ticker;
+    }
+
+    @Override
+    public long reserve(long permits, long maxWaitNanos) {
+      lock.lock();
+      try {
+        long now = ticker.getAsLong();
+        long wait = waitFor(permits, now);
+        if (wait > maxWaitNanos) {
+          return -wait;
+        }
+        forgetGrantsBefore(now + wait);
+        grants.add(new Grant(now + wait, permits));
+        used += permits;
+        return wait;
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    private long waitFor(long permits, long nowNanos) {
+      Rate rate = limit.rate();
+      if (permits > rate.permits()) {
+        return RateLimiter.NEVER;
+      }
+      long wait = grants.isEmpty() ? 0 : Math.max(grants.getLast().nanos - nowNanos, 0);
+      Iterator<Grant> oldestFirst = grants.iterator();
+      for (long missing = used + permits - rate.permits(); missing > 0; ) {
+        Grant grant = oldestFirst.next();
+        missing -= grant.permits;
+        wait = Math.max(wait, grant.nanos - nowNanos + rate.periodNanos());
+      }
+      return wait;
+    }
+
+    /** Forgets the grants that no longer count at the given time. */
+    private void forgetGrantsBefore(long nanos) {
+      while (!grants.isEmpty() && nanos - grants.getFirst().nanos >= limit.rate().periodNanos()) {
+        used -= grants.removeFirst().permits;
+      }
+    }
+
+    @Override
+    public long availablePermits() {
+      lock.lock();
+      try {
+        long now = ticker.getAsLong();
+        forgetGrantsBefore(now);
+        return waitFor(1, now) > 0 ? 0 : limit.rate().permits() - used;
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    @Override
+    public Limit limit() {
+      return limit;
+    }
+
+    @Override
+    public void setLimit(Limit changed) {
+      lock.lock();
+      try {
+        limit = changed;
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.ashlar.resilience.limiter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.resilience.VirtualTime;
+import io.ashlar.testkit.random.SeededRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests threads that race to add new keys. */
+@Tag("jdk")
+class KeyedConcurrencyTest {
+  private static final int THREADS = 4;
+  private static final int KEYS = 20_000;
+  private static final int BURST = 3;
+
+  /**
+   * Each new key is met by all threads at about the same time, and gets one burst. Red when {@code
+   * findOrIdle} does not look for the key again, under the lock.
+   */
+  @Test
+  void givesANewKeyOneBurstWhicheverThreadIsFirst() throws Exception {
+    KeyedLimiter limiter =
+        KeyedLimiter.builder(Limit.tokenBucket(Rate.of(BURST, Duration.ofDays(1)), BURST))
+            .capacity(1_000_000)
+            .ticker(new VirtualTime())
+            .seeds(SeededRandom.of(3))
+            .build();
+    CyclicBarrier start = new CyclicBarrier(THREADS);
+    ExecutorService executor = Executors.newFixedThreadPool(THREADS);
+    List<Future<int[]>> parts = new ArrayList<>();
+
+    for (int t = 0; t < THREADS; t++) {
+      parts.add(
+          executor.submit(() -> {
+            int[] granted = new int[KEYS];
+            start.await(60, TimeUnit.SECONDS);
+            for (int key = 0; key < KEYS; key++) {
+              for (int i = 0; i < BURST; i++) {
+                granted[key] += limiter.tryAcquire(key) ? 1 : 0;
+              }
+            }
+            return granted;
+          }));
+    }
+    int[] all = new int[KEYS];
+    for (Future<int[]> part : parts) {
+      int[] granted = part.get(60, TimeUnit.SECONDS);
+      for (int key = 0; key < KEYS; key++) {
+        all[key] += granted[key];
+      }
+    }
+    executor.shutdown();
+
+    assertThat(all).containsOnly(BURST);
+  }
+}

@@ -1,0 +1,196 @@
+package io.ashlar.resilience.pipeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.resilience.Call;
+import io.ashlar.resilience.CallAbandonedException;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.MDC;
+
+/** Tests chains of fallback steps. */
+@Tag("jdk")
+class FallbackTest {
+  private static String down() {
+    throw new IllegalStateException("down");
+  }
+
+  private static String alsoDown() throws IOException {
+    throw new IOException("also down");
+  }
+
+  @Test
+  void usesTheFirstStepThatSucceeds() {
+    Fallback<String> fallback =
+        Fallback.<String>builder()
+            .to(failure -> alsoDown())
+            .to(failure -> failure instanceof IOException, failure -> "not for this")
+            .to(failure -> "instead of " + failure.getMessage())
+            .toValue("nothing")
+            .build();
+
+    assertThat(fallback.call(() -> "fine")).isEqualTo("fine");
+    assertThat(fallback.degraded()).isZero();
+    assertThat(fallback.call(FallbackTest::down)).isEqualTo("instead of down");
+    assertThat(fallback.degraded()).isEqualTo(1);
+  }
+
+  @Test
+  void suppliesResultsOfAsynchronousCalls() {
+    Fallback<String> fallback =
+        Fallback.<String>builder()
+            .to(
+                IllegalStateException.class::isInstance,
+                failure -> "instead of " + failure.getMessage())
+            .build();
+    CompletableFuture<String> stage = new CompletableFuture<>();
+    CompletableFuture<String> later = fallback.callAsync(() -> stage);
+
+    assertThat(fallback.callAsync(() -> CompletableFuture.completedFuture("now")))
+        .isCompletedWithValue("now");
+    assertThat(later).isNotDone();
+    stage.complete("later");
+    assertThat(later).isCompletedWithValue("later");
+    assertThat(fallback.degraded()).isZero();
+
+    assertThat(fallback.callAsync(() -> CompletableFuture.completedFuture(down())))
+        .isCompletedWithValue("instead of down");
+    assertThat(fallback.degraded()).isEqualTo(1);
+    assertThatThrownBy(
+            fallback.callAsync(() -> CompletableFuture.completedFuture(alsoDown()))::join)
+        .hasCauseInstanceOf(IOException.class);
+  }
+
+  /** Red when a fallback keeps the last result: it may belong to another user. */
+  @Test
+  void neverReusesAnotherCallsResult() {
+    Fallback<String> fallback = Fallback.<String>builder().toValue("unknown").build();
+
+    assertThat(fallback.call(() -> "the balance of Alice")).isEqualTo("the balance of Alice");
+
+    assertThat(fallback.call(FallbackTest::down)).isEqualTo("unknown");
+  }
+
+  /** Red when a cancelled call, which fails by that, makes the calls of all steps. */
+  @Test
+  void makesNoFurtherCallWhenTheCallerHasLeft() {
+    Fallback<String> fallback = Fallback.<String>builder().to(failure -> "replica").build();
+    CompletableFuture<String> query = new CompletableFuture<>();
+    CompletableFuture<String> future = fallback.callAsync(Call.cancellable(() -> query));
+
+    future.cancel(false);
+
+    assertThat(query).isCancelled();
+    assertThat(fallback.degraded()).isZero();
+  }
+
+  /** Red when a step sees the context of the thread that has noticed the failure. */
+  @Test
+  void runsItsStepsInTheCallersContext() {
+    Fallback<String> fallback =
+        Fallback.<String>builder().to(failure -> "for " + MDC.get("user")).build();
+    CompletableFuture<String> query = new CompletableFuture<>();
+    CompletableFuture<String> future;
+    try {
+      MDC.put("user", "Ann");
+      future = fallback.callAsync(() -> query);
+      MDC.put("user", "Bob");
+      query.completeExceptionally(new IOException("down"));
+    } finally {
+      MDC.clear();
+    }
+
+    assertThat(future).isCompletedWithValue("for Ann");
+  }
+
+  /** Red when a step's own failure takes the place of the call's. */
+  @Test
+  void throwsTheCallsOwnFailureWhenNoStepSucceeds() {
+    Fallback<String> fallback =
+        Fallback.<String>builder()
+            .to(failure -> alsoDown())
+            .to(
+                failure -> {
+                  throw new IllegalStateException("broken");
+                },
+                failure -> "never")
+            .build();
+
+    assertThatThrownBy(() -> fallback.call(FallbackTest::down))
+        .hasMessage("down")
+        .satisfies(e -> assertThat(e.getSuppressed()).hasSize(2));
+    IOException own = new IOException("own");
+    assertThatThrownBy(() ->
+            Fallback.<String>builder()
+                .to(failure -> {
+                  throw (IOException) failure;
+                })
+                .build()
+                .call(() -> {
+                  throw own;
+                }))
+        .isSameAs(own);
+  }
+
+  @Test
+  void handlesNoInterruptAndNoVirtualMachineError() {
+    Fallback<String> fallback = Fallback.<String>builder().toValue("never").build();
+
+    assertThatThrownBy(() ->
+            fallback.call(() -> {
+              throw new InterruptedException();
+            }))
+        .isInstanceOf(CallAbandonedException.class)
+        .hasCauseInstanceOf(InterruptedException.class);
+    assertThat(Thread.interrupted()).isTrue();
+    assertThatThrownBy(() ->
+            fallback.call(() -> {
+              throw new StackOverflowError();
+            }))
+        .isInstanceOf(StackOverflowError.class);
+  }
+
+  @Test
+  void preservesTheInterruptFlagOfAnInterruptedStep() {
+    Fallback<String> fallback =
+        Fallback.<String>builder()
+            .to(failure -> {
+              throw new InterruptedException();
+            })
+            .toValue("modest")
+            .build();
+
+    assertThat(fallback.call(FallbackTest::down)).isEqualTo("modest");
+    assertThat(Thread.interrupted()).isTrue();
+  }
+
+  @Test
+  void rejectsInvalidOptions() {
+    FallbackBuilder<String> builder = Fallback.builder();
+
+    assertThatThrownBy(builder::build).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> builder.to(null)).hasMessage("alternative");
+    assertThatThrownBy(() -> builder.to(null, failure -> "")).hasMessage("applies");
+    assertThatThrownBy(() -> builder.toValue("").build().call(null)).hasMessage("call");
+  }
+
+  /** Red when what steps throw is added to it each time, without end. */
+  @Test
+  void boundsTheSuppressedExceptionsOfAReusedException() {
+    IllegalStateException always = new IllegalStateException("down");
+    Fallback<String> fallback = Fallback.<String>builder().to(failure -> alsoDown()).build();
+
+    for (int i = 0; i < 1_000; i++) {
+      assertThatThrownBy(() ->
+              fallback.call(() -> {
+                throw always;
+              }))
+          .isSameAs(always);
+    }
+
+    assertThat(always.getSuppressed()).hasSizeBetween(1, 100);
+  }
+}
