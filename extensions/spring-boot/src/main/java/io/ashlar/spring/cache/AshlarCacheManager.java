@@ -1,6 +1,5 @@
 package io.ashlar.spring.cache;
 
-import io.ashlar.cache.redis.RedisStore;
 import io.ashlar.spring.HealthCheck;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +44,7 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
   private final List<Consumer<CacheAdapter>> listeners = new ArrayList<>();
 
   /** Created with the first shared cache. */
-  private volatile @Nullable RedisStore redis;
+  private volatile @Nullable SharedCaches redis;
 
   AshlarCacheManager(
       CacheProperties properties,
@@ -171,11 +170,11 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
           .invalid(
               "refresh-after-write", own.refreshAfterWrite(), "not possible for a shared cache");
     }
-    RedisStore store =
+    SharedCaches shared =
         Objects.requireNonNullElseGet(
-            redis, () -> RedisSettings.connect(properties.redis(), environment, bundles));
-    redis = store;
-    return new SharedCacheAdapter(options, store, serializer);
+            redis, () -> new SharedCaches(properties, environment, bundles));
+    redis = shared;
+    return shared.create(options, serializer);
   }
 
   /** Passes all present and future caches to a listener. */
@@ -221,7 +220,7 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
         shared.close();
       }
     }
-    RedisStore store = redis;
+    SharedCaches store = redis;
     if (store != null) {
       store.close();
     }
