@@ -24,8 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("jdk")
 class CacheStressTest {
   private static final int THREADS = 4;
-  private static final int OPERATIONS = Tier.select(20_000, 100_000, 5_000_000);
-  private static final long SEED = Seeds.first();
+  private static final int OPERATIONS = Tier.select(20_000, 100_000, 100_000);
+
+  /** A longer run repeats the tests, because each round keeps all of its values in memory. */
+  private static final int ROUNDS = Tier.select(1, 1, 50);
 
   private record Value(int key, int weight) {
     // Identity tells values apart: each is stored once.
@@ -69,16 +71,21 @@ class CacheStressTest {
 
   @ParameterizedTest(name = "LRU: {0}")
   @ValueSource(booleans = {false, true})
-  void accountsForEveryValueAndEveryRequest(boolean lru) throws Exception {
+  void accountsForEveryValueAndEveryRequest(boolean lru) {
+    Seeds.forEach(ROUNDS, seed -> account(lru, new SplittableRandom(seed)));
+  }
+
+  private void account(boolean lru, SplittableRandom seeds) {
+    removed.clear();
     BoundedCache<Integer, Value> cache = cache(lru);
     CyclicBarrier together = new CyclicBarrier(THREADS);
     List<Background<Long>> workers = new ArrayList<>();
     for (int i = 0; i < THREADS; i++) {
-      long seed = SEED + i;
+      SplittableRandom random = seeds.split();
       workers.add(
           Background.run(() -> {
             together.await();
-            return work(cache, new SplittableRandom(seed));
+            return work(cache, random);
           }));
     }
     long requests = 0;
@@ -90,7 +97,7 @@ class CacheStressTest {
     // The threads may have left the last reports to the cache's executor.
     Awaitility.await().until(() -> cache.pendingRemovals() == 0);
     CacheStats stats = cache.stats();
-    assertThat(stats.requests()).as("seed %d", SEED).isEqualTo(requests);
+    assertThat(stats.requests()).isEqualTo(requests);
     assertThat(stats.loadFailures()).isZero();
     assertThat(removedTwice).hasValue(0);
     assertThat(overlaps).hasValue(0);
@@ -128,6 +135,10 @@ class CacheStressTest {
    */
   @Test
   void losesAndRepeatsNoUpdate() {
+    Seeds.forEach(ROUNDS, seed -> count(new SplittableRandom(seed)));
+  }
+
+  private static void count(SplittableRandom seeds) {
     AtomicLong nanos = new AtomicLong();
     AtomicLong counted = new AtomicLong();
     AtomicLong saved = new AtomicLong();
@@ -141,7 +152,7 @@ class CacheStressTest {
             .build();
     List<Background<Boolean>> workers = new ArrayList<>();
     for (int thread = 0; thread < THREADS; thread++) {
-      SplittableRandom random = new SplittableRandom(SEED + thread);
+      SplittableRandom random = seeds.split();
       workers.add(
           Background.run(() -> {
             for (int i = 0; i < OPERATIONS / 10; i++) {
@@ -169,6 +180,6 @@ class CacheStressTest {
     workers.forEach(Background::result);
     counters.setMaximum(0);
 
-    assertThat(saved.get()).as("seed %d", SEED).isEqualTo(counted.get());
+    assertThat(saved.get()).isEqualTo(counted.get());
   }
 }

@@ -21,13 +21,9 @@ public final class Seeds {
 
   private Seeds() {}
 
-  static long first() {
-    return ONLY == null ? FIRST : ONLY;
-  }
-
   public static void forEach(int count, LongConsumer test) {
     for (int i = 0; i < (ONLY == null ? count : 1); i++) {
-      long seed = first() + i;
+      long seed = ONLY == null ? FIRST + i : ONLY;
       try {
         test.accept(seed);
       } catch (AssertionError | RuntimeException e) {
