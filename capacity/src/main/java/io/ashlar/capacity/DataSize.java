@@ -2,6 +2,7 @@ package io.ashlar.capacity;
 
 import io.ashlar.capacity.internal.Checks;
 import io.ashlar.capacity.internal.NumberFormatter;
+import java.math.BigDecimal;
 import java.time.Duration;
 
 /**
@@ -9,7 +10,8 @@ import java.time.Duration;
  * equal if they have the same number of bytes and are both decimal or both binary; {@link
  * #compareTo} looks at the bytes alone.
  *
- * <p>Immutable. Exact up to 9 PB, with a relative error of at most 1.2e-16 beyond.
+ * <p>Immutable. A whole number of bytes is exact up to 9 PB. Other results are rounded to about 16
+ * digits.
  */
 public final class DataSize implements Comparable<DataSize> {
   private final double bytes;
@@ -29,7 +31,9 @@ public final class DataSize implements Comparable<DataSize> {
    * @throws IllegalArgumentException if the amount is out of range
    */
   public static DataSize of(double amount, DataUnit unit) {
-    return new DataSize(Checks.notNegative("amount", amount) * unit.bytes(), unit.isBinary());
+    // In decimal arithmetic, because 4.1 * 1e6 is not 4,100,000 in binary floating point.
+    BigDecimal exact = BigDecimal.valueOf(Checks.notNegative("amount", amount));
+    return new DataSize(exact.multiply(new BigDecimal(unit.bytes())).doubleValue(), unit.isBinary());
   }
 
   /** {@return the size in bytes} */

@@ -2,6 +2,7 @@ package io.ashlar.capacity;
 
 import io.ashlar.capacity.internal.Checks;
 import io.ashlar.capacity.internal.NumberFormatter;
+import java.math.BigDecimal;
 
 /**
  * A percentage. It may exceed 100 %, for example as a growth rate.
@@ -28,7 +29,9 @@ public record Percent(double fraction) implements Comparable<Percent> {
    * @return the share
    */
   public static Percent of(double percent) {
-    return new Percent(Checks.notNegative("percent", percent) / HUNDRED);
+    // In decimal arithmetic, because 99.9 / 100 is not 0.999 in binary floating point.
+    BigDecimal exact = BigDecimal.valueOf(Checks.notNegative("percent", percent));
+    return new Percent(exact.movePointLeft(2).doubleValue());
   }
 
   /**

@@ -22,7 +22,9 @@ public enum PercentileEstimator {
   NEAREST_RANK {
     @Override
     double at(double[] sorted, double share) {
-      return sorted[(int) Math.max(0, Fleet.whole(share * sorted.length) - 1)];
+      // A product that is whole except for its rounding error must not be rounded up.
+      double rank = Math.ceil(share * sorted.length * (1 - 1e-15));
+      return sorted[(int) Math.max(0, rank - 1)];
     }
   },
   /** Interpolates at {@code (n + 1) p}, as PERCENTILE.EXC and Minitab do. */
@@ -43,7 +45,7 @@ public enum PercentileEstimator {
   /**
    * {@return a percentile of a sample}
    *
-   * @param sample at least one value, all finite, in any order; not changed
+   * @param sample at least one value, all finite and with finite differences, in any order; not changed
    * @param percentile at most 100 %
    * @throws IllegalArgumentException if an argument is out of range
    */

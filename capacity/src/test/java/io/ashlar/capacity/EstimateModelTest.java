@@ -55,6 +55,23 @@ class EstimateModelTest {
   }
 
   @Seeds(value = 20, quick = 3)
+  void decimalArgumentsMeanWhatTheySay(SeededRandom random) {
+    for (int i = 0; i < CASES; i++) {
+      int thousandths = random.nextInt(1, 1_000_000);
+      double amount = thousandths / 1_000.0;
+      assertThat(DataSize.of(amount, DataUnit.MEGABYTE))
+          .isEqualTo(DataSize.of(thousandths, DataUnit.KILOBYTE));
+      assertThat(Percent.of(amount)).isEqualTo(new Percent(thousandths / 100_000.0));
+    }
+    // The exact rank of this percentile is only 0.0001 above a whole number.
+    int size = random.nextInt(10, 20) * 10_000 - 1;
+    double[] ranks = new double[size];
+    Arrays.setAll(ranks, index -> index + 1);
+    assertThat(PercentileEstimator.NEAREST_RANK.percentile(ranks, Percent.of(99.99)))
+        .isEqualTo((size * 9_999L + 9_999) / 10_000);
+  }
+
+  @Seeds(value = 20, quick = 3)
   void ratesAndBandwidthsFollowTheirDefinitions(SeededRandom random) {
     for (int i = 0; i < CASES; i++) {
       double a = magnitude(random, 1e-6, 1e12);

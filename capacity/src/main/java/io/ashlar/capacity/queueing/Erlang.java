@@ -17,6 +17,9 @@ import io.ashlar.capacity.internal.Checks;
  * about 3 ns a server. See Jagerman, Some Properties of the Erlang Loss Function (1974).
  */
 public final class Erlang {
+  /** A probability meets a limit that it exceeds only by this relative rounding error. */
+  private static final double NOISE = 1e-12;
+
   private Erlang() {}
 
   /**
@@ -59,7 +62,7 @@ public final class Erlang {
     ArgumentChecks.probability("maxBlocking", maxBlocking);
     double blocking = 1;
     int servers = 0;
-    while (blocking > maxBlocking) {
+    while (blocking > maxBlocking * (1 + NOISE)) {
       servers = more(servers, load);
       blocking = next(blocking, servers, load);
     }
@@ -81,7 +84,7 @@ public final class Erlang {
     do {
       servers = more(servers, load);
       blocking = next(blocking, servers, load);
-    } while (waiting(servers, load, blocking) > maxWaiting);
+    } while (waiting(servers, load, blocking) > maxWaiting * (1 + NOISE));
     return servers;
   }
 

@@ -3,6 +3,7 @@ package io.ashlar.capacity.reliability;
 import io.ashlar.capacity.internal.Checks;
 import io.ashlar.capacity.internal.NumberFormatter;
 import io.ashlar.capacity.internal.Seconds;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 
@@ -45,7 +46,9 @@ public record Availability(double unavailability) implements Comparable<Availabi
    */
   public static Availability ofPercent(double percent) {
     Checks.between("percent", percent, 0, 100);
-    return new Availability((HUNDRED - percent) / HUNDRED);
+    // In decimal arithmetic, because each nine would cost a digit in binary floating point.
+    BigDecimal gap = BigDecimal.valueOf(100).subtract(BigDecimal.valueOf(percent));
+    return new Availability(gap.movePointLeft(2).doubleValue());
   }
 
   /**
@@ -80,7 +83,7 @@ public record Availability(double unavailability) implements Comparable<Availabi
    * quorum or a fleet with spare servers}
    *
    * @param needed members that must work, at least 1
-   * @param members all members, at least as many
+   * @param members all members, at least as many; beyond 10,000, fewer than eight digits are exact
    * @param each availability of one member by itself
    * @param shared availability of the shared dependencies, such as their zone
    * @throws IllegalArgumentException if more are needed than there are

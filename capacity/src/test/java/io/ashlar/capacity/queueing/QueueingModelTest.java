@@ -75,6 +75,8 @@ class QueueingModelTest {
       // A limit that is met exactly is met.
       assertThat(Erlang.serversForBlocking(load, Erlang.blocking(lossy, load))).isEqualTo(lossy);
       assertThat(Erlang.serversForWaiting(load, Erlang.waiting(queued, load))).isEqualTo(queued);
+      double belowOne = random.nextDouble(0.01, 1); // with one server, C equals the load
+      assertThat(Erlang.serversForWaiting(belowOne, belowOne)).isEqualTo(1);
       assertThat(Erlang.serversForBlocking(load, 1)).isZero();
       assertThat(Erlang.serversForWaiting(0, limit)).isEqualTo(1);
       int servers = (int) magnitude(random, 1, 200);

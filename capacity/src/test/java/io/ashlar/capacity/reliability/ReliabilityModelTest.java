@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,11 @@ class ReliabilityModelTest {
         down = either(down, next.unavailability());
       }
       assertClose(Availability.series(parts).unavailability(), down);
+
+      BigDecimal exactGap = BigDecimal.valueOf(random.nextInt(1, 100), random.nextInt(12));
+      double written = BigDecimal.valueOf(100).subtract(exactGap).doubleValue();
+      assertClose(
+          Availability.ofPercent(written).unavailability(), exactGap.doubleValue() / 100, 1e-8, 0);
 
       double gap = magnitude(random, 1e-6, 100);
       Availability objective = Availability.ofPercent(100 - gap);
