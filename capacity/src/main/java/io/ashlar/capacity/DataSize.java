@@ -33,7 +33,8 @@ public final class DataSize implements Comparable<DataSize> {
   public static DataSize of(double amount, DataUnit unit) {
     // In decimal arithmetic, because 4.1 * 1e6 is not 4,100,000 in binary floating point.
     BigDecimal exact = BigDecimal.valueOf(Checks.notNegative("amount", amount));
-    return new DataSize(exact.multiply(new BigDecimal(unit.bytes())).doubleValue(), unit.isBinary());
+    return new DataSize(
+        exact.multiply(new BigDecimal(unit.bytes())).doubleValue(), unit.isBinary());
   }
 
   /** {@return the size in bytes} */

@@ -45,7 +45,8 @@ public enum PercentileEstimator {
   /**
    * {@return a percentile of a sample}
    *
-   * @param sample at least one value, all finite and with finite differences, in any order; not changed
+   * @param sample at least one value, all finite and with finite differences, in any order; not
+   *     changed
    * @param percentile at most 100 %
    * @throws IllegalArgumentException if an argument is out of range
    */

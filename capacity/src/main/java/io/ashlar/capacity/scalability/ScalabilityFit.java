@@ -8,8 +8,8 @@ import java.util.OptionalDouble;
  * A scalability law with fitted coefficients: {@code X(N) = gamma N / (1 + alpha (N - 1) + beta N
  * (N - 1))}.
  *
- * @param law the law that was fitted; a fit of Amdahl's has beta 0, and a linear one also alpha 0. The
- *     methods use only the coefficients
+ * @param law the law that was fitted; a fit of Amdahl's has beta 0, and a linear one also alpha 0.
+ *     The methods use only the coefficients
  * @param alpha contention: the share of work that is serial, from 0 to 1
  * @param beta coherency: the cost of keeping two workers consistent, not negative
  * @param gamma throughput at load 1
