@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What one run of {@code wrk --latency} has measured. */
+/** The results of one run of {@code wrk --latency}. */
 record WrkResult(double requestsPerSecond, double p99Millis) {
   private static final Pattern RATE = Pattern.compile("Requests/sec:\\s+([\\d.]+)");
   private static final Pattern P99 = Pattern.compile(" 99%\\s+([\\d.]+)(us|ms|s)");

@@ -131,13 +131,13 @@ public final class WriteCoordinator<K, V> {
   }
 
   private @Nullable V update(
-      K key, Obstacle<K, V> obstacle, Function<OwnedEntry<K, V>, @Nullable V> function) {
+      K key, ClaimLookup<K, V> blocker, Function<OwnedEntry<K, V>, @Nullable V> function) {
     int hash = reader.hash(key);
     store.removeIfExpired(key, hash);
     Claim<K, V> claim;
     Entry<K, V> entry;
     OwnedEntry<K, V> owned;
-    long now = lockWhenFree(key, hash, obstacle);
+    long now = lockWhenFree(key, hash, blocker);
     try {
       if (claims.blockerOf(key, hash) != null) {
         return null; // updateIfPresent has met a load, so the key is absent
@@ -215,14 +215,14 @@ public final class WriteCoordinator<K, V> {
     owners.forEach(Claim::awaitUninterruptibly);
   }
 
-  /** Takes the lock at a moment when no claim is in the way, and returns the time. */
-  private long lockWhenFree(K key, int hash, Obstacle<K, V> obstacle) {
+  /** Acquires the lock at a moment when no claim is in the way, and returns the time. */
+  private long lockWhenFree(K key, int hash, ClaimLookup<K, V> blocker) {
     while (true) {
       Claim<K, V> other;
       boolean isFree = false;
       long now = store.lockAt(reader.now());
       try {
-        other = obstacle.find(claims, key, hash);
+        other = blocker.find(claims, key, hash);
         if (other == null) {
           isFree = true;
           return now;
@@ -239,7 +239,7 @@ public final class WriteCoordinator<K, V> {
 
   /** Finds the claim that an operation has to wait for. */
   @FunctionalInterface
-  private interface Obstacle<K, V> {
+  private interface ClaimLookup<K, V> {
     @Nullable Claim<K, V> find(Claims<K, V> claims, K key, int hash);
   }
 }

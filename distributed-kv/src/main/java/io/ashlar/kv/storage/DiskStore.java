@@ -207,7 +207,7 @@ public final class DiskStore implements ShardStore {
         && space.fits(bytes + unmeasuredBytes + batch.sizeBytes(), watermark);
   }
 
-  /** Looks at the free space of the disk. */
+  /** Checks the free space of the disk. */
   public void measure() {
     space.measure(shards.values().stream().mapToLong(Shard::bytes).sum());
     unmeasuredBytes = 0;
