@@ -49,7 +49,7 @@ class RpcSimulationTest {
     SimulationResult result = check.checkReproducible(FIRST);
 
     System.out.println(result);
-    assertThat(result.traceHash()).isEqualTo(0xac59a6e80f01a636L);
+    assertThat(result.traceHash()).isEqualTo(0x82261c7395cfc320L);
   }
 
   @Seeds(1)

@@ -15,6 +15,16 @@ class ProbeOptionsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(longs = {-1, 0})
+  void rejectsAnIntervalThatIsNotPositive(long seconds) {
+    ActiveChecks checks = ActiveChecks.by(new TcpProbe());
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> checks.every(Duration.ofSeconds(seconds), Duration.ofSeconds(1)))
+        .withMessageContaining("interval=");
+  }
+
+  @ParameterizedTest
   @CsvSource({"0, 1, 0", "1, 0, 0", "1, 1, -0.1", "1, 1, 10"})
   void rejectsCountsAndJitterOutOfRange(int rise, int fall, double jitter) {
     Duration second = Duration.ofSeconds(1);

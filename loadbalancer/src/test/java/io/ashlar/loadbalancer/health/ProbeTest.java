@@ -123,6 +123,14 @@ class ProbeTest {
     assertThatThrownBy(() -> isHealthyAfter(response)).hasCauseInstanceOf(IOException.class);
   }
 
+  @Test
+  void readsOnlySixteenKibibytesBeforeTheFinalStatus() {
+    String start = "HTTP/1.1 103 Early Hints\r\nLink: ";
+
+    assertThatThrownBy(() -> isHealthyAfter(start + "x".repeat(16_384 - start.length())))
+        .hasMessageContaining("no final status in the first 16384 bytes");
+  }
+
   /** Sends a response to a probe, and waits until the probe has closed the connection. */
   private static boolean isHealthyAfter(String response) throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
