@@ -383,7 +383,7 @@ class EverydayTroubleTest {
         """;
     try (Origin origin = Origin.responding(server);
         ReverseProxy proxy = ReverseProxy.start(Proxies.yaml(yaml, origin), Map.of(), nanos::get)) {
-      for (int i = 0; i < 5; i++) {
+      for (int i = 0; i < 10; i++) {
         Proxies.get(proxy, "/fail");
       }
       // The circuit has the real clock, and admits three probes after a millisecond.
