@@ -378,7 +378,7 @@ class EverydayTroubleTest {
         """
         timeout: none
         tunnelTimeout: none
-        clusters: {a: {endpoints: '%s', responseTimeout: none, failureOn: 5xx, ejection: {duration: 1ms}}}
+        clusters: {a: {endpoints: '%s', responseTimeout: none, ejection: {duration: 1ms, failureRate: 0.5}}}
         routes: [{cluster: a}]
         """;
     try (Origin origin = Origin.responding(server);
@@ -387,6 +387,7 @@ class EverydayTroubleTest {
         Proxies.get(proxy, "/fail");
       }
       // The circuit has the real clock, and admits three probes after a millisecond.
+      // At this failure rate, one successful probe does not close it yet.
       await().until(() -> Proxies.get(proxy, "/").startsWith("HTTP/1.1 200"));
       try (Client probe = new Client(proxy.address())) {
         probe.request(start, "Connection: upgrade", field);
