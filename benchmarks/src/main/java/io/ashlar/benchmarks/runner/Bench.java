@@ -45,7 +45,7 @@ public final class Bench {
     }
   }
 
-  /** Takes the repository, the rounds, an earlier checkout, whether to publish, and the cases. */
+  /** Reads the repository, the rounds, an earlier checkout, whether to publish, and the cases. */
   public static void main(String[] arguments) throws InterruptedException {
     int rounds = arguments[1].matches("\\d{1,4}") ? Integer.parseInt(arguments[1]) : 0;
     Path before = arguments[2].isEmpty() ? null : Path.of(arguments[2]);

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the guards know about the call that the current thread is making. This is their only
+ * The state that guards share about the call that the current thread is making. This is their only
  * thread-local state. Immutable.
  *
  * <p>A {@link Deadline} binds all work that begins under it. The limit of an {@link Attempt} binds
