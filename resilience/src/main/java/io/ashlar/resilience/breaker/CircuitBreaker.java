@@ -79,11 +79,11 @@ import org.slf4j.LoggerFactory;
  *
  * <h2>Cost</h2>
  *
- * A closed breaker with a count-based window reads its state, counts one call, and reads no clock.
- * A time-based window reads the clock once per call, and slow-call detection reads it twice.
- * Nothing is allocated. The state is one reference to an immutable phase: a state, its deadline,
- * its window and its probes change together, and if two threads try to open the circuit, only one
- * succeeds.
+ * A closed breaker with a count-based window reads no clock, and writes nothing while all calls
+ * succeed. A time-based window reads the clock once per call, and slow-call detection reads it
+ * twice. Nothing is allocated. The state is one reference to an immutable phase: a state, its
+ * deadline, its window and its probes change together, and if two threads try to open the circuit,
+ * only one succeeds.
  *
  * <p>Thread-safe. Nothing blocks.
  */

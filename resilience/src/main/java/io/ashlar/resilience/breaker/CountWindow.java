@@ -9,7 +9,8 @@ import java.lang.invoke.VarHandle;
  * <p>The window is a ring of bytes with a cursor. A call increments the cursor to claim a slot,
  * atomically swaps its outcome into that slot, and adjusts the failed and slow totals by the
  * difference. The totals therefore match the slots however threads interleave. In the common case,
- * a success replaces a success and only the cursor is written.
+ * the window is full of successes. Another one would not change it, so nothing is written, and the
+ * threads that call a healthy service do not contend.
  *
  * <p>If n other calls overtake a thread between the increment and the swap, its old outcome
  * overwrites a newer one and stays for one cycle of the ring.
@@ -34,7 +35,7 @@ final class CountWindow extends CallWindow {
   private final byte[] outcomes;
   private final int minimumCalls;
 
-  /** Calls ever added. */
+  /** The number of slots that have been claimed so far. */
   private volatile long cursor;
 
   /** Slots whose outcome has the flag. */
@@ -49,6 +50,9 @@ final class CountWindow extends CallWindow {
 
   @Override
   boolean add(int outcome, long nowNanos) {
+    if (outcome == GOOD && cursor >= outcomes.length && (failedCalls | slowCalls) == 0) {
+      return false;
+    }
     long number = (long) CURSOR.getAndAdd(this, 1L);
     int slot = (int) (number % outcomes.length);
     if (outcome != GOOD || (byte) OUTCOMES.getVolatile(outcomes, slot) != GOOD) {
