@@ -136,7 +136,7 @@ final class ClassShape extends StructShape {
   Object readFields(ByteInput in) throws ReflectiveOperationException {
     @Nullable Object[] values = new @Nullable Object[fields.size()];
     for (int i = 0; i < values.length; i++) {
-      values[i] = fields.get(i).shape().readOrAbsent(in);
+      values[i] = fields.get(i).shape().read(in);
     }
     return create(values);
   }

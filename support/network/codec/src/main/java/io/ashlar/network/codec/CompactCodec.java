@@ -38,10 +38,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>any other class {@linkplain #withConverter with a converter}
  * </ul>
  *
- * <p>Other types are rejected when their format is created. Arrays and beans count as equal if
- * their elements and fields are. Null is a value of every type except primitive types and {@code
- * Optional}. A string must not contain half of a surrogate pair. Decoded collections are mutable,
- * and keep the sender's order.
+ * <p>Other types are rejected when their format is created, and so are arrays of generic types and
+ * an {@code Optional} of an {@code Optional}. A bean's static and transient fields are not sent.
+ * Arrays and beans count as equal if their elements and fields are. Null is a value of every type
+ * except primitive types and {@code Optional}. A string must not contain half of a surrogate pair.
+ * Decoded collections are mutable, and keep the sender's order.
  *
  * <p><b>Versions.</b> Values carry no names. Instead, the writer passes on the {@linkplain
  * Format#description description} of its type once, and the reader {@linkplain Format#decoderOf
@@ -54,7 +55,8 @@ import org.jspecify.annotations.Nullable;
  *       or {@code @Nullable}. Otherwise decoding fails and names it.
  *   <li>An unknown constant becomes the one with {@link Default}, or else decoding fails.
  *   <li>Integers convert into each other while the value fits, and {@code float} into {@code
- *       double}. Arrays, lists and sets convert into each other, and so do records and classes.
+ *       double}. Arrays other than {@code byte[]}, lists and sets convert into each other, and so
+ *       do records and classes.
  * </ul>
  *
  * <p>The page {@code docs/formats/rpc.md} specifies every byte. Immutable and thread-safe.

@@ -1,5 +1,7 @@
 package io.ashlar.network.codec;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -28,7 +30,18 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
 
   /** Returns the format of plain trees of maps, lists, strings, booleans and exact numbers. */
   static Format<Object> ofTrees() {
-    return of(JsonMapper.builder()
+    // Whatever was written must be readable. Jackson would keep long names in a table that all
+    // parsers share.
+    JsonFactory factory =
+        JsonFactory.builder()
+            .streamReadConstraints(
+                StreamReadConstraints.builder()
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
+    return of(JsonMapper.builder(factory)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -46,7 +59,7 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
     return new ValueFormat(mapper.writerFor(known), mapper.readerFor(known));
   }
 
-  private static CodecException failed(IOException cause) {
+  private static CodecException failed(Exception cause) {
     return new CodecException("JSON: " + cause.getMessage(), cause);
   }
 
@@ -68,7 +81,7 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
         Object value = reader.readValue(in.array(), in.position(), in.remaining());
         in.skip(in.remaining());
         return value;
-      } catch (IOException e) {
+      } catch (IOException | NumberFormatException e) {
         throw failed(e);
       }
     }

@@ -7,7 +7,10 @@ import java.lang.reflect.Type;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
@@ -28,7 +31,18 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
 
   /** Returns the format of plain trees of maps, lists, strings, booleans and exact numbers. */
   static Format<Object> ofTrees() {
-    return of(JsonMapper.builder()
+    // Whatever was written must be readable. Jackson would keep long names in a table that all
+    // parsers share.
+    JsonFactory factory =
+        JsonFactory.builder()
+            .streamReadConstraints(
+                StreamReadConstraints.builder()
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+            .build();
+    return of(JsonMapper.builder(factory)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -46,7 +60,7 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
     return new ValueFormat(mapper.writerFor(known), mapper.readerFor(known));
   }
 
-  private static CodecException failed(JacksonException cause) {
+  private static CodecException failed(Exception cause) {
     return new CodecException("JSON: " + cause.getMessage(), cause);
   }
 
@@ -68,7 +82,7 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
         Object value = reader.readValue(in.array(), in.position(), in.remaining());
         in.skip(in.remaining());
         return value;
-      } catch (JacksonException e) {
+      } catch (JacksonException | NumberFormatException e) {
         throw failed(e);
       }
     }

@@ -2,7 +2,6 @@ package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
-import io.ashlar.network.bytes.CodecException;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;
@@ -89,13 +88,7 @@ public final class JsonCodec implements Codec {
 
     @Override
     public @Nullable Object read(ByteInput in) {
-      Object tree;
-      try {
-        tree = trees.read(in);
-      } catch (NumberFormatException e) {
-        throw new CodecException("JSON: " + e.getMessage(), e);
-      }
-      return new JsonTreeReader("the value", writer, 0).read(shape, tree);
+      return new JsonTreeReader("the value", writer, 0).read(shape, trees.read(in));
     }
 
     @Override

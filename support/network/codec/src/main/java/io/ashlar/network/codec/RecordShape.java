@@ -62,12 +62,12 @@ final class RecordShape extends StructShape {
 
   @SuppressWarnings("UnusedMethod")
   private static int readInt(ByteInput in) {
-    return in.remaining() > 0 ? ScalarShape.readInt(in) : 0;
+    return ScalarShape.readInt(in);
   }
 
   @SuppressWarnings("UnusedMethod")
   private static long readLong(ByteInput in) {
-    return in.remaining() > 0 ? in.readSigned() : 0;
+    return in.readSigned();
   }
 
   @SuppressWarnings("UnusedMethod")
@@ -82,12 +82,12 @@ final class RecordShape extends StructShape {
 
   @SuppressWarnings("UnusedMethod")
   private static boolean readBoolean(ByteInput in) {
-    return in.remaining() > 0 && in.readByte() != 0;
+    return in.readByte() != 0;
   }
 
   @SuppressWarnings("UnusedMethod")
   private static @Nullable String readText(ByteInput in) {
-    return in.remaining() > 0 ? in.readText() : null;
+    return in.readText();
   }
 
   @Override
@@ -131,7 +131,7 @@ final class RecordShape extends StructShape {
     MethodType exact = READER.changeReturnType(type);
     return isDirect(type, shape)
         ? LOOKUP.findStatic(RecordShape.class, DIRECT_READERS.get(type), exact)
-        : LOOKUP.bind(shape, "readOrAbsent", READER).asType(exact);
+        : LOOKUP.bind(shape, "read", READER).asType(exact);
   }
 
   /** Joins the writers as a balanced tree, because the compiler inlines only to a certain depth. */

@@ -14,11 +14,6 @@ abstract class Shape implements Format<Object>, TypeModel {
     return null;
   }
 
-  /** Reads a component, or returns its default if the record ends before it. */
-  final @Nullable Object readOrAbsent(ByteInput in) {
-    return in.remaining() > 0 ? read(in) : absent();
-  }
-
   /** Returns the value of a {@link Default}. */
   Object parse(String text) {
     throw new IllegalArgumentException("this type has no text form; use @Default without a value");

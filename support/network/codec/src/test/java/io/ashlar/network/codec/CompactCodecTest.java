@@ -297,13 +297,13 @@ class CompactCodecTest {
   record Envelope2(V2 first, String after) {}
 
   @Test
-  void componentsCanBeAddedAtTheEnd() {
+  void withoutADescriptionAMissingComponentIsNotInvented() {
     byte[] old = codec.format(Envelope1.class).encode(new Envelope1(new V1(5), "x"));
     byte[] current =
         codec.format(Envelope2.class).encode(new Envelope2(new V2(6, "n", List.of("t"), 9), "y"));
 
-    assertThat(codec.format(Envelope2.class).decode(old))
-        .isEqualTo(new Envelope2(new V2(5, null, List.of(), 0), "x"));
+    assertThatThrownBy(() -> codec.format(Envelope2.class).decode(old))
+        .isInstanceOf(CodecException.class);
     assertThat(codec.format(Envelope1.class).decode(current))
         .isEqualTo(new Envelope1(new V1(6), "y"));
   }

@@ -31,6 +31,26 @@ record RandomType(Kind kind, String name, List<Member> members) {
     Member withType(RandomType other) {
       return new Member(name, other, hasDefault);
     }
+
+    /** Returns the value that the field's annotation names, or null if it names none. */
+    Object explicitDefault() {
+      if (type == null || name.hashCode() % 2 == 0) {
+        return null;
+      }
+      return switch (type.name) {
+        case "int", "java.lang.Integer" -> -7;
+        case "long", "java.lang.Long" -> 1L << 40;
+        case "boolean" -> true;
+        case "double" -> 0.1;
+        case "java.lang.String" -> " seven";
+        default -> type.kind == Kind.ENUM ? type.members.get(type.members.size() - 1).name : null;
+      };
+    }
+
+    String annotation() {
+      Object value = explicitDefault();
+      return !hasDefault ? "" : value == null ? "@Default " : "@Default(\"" + value + "\") ";
+    }
   }
 
   static RandomType scalar(Class<?> type) {
@@ -104,7 +124,7 @@ record RandomType(Kind kind, String name, List<Member> members) {
   private String join(String separator) {
     return members.stream()
         .map(member ->
-            (member.hasDefault ? "@Default " : "")
+            member.annotation()
                 + (member.type == null ? "" : member.type.reference() + " ")
                 + member.name)
         .collect(Collectors.joining(separator));

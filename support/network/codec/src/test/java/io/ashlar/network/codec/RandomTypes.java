@@ -90,11 +90,15 @@ final class RandomTypes {
     add(() -> BigInteger.valueOf(number()).toByteArray(), byte[].class);
     add(() -> new UUID(number(), number()), UUID.class);
     add(() -> BigInteger.valueOf(number()).pow(3), BigInteger.class);
-    add(() -> BigDecimal.valueOf(number(), random.nextInt(41) - 20), BigDecimal.class);
+    add(
+        () ->
+            new BigDecimal(
+                BigInteger.valueOf(number()).pow(1 + random.nextInt(2)), random.nextInt(41) - 20),
+        BigDecimal.class);
     add(() -> URI.create("urn:" + number()), URI.class);
     add(() -> Currency.getInstance(pick(List.of("EUR", "JPY"))), Currency.class);
     add(() -> time().toInstant(), Instant.class);
-    add(() -> Duration.ofSeconds(number() / 2, random.nextInt(1 << 29)), Duration.class);
+    add(() -> Duration.ofSeconds(number() / 2, random.nextInt(1_000_000_000)), Duration.class);
     add(() -> time().toLocalDate(), LocalDate.class);
     add(() -> time().toLocalTime(), LocalTime.class);
     add(() -> time().toLocalDateTime(), LocalDateTime.class);
@@ -129,7 +133,9 @@ final class RandomTypes {
   private long number() {
     return random.nextInt(8) == 0
         ? pick(List.of(Long.MIN_VALUE, Long.MAX_VALUE, 1L << 31, -1L << 31, 127L, 128L, 1L << 15))
-        : random.nextLong() >> random.nextInt(64);
+        : random.nextInt(4) == 0
+            ? (random.nextBoolean() ? 1L : -1L) * (1L << random.nextInt(64)) + random.nextInt(3) - 1
+            : random.nextLong() >> random.nextInt(64);
   }
 
   private double fraction() {
@@ -139,15 +145,35 @@ final class RandomTypes {
   }
 
   /** The lengths straddle those at which a length prefix grows. */
-  private String text() {
-    return "x".repeat(random.nextInt(8) == 0 ? pick(List.of(124, 125, 126, 127, 16_382)) : 0)
-        + pick(List.of("", "a", "\0", "\"\\\n", "é", "ÿ", "✓", "Ā", Character.toString(0x1F600)));
+  String text() {
+    List<String> pieces =
+        List.of(
+            "",
+            "a",
+            "?",
+            " ",
+            "\0",
+            "\"\\\n",
+            "\u0080",
+            "é",
+            "ÿ",
+            "✓",
+            "Ā",
+            "\ufffd",
+            "\ud83d\ude00");
+    int length = random.nextInt(8) == 0 ? pick(List.of(42, 63, 124, 125, 126, 127, 16_382)) : 0;
+    String filler = pick(List.of("x", "x", "é", "✓")).repeat(length);
+    return random.nextBoolean() ? filler + pick(pieces) : pick(pieces) + filler + pick(pieces);
   }
 
   private ZonedDateTime time() {
-    long seconds = random.nextBoolean() ? 1_792_888_200 : random.nextLong() >> 22;
-    return Instant.ofEpochSecond(seconds, random.nextBoolean() ? 0 : random.nextInt(1 << 29))
-        .atZone(ZoneId.of(pick(List.of("Z", "UTC", "-03:30", "Europe/Oslo"))));
+    // The clocks of Oslo show the same time at the first two instants.
+    long seconds =
+        pick(
+            List.of(
+                1_792_888_200L, 1_792_891_800L, random.nextLong() >> 22, random.nextLong() >> 31));
+    return Instant.ofEpochSecond(seconds, random.nextBoolean() ? 0 : random.nextInt(1_000_000_000))
+        .atZone(ZoneId.of(pick(List.of("Z", "UTC", "-03:30:15", "Europe/Oslo", "Europe/Oslo"))));
   }
 
   RandomType type(Kind kind, int depth) {
@@ -268,6 +294,7 @@ final class RandomTypes {
   }
 
   private Stream<Object> values(RandomType type) {
-    return Stream.generate(() -> value(type)).limit(random.nextInt(4));
+    boolean isLong = type.members().isEmpty() && random.nextInt(60) == 0;
+    return Stream.generate(() -> value(type)).limit(random.nextInt(4) + (isLong ? 125 : 0));
   }
 }

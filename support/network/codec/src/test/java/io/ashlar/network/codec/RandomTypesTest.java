@@ -3,9 +3,11 @@ package io.ashlar.network.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.codec.RandomType.Kind;
 import io.ashlar.network.codec.RandomType.Member;
+import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.Seeds;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
@@ -14,6 +16,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -43,6 +47,15 @@ import org.junit.jupiter.api.io.TempDir;
 class RandomTypesTest {
   private static final int TYPES = 150;
   private static final int VALUES = 12;
+  private static final int CORRUPTIONS = Tier.select(4, 20, 60);
+  private static final List<String> OUTSIDERS =
+      List.of(
+          ("Object Number CharSequence Runnable StringBuilder Date Locale OptionalInt BitSet Exception Enum<?> Record"
+                  + " Collection<String> ArrayList<String> TreeSet<String> HashMap<String,String> Deque<String>"
+                  + " List List<?> List<Object> Object[] Set<Set<String>> Set<List<Set<String>>>"
+                  + " Map<Set<String>,String> Map<Map<String,String>,String> Set<Optional<Set<String>>>"
+                  + " Optional<Optional<String>> java.util.concurrent.atomic.AtomicLong java.sql.Timestamp")
+              .split(" "));
 
   private static final CompactCodec COMPACT =
       CompactCodec.ofDefaults().withConverter(Path.class, String.class, Path::toString, Path::of);
@@ -71,7 +84,8 @@ class RandomTypesTest {
 
   @Seeds(value = 2, quick = 1)
   void valueIsDecodedToAnEqualValueOrTheCallFails(long seed) throws Exception {
-    RandomTypes generator = new RandomTypes(new Random(seed));
+    Random random = new Random(seed);
+    RandomTypes generator = new RandomTypes(random);
     List<RandomType> types = new ArrayList<>();
     // Random types alone would rarely have all of these in one run.
     while (types.size() < 2 * TYPES || !generator.drawn.containsAll(generator.everything())) {
@@ -90,12 +104,14 @@ class RandomTypesTest {
         for (Codec codec : CODECS) {
           send(codec, values, writer, writer);
           send(codec, values, writer, other);
+          corrupt(codec, values.get(0), writer, other, random);
         }
       }
     }
 
     assertThat(outcomes)
-        .contains("delivered", "another type", "null", "too large", "unknown name", "missing");
+        .contains("delivered", "another type", "null", "too large", "unknown name", "missing")
+        .contains("corrupt");
   }
 
   private void send(Codec codec, List<Object> values, Version writer, Version reader)
@@ -128,6 +144,160 @@ class RandomTypesTest {
       assertThat(contentOf(received))
           .as(story)
           .isEqualTo(contentOf(create(reader.type, reader.javaType(), expected)));
+    }
+  }
+
+  /**
+   * Damages a value or its description. The only exception that this may cause is a CodecException.
+   */
+  private void corrupt(Codec codec, Object value, Version writer, Version reader, Random random)
+      throws ReflectiveOperationException {
+    Format<Object> format = codec.format(writer.javaType());
+    Format<Object> other = codec.format(reader.javaType());
+    byte[] bytes = format.encode(create(writer.type, writer.javaType(), value));
+    byte[] description = format.description();
+    for (int i = 0; i < CORRUPTIONS; i++) {
+      try {
+        switch (random.nextInt(4)) {
+          case 0 -> other.decoderOf(damaged(description, random)).decode(bytes);
+          case 1 -> other.decoderOf(description).decode(damaged(bytes, random));
+          default -> format.decode(damaged(bytes, random));
+        }
+      } catch (CodecException expected) {
+        outcomes.add("corrupt");
+      } catch (OutOfMemoryError e) {
+        throw new AssertionError("a length was not checked in " + source(writer.type), e);
+      }
+    }
+  }
+
+  private static byte[] damaged(byte[] bytes, Random random) {
+    int place = random.nextInt(bytes.length);
+    ByteOutput out = new ByteOutput(bytes.length);
+    out.writeBytes(bytes, 0, place);
+    switch (random.nextInt(6)) {
+      case 0 -> {
+        return out.toByteArray();
+      }
+      case 1 -> out.writeVarint(Integer.MAX_VALUE - random.nextInt(16));
+      case 2 -> out.writeVarint(random.nextLong() >> random.nextInt(40));
+      case 3 -> out.writeByte("0-9eE.[{\"".charAt(random.nextInt(9)));
+      case 4 -> out.writeByte(bytes[place] + random.nextInt(5) - 2);
+      default -> out.writeByte(random.nextInt(256));
+    }
+    // Overwriting instead of inserting keeps the enclosing lengths valid.
+    int next = Math.min(random.nextBoolean() ? place + 1 : out.size(), bytes.length);
+    out.writeBytes(bytes, next, bytes.length - next);
+    return out.toByteArray();
+  }
+
+  /** Hides a type from outside the closed set at a random depth. */
+  @Seeds(1)
+  void anyOtherTypeIsRejectedWithItsPath(long seed) throws Exception {
+    Random random = new Random(seed);
+    List<RandomType> types = new ArrayList<>();
+    for (String outsider : OUTSIDERS) {
+      RandomType type = new RandomType(Kind.SCALAR, outsider, List.of());
+      for (int depth = random.nextInt(3); depth >= 0; depth--) {
+        Kind kind = List.of(Kind.LIST, Kind.OPTIONAL, Kind.MAP, Kind.SCALAR).get(random.nextInt(4));
+        RandomType container =
+            switch (kind) {
+              case SCALAR -> type;
+              case MAP -> RandomType.container(kind, RandomType.scalar(String.class), type);
+              default -> RandomType.container(kind, type);
+            };
+        type =
+            new RandomType(
+                random.nextBoolean() ? Kind.RECORD : Kind.BEAN,
+                "T" + depth,
+                List.of(new Member("field" + depth, container, random.nextBoolean())));
+      }
+      types.add(type);
+    }
+
+    try (URLClassLoader loader = compile(types)) {
+      for (int i = 0; i < types.size(); i++) {
+        Type type = new Version(types.get(i), loader.loadClass("V" + i)).javaType();
+        for (Codec codec : CODECS) { // A failed attempt must not leave a usable format behind.
+          assertThat(catchThrowable(() -> codec.format(type)))
+              .as(source(types.get(i)))
+              .isInstanceOf(IllegalArgumentException.class)
+              .hasMessageContaining("field0");
+        }
+      }
+    }
+  }
+
+  record Pair<A, B>(A left, B right) {}
+
+  static class Animal {
+    String name = "";
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Animal animal
+          && getClass() == other.getClass()
+          && name.equals(animal.name);
+    }
+
+    @Override
+    public int hashCode() {
+      return name.hashCode();
+    }
+  }
+
+  static final class Dog extends Animal {}
+
+  /** Has what random types lack: type variables, and itself as a part. */
+  record Tree(
+      Pair<String, Long> label,
+      Pair<Long, String> mirrored,
+      Map<String, byte[]> files,
+      Optional<Animal> pet,
+      List<Tree> children) {}
+
+  /** Values at the limits must arrive. Values beyond them must fail, and never arrive changed. */
+  @Seeds(1)
+  void valueAtALimitArrivesAndOneBeyondItFails(long seed) throws Exception {
+    Random random = new Random(seed);
+    RandomTypes generator = new RandomTypes(random);
+    List<String> halves = List.of("\ud83d", "\ude00", "\ude00\ud83d");
+    for (int i = 0; i < 70; i++) {
+      int flaw = i % 7;
+      String half =
+          generator.text() + "x" + halves.get(random.nextInt(3)) + (i % 2 == 0 ? "" : "x");
+      String key = flaw == 1 ? half : i == 0 ? "k".repeat(60_000) : generator.text();
+      // The base 64 text of this array exceeds Jackson's default limit.
+      byte[] file = new byte[i == 0 && Tier.select(0, 1, 1) == 1 ? 16 << 20 : random.nextInt(200)];
+      Tree tree =
+          new Tree(
+              new Pair<>(flaw == 2 ? half : generator.text(), random.nextLong()),
+              new Pair<>(random.nextLong(), generator.text()),
+              Map.of(key, file),
+              flaw == 3 ? null : Optional.of(flaw == 4 ? new Dog() : new Animal()),
+              List.of());
+      // The innermost tree and its parts are two levels.
+      int parents =
+          flaw == 5 ? 63 + random.nextInt(3) * 2_000 : i % 2 == 0 ? random.nextInt(5) : 62;
+      for (int depth = 0; depth < parents; depth++) {
+        tree = new Tree(null, null, Map.of(), Optional.empty(), List.of(tree));
+      }
+
+      for (Codec codec : CODECS) {
+        Format<Tree> format = codec.format(Tree.class);
+        Tree received;
+        try {
+          byte[] bytes = format.encode(tree);
+          assertThat(flaw).as("the flaw of a value that %s has encoded", codec).isNotIn(3, 4, 5);
+          received = format.decode(bytes);
+        } catch (CodecException e) {
+          assertThat(flaw).as("%s rejects a valid value: %s", codec, e).isBetween(1, 5);
+          continue;
+        }
+        assertThat(Objects.equals(contentOf(received), contentOf(tree)))
+            .as("%s delivers an equal value with flaw %d", codec, flaw)
+            .isTrue();
+      }
     }
   }
 
@@ -196,7 +366,9 @@ class RandomTypesTest {
           field.name(),
           source.isPresent()
               ? convert(source.get().type(), field.type(), sent.get(field.name()))
-              : emptyValueOf(field.type()));
+              : field.explicitDefault() != null && field.hasDefault()
+                  ? field.explicitDefault()
+                  : emptyValueOf(field.type()));
     }
     return fields;
   }
@@ -329,6 +501,8 @@ class RandomTypesTest {
       parts.addAll(collection);
     } else if (value instanceof Map<?, ?> map) {
       map.forEach((key, mapped) -> Collections.addAll(parts, key, mapped));
+    } else if (value instanceof byte[] bytes) {
+      return ByteBuffer.wrap(bytes);
     } else if (value != null && value.getClass().isArray()) {
       IntStream.range(0, Array.getLength(value)).forEach(i -> parts.add(Array.get(value, i)));
     } else if (value == null
