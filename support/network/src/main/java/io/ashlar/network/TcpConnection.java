@@ -299,7 +299,13 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
       ChannelHandlerContext ctx = context();
       ctx.channel().config().setAutoRead(true);
       ChannelFuture sent =
-          ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> endOutput(ctx));
+          ctx.writeAndFlush(Unpooled.EMPTY_BUFFER)
+              .addListener(flushed -> {
+                if (!flushed.isSuccess() && cause == null) {
+                  cause = asIoException(flushed.cause());
+                }
+                endOutput(ctx);
+              });
       Future<?> limit = loop.schedule(() -> endLinger(sent), LINGER_SECONDS, TimeUnit.SECONDS);
       ChannelFuture unused = ctx.channel().closeFuture().addListener(closed -> limit.cancel(false));
     }

@@ -48,6 +48,14 @@ class ConnectionModelTest {
   private enum Ending {
     /** The reader stays paused until the other side has given up sending a flood. */
     CLOSE_BEFORE_A_STALLED_READER,
+    /** The stalled reader resets the connection while the other side still tries to send. */
+    CLOSE_BEFORE_A_DYING_READER,
+    /** The reader stays paused until the other side has stopped waiting for its end. */
+    CLOSE_BEFORE_A_LATE_READER,
+    /** The same, but the reader was paused before the connection opened. */
+    CLOSE_BEFORE_A_READER_THAT_STARTED_PAUSED,
+    /** The reader pauses and resumes after each number. */
+    CLOSE_BEFORE_A_HESITANT_READER,
     /** The last bytes and the end of the stream are both waiting when the reader resumes. */
     CLOSE_BEFORE_A_PAUSED_READER,
     CLOSE_AFTER_EVERYTHING_HAS_ARRIVED,
@@ -69,8 +77,8 @@ class ConnectionModelTest {
     try (Transport plain = TcpTransport.builder().threads(2).maxUnsentBytes(highWaterMark).build();
         Transport secure = TcpTransport.builder().threads(2).tls(tls).build()) {
       for (int i = 0; i < CONNECTIONS; i++) {
-        // Only the first pair stalls, because a flood is expensive.
-        Ending ending = Ending.values()[i < 2 ? 0 : 1 + i / 2 % (Ending.values().length - 1)];
+        // The endings with a flood are used only once for each protocol, because it is expensive.
+        Ending ending = Ending.values()[i < 4 ? i / 2 : 2 + i / 2 % (Ending.values().length - 2)];
         Run run = new Run(new Random(random.nextLong()), i % 2 == 0 ? "TCP" : "TLS", ending);
         runs.add(run.start(i % 2 == 0 ? plain : secure));
       }
@@ -82,7 +90,7 @@ class ConnectionModelTest {
     assertThat(seen).containsAll(Stream.of(Step.values()).map(Step::name).toList());
     assertThat(seen)
         .contains("TCP complete", "TCP error", "TLS complete", "TLS error")
-        .contains("left bytes", "read into its own buffer");
+        .contains("closed in time", "left bytes", "read into its own buffer");
   }
 
   /** One connection. Its steps are drawn in advance, and run one after the other. */
@@ -101,6 +109,7 @@ class ConnectionModelTest {
       this.ending = ending;
       this.first = new Side("first", random.nextLong());
       this.second = new Side("second", random.nextLong());
+      second.startsPaused = ending == Ending.CLOSE_BEFORE_A_READER_THAT_STARTED_PAUSED;
       this.last = CompletableFuture.allOf(first.opened, second.opened);
     }
 
@@ -110,7 +119,7 @@ class ConnectionModelTest {
       int port =
           transport.listen(new InetSocketAddress("localhost", 0), server::on).address().getPort();
       transport.connect(new InetSocketAddress("localhost", port), client::on);
-      for (int i = random.nextInt(STEPS); i > 0; i--) {
+      for (int i = second.startsPaused ? 0 : random.nextInt(STEPS); i > 0; i--) {
         anyStep(random.nextBoolean() ? first : second);
       }
       end();
@@ -119,6 +128,7 @@ class ConnectionModelTest {
           .thenRun(() -> {
             check(first, second);
             check(second, first);
+            checkEnding();
           });
     }
 
@@ -131,7 +141,7 @@ class ConnectionModelTest {
 
     private void end() {
       switch (ending) {
-        case CLOSE_BEFORE_A_STALLED_READER -> {
+        case CLOSE_BEFORE_A_STALLED_READER, CLOSE_BEFORE_A_DYING_READER -> {
           then(second, "stalls", second::stall);
           then(first, "floods", () -> first.perform(Step.SEND, FLOOD_BYTES / Long.BYTES));
         }
@@ -139,16 +149,31 @@ class ConnectionModelTest {
           then(second, "will pause", () -> second.perform(Step.PAUSE_WHILE_READING, 0));
           then(first, "writes", () -> first.perform(Step.WRITE, 100));
         }
-        case CLOSE_AFTER_EVERYTHING_HAS_ARRIVED -> {
-          then(first, "flushes", () -> first.perform(Step.FLUSH, 0));
-          then(second, "resumes for good", second::resumeForGood);
-          last = last.thenCompose(done -> second.whenReceived(first.written));
+        case CLOSE_BEFORE_A_LATE_READER -> {
+          deliverEverything();
+          then(second, "will pause", () -> second.perform(Step.PAUSE_WHILE_READING, 0));
+          then(first, "writes", () -> first.perform(Step.WRITE, 100));
         }
+        case CLOSE_BEFORE_A_READER_THAT_STARTED_PAUSED -> {
+          then(first, "writes", () -> first.perform(Step.WRITE, 3));
+          then(first, "flushes", () -> first.perform(Step.FLUSH, 0));
+        }
+        case CLOSE_BEFORE_A_HESITANT_READER -> {
+          deliverEverything();
+          then(second, "hesitates", () -> second.hesitates = true);
+          then(first, "writes", () -> first.perform(Step.WRITE, 2_000));
+        }
+        case CLOSE_AFTER_EVERYTHING_HAS_ARRIVED -> deliverEverything();
         default -> {}
       }
       then(first, ending.name(), () -> first.end(ending));
       switch (ending) {
-        case CLOSE_BEFORE_A_STALLED_READER -> last = CompletableFuture.allOf(last, first.closed);
+        case CLOSE_BEFORE_A_STALLED_READER,
+            CLOSE_BEFORE_A_LATE_READER,
+            CLOSE_BEFORE_A_READER_THAT_STARTED_PAUSED ->
+            last = CompletableFuture.allOf(last, first.closed);
+        case CLOSE_BEFORE_A_DYING_READER -> then(second, "resets", () -> second.end(Ending.RESET));
+        case CLOSE_BEFORE_A_HESITANT_READER -> {}
         case CLOSE_ON_BOTH_SIDES -> then(second, "closes", () -> second.end(ending));
         case CLOSE_BEFORE_A_PAUSED_READER -> {
           for (int i = random.nextInt(6); i > 0; i--) {
@@ -156,6 +181,30 @@ class ConnectionModelTest {
           }
         }
         default -> IntStream.range(0, random.nextInt(8)).forEach(i -> anyStep(second));
+      }
+    }
+
+    private void deliverEverything() {
+      then(first, "flushes", () -> first.perform(Step.FLUSH, 0));
+      then(second, "resumes for good", second::resumeForGood);
+      last = last.thenCompose(done -> second.whenReceived(first.written));
+    }
+
+    /** A close delivers the last bytes, or tells both sides that it could not. */
+    private void checkEnding() {
+      String story = "over %s after %s".formatted(protocol, history);
+      switch (ending) {
+        case CLOSE_BEFORE_A_STALLED_READER, CLOSE_BEFORE_A_DYING_READER ->
+            assertThat(first.closed.join()).as("the sender's error " + story).isNotNull();
+        case RESET -> assertThat(second.closed.join()).as("the error " + story).isNotNull();
+        case CLOSE_ON_BOTH_SIDES -> {}
+        default -> {
+          // On a busy machine, the two seconds of a close may pass before the reader has run.
+          if (first.closingNanos < TimeUnit.SECONDS.toNanos(2)) {
+            seen.add("closed in time");
+            assertThat(second.received).as("numbers read " + story).isEqualTo(first.written);
+          }
+        }
       }
     }
 
@@ -198,9 +247,16 @@ class ConnectionModelTest {
     /** Whether this side has ended the connection itself, and so expects no further bytes. */
     volatile boolean hasLeft;
 
+    /** How long it took from then until the end was reported. */
+    volatile long closingNanos;
+
+    boolean startsPaused;
+    boolean hesitates;
+
     private final Random random;
     private final CompletableFuture<Void> complete = new CompletableFuture<>();
     private volatile long awaited = -1;
+    private long leftAtNanos;
     private boolean isPaused;
     private boolean pausesWhileReading;
     private ByteBuffer target;
@@ -212,6 +268,9 @@ class ConnectionModelTest {
 
     ConnectionHandler on(Connection own) {
       connection = own;
+      if (startsPaused) {
+        own.executor().execute(this::stall);
+      }
       return this;
     }
 
@@ -264,6 +323,7 @@ class ConnectionModelTest {
 
     void end(Ending ending) {
       hasLeft = true;
+      leftAtNanos = System.nanoTime();
       if (ending == Ending.RESET) {
         connection.reset();
       } else {
@@ -305,6 +365,11 @@ class ConnectionModelTest {
       }
       while (bytes.remaining() >= Long.BYTES + keep) {
         accept(bytes.getLong());
+        if (hesitates) {
+          connection.pauseReading();
+          connection.resumeReading();
+          return;
+        }
       }
       if (pausesWhileReading) {
         seen.add(bytes.hasRemaining() ? "left bytes" : "");
@@ -328,6 +393,7 @@ class ConnectionModelTest {
 
     @Override
     public void onClosed(IOException cause) {
+      closingNanos = System.nanoTime() - leftAtNanos;
       opened.completeExceptionally(new AssertionError("ended before it was open", cause));
       if (!closed.complete(cause)) {
         violations.add("onClosed was called twice");

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  *
  * <p>Bytes are read in place where they arrive. Only what the reader leaves, the beginning of an
  * incomplete message, is copied, and the next bytes are appended to it. A connection without
- * leftover bytes holds no memory. Not thread-safe.
+ * leftover bytes holds no memory, and any other holds at most twice their size. Not thread-safe.
  */
 public final class UnreadBytes {
   private static final ByteBuffer NONE = ByteBuffer.allocate(0);
@@ -70,6 +70,8 @@ public final class UnreadBytes {
       reader.accept(rest);
       if (!rest.hasRemaining()) {
         rest = NONE;
+      } else if (rest.remaining() < rest.capacity() / 2) {
+        rest = ByteBuffer.allocate(rest.remaining()).put(rest).flip();
       }
     }
   }

@@ -280,12 +280,19 @@ final class Link implements ConnectionHandler, Session.Carrier {
 
   @Override
   public boolean checkCapacity() {
-    // One response may be larger than the whole queue of a client.
-    long exempt = peer != null && peer.isClient() ? outbox.largestMessageBytes() : 0;
-    if (!closed && outbox.unsentBytes() > maxUnsentBytes + exempt) {
+    if (isOverCapacity()) {
+      outbox.flush(); // The peer is not to blame for a batch that it has not been offered yet.
+    }
+    if (isOverCapacity()) {
       resetLater("reads too slowly: more than " + maxUnsentBytes + " bytes are unsent");
     }
     return !closed;
+  }
+
+  private boolean isOverCapacity() {
+    // One response may be larger than the whole queue of a client.
+    long exempt = peer != null && peer.isClient() ? outbox.largestMessageBytes() : 0;
+    return !closed && outbox.unsentBytes() > maxUnsentBytes + exempt;
   }
 
   @Override

@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
  * between; the last ones before a disconnection may be lost.
  *
  * <p>All methods run in the {@linkplain Peers#executor event loop} and must not block. An exception
- * is logged and disconnects this channel from the peer for up to a second. Other channels are not
- * affected.
+ * is logged and disconnects this channel from the peer for up to a third of the {@linkplain
+ * PeersBuilder#timeout timeout}, which is a second by default. Other channels are not affected.
  */
 @FunctionalInterface
 public interface PeerHandler {
@@ -25,7 +25,8 @@ public interface PeerHandler {
     void accept();
 
     /**
-     * Rejects the peer, which tries again about once a second.
+     * Rejects the peer, which tries again three times in each {@linkplain PeersBuilder#timeout
+     * timeout}.
      *
      * @param reason appears in the log and the status of both nodes
      */

@@ -249,7 +249,10 @@ public final class Peers implements AutoCloseable {
     return session != null && session.sendBulk(message);
   }
 
-  /** Hands all messages to the network. Call it once after a batch of messages. */
+  /**
+   * Begins to send all messages, as fast as their peers read. Call it once after a batch of
+   * messages.
+   */
   public void flush() {
     requireLoop();
     connector.flush();
@@ -350,10 +353,11 @@ public final class Peers implements AutoCloseable {
   }
 
   /**
-   * Closes the port and all connections. The handlers of open channels see their peers disconnect,
-   * and then get {@link PeerHandler#onClosed}. A transport that was given to the builder stays
-   * open. Takes a few seconds at most: if a handler blocks the event loop, the port is released
-   * only when that handler returns. Idempotent.
+   * Closes the port and all connections. Messages that are still {@linkplain #unsentBytes queued}
+   * are dropped. The handlers of open channels see their peers disconnect, and then get {@link
+   * PeerHandler#onClosed}. A transport that was given to the builder stays open. Takes a few
+   * seconds at most: if a handler blocks the event loop, the port is released only when that
+   * handler returns. Idempotent.
    */
   @Override
   public void close() {

@@ -90,7 +90,8 @@ public final class PeersBuilder {
 
   /**
    * Sets how much may be queued for a member that reads slowly, apart from the last message. Beyond
-   * that, the member is disconnected. Default: 128 MiB. Clients get at most 4 MiB.
+   * that, the member is disconnected. Default: 128 MiB. On the connection of a client, each side
+   * queues at most 4 MiB.
    *
    * @param bytes at least 64 KiB
    * @return this builder

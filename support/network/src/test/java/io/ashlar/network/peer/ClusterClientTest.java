@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Simulation;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +29,7 @@ class ClusterClientTest {
   private final Simulation simulation = Simulation.of(1);
   private final Map<String, Peers> machines = new HashMap<>();
   private final Set<String> connected = new TreeSet<>();
+  private final Set<String> everConnected = new TreeSet<>();
 
   private Peers start(String machine, Cluster cluster, PeerHandler handler) {
     simulation.addNode(
@@ -61,6 +66,7 @@ class ClusterClientTest {
           @Override
           public void onConnected(PeerId peer) {
             connected.add(peer.name());
+            everConnected.add(peer.name());
           }
 
           @Override
@@ -84,6 +90,58 @@ class ClusterClientTest {
 
   private static ClusterView clusterWithId(long id) {
     return new ClusterView(id, 1, Map.of());
+  }
+
+  /** The seeds restart, join clusters and leave them at random. */
+  @Seeds(value = 60, quick = 6)
+  void clientStaysWithItsClusterWhateverItsSeedsDo(SeededRandom random) {
+    List<String> seeds = List.of("one", "two", "three").subList(0, 1 + random.nextInt(3));
+    Map<String, Long> ids = new TreeMap<>();
+    for (String seed : seeds) {
+      ids.put(seed, random.nextInt(4) == 0 ? 8L : 7L);
+      serve(seed, seed, clusterWithId(ids.get(seed)));
+    }
+    Cluster plain = Cluster.ofClient(String.join(":7000,", seeds) + ":7000");
+    Cluster options =
+        List.of(plain, plain.withExpectedId(8), plain.withFollowReplacement())
+            .get(random.nextInt(3));
+    connect(options);
+    long own = options.expectedId();
+
+    for (int step = 0; step < 30; step++) {
+      List<Long> offered = ids.values().stream().filter(id -> id != 0).toList();
+      boolean isReplaced =
+          options.followsReplacement()
+              && !offered.contains(own)
+              && 2 * offered.size() > seeds.size();
+      if ((own == 0 || isReplaced) && Set.copyOf(offered).size() == 1) {
+        own = offered.get(0);
+      }
+      long expected = own;
+      assertThat(connected)
+          .as("the seeds have %s, and the client belongs to %s", ids, own)
+          .containsExactlyInAnyOrderElementsOf(
+              seeds.stream().filter(seed -> expected != 0 && ids.get(seed) == expected).toList());
+      assertThat(everConnected).as("connected in between").isSubsetOf(connected);
+      everConnected.clear();
+
+      String seed = seeds.get(random.nextInt(seeds.size()));
+      ids.put(seed, List.of(0L, 7L, 8L).get(random.nextInt(3)));
+      if (!simulation.node(seed).isUp()) {
+        simulation.node(seed).restart();
+        waitUntilUp(seed);
+      }
+      if (ids.get(seed) == 0) {
+        kill(seed);
+      } else {
+        advertise(seed, clusterWithId(ids.get(seed)));
+      }
+    }
+  }
+
+  private void waitUntilUp(String machine) {
+    Peers before = machines.get(machine);
+    simulation.runUntil(() -> machines.get(machine) != before, Duration.ofMinutes(1));
   }
 
   @Test

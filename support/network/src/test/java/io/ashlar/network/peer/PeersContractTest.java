@@ -274,6 +274,20 @@ abstract class PeersContractTest {
   }
 
   @Test
+  void batchThatExceedsTheQueueIsOfferedToThePeerBeforeItsFlush() {
+    Cluster cluster = Cluster.of("ada", members("ada", "bob"));
+    SequenceCheckingHandler ada =
+        record(start("ada", cluster, builder -> builder.maxUnsentBytes(1 << 16)));
+    SequenceCheckingHandler bob = record(start("bob", "ada", "bob"));
+    waitUntil(() -> ada.isConnectedWith("bob"));
+
+    ada.send("bob", IntStream.generate(() -> 1_000).limit(90).toArray());
+
+    waitUntil(() -> bob.sizes.size() == 90);
+    assertThat(ada.disconnections).hasValue(0);
+  }
+
+  @Test
   void bulkMessagesDoNotDelayOthers() {
     Peers ada = start("ada", "ada", "bob");
     SequenceCheckingHandler channel = record(ada);

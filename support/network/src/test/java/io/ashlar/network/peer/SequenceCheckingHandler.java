@@ -1,6 +1,7 @@
 package io.ashlar.network.peer;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +19,18 @@ class SequenceCheckingHandler implements PeerHandler {
   final List<String> violations = new CopyOnWriteArrayList<>();
   final Map<String, PeerId> connected = new ConcurrentHashMap<>();
   final List<Integer> sizes = new CopyOnWriteArrayList<>();
+  final List<String> disconnected = new CopyOnWriteArrayList<>();
   final AtomicInteger disconnections = new AtomicInteger();
   final Channel channel;
 
+  /** Whether the handler throws after the next message. */
+  volatile boolean throwsOnce;
+
   private final Peers peers;
-  private final Map<String, Integer> sent = new HashMap<>();
-  private final Map<String, Integer> received = new HashMap<>();
+  private final Map<Lane, Integer> sent = new HashMap<>();
+  private final Map<Lane, Integer> received = new HashMap<>();
+
+  private record Lane(String peer, boolean isBulk) {}
 
   SequenceCheckingHandler(Peers peers, String name, Audience audience) {
     this.peers = peers;
@@ -40,12 +47,35 @@ class SequenceCheckingHandler implements PeerHandler {
         .executor()
         .execute(() -> {
           for (int length : lengths) {
-            int number = sent.merge(peer, 1, Integer::sum);
-            ByteBuffer head = ByteBuffer.allocate(Integer.BYTES).putInt(0, number);
-            peers.send(peer, channel, head, ByteBuffer.wrap(filler(number, length)));
+            enqueue(peer, false, length);
           }
           peers.flush();
         });
+  }
+
+  /** Sends a message without a flush. The numbers of bulk messages are negative. */
+  void enqueue(String peer, boolean isBulk, int length) {
+    int number = (isBulk ? -1 : 1) * sent.merge(new Lane(peer, isBulk), 1, Integer::sum);
+    ByteBuffer head = number % 5 == 0 ? ByteBuffer.allocateDirect(4) : ByteBuffer.allocate(4);
+    byte[] rest = filler(number, length);
+    ByteBuffer[] parts = {head.putInt(0, number), ByteBuffer.wrap(rest)};
+    boolean unused =
+        isBulk ? peers.sendBulk(peer, channel, parts) : peers.send(peer, channel, parts);
+    Arrays.fill(rest, (byte) 0); // A sender may reuse its buffers.
+  }
+
+  /** Returns the number of messages that were sent to a peer since it was connected. */
+  int countSent(String peer) {
+    return count(sent, peer);
+  }
+
+  int countReceived(String peer) {
+    return count(received, peer);
+  }
+
+  private static int count(Map<Lane, Integer> numbers, String peer) {
+    return numbers.getOrDefault(new Lane(peer, false), 0)
+        + numbers.getOrDefault(new Lane(peer, true), 0);
   }
 
   private static byte[] filler(int number, int length) {
@@ -56,8 +86,8 @@ class SequenceCheckingHandler implements PeerHandler {
 
   @Override
   public void onConnected(PeerId peer) {
-    sent.remove(peer.name());
-    received.remove(peer.name());
+    sent.keySet().removeIf(lane -> lane.peer.equals(peer.name()));
+    received.keySet().removeIf(lane -> lane.peer.equals(peer.name()));
     if (connected.put(peer.name(), peer) != null) {
       violations.add(peer + " is connected twice");
     }
@@ -66,17 +96,24 @@ class SequenceCheckingHandler implements PeerHandler {
   @Override
   public void onMessage(PeerId peer, ByteBuffer message) {
     int length = message.remaining();
-    int expected = received.merge(peer.name(), 1, Integer::sum);
+    boolean isBulk = message.getInt(message.position()) < 0;
+    int expected =
+        (isBulk ? -1 : 1) * received.merge(new Lane(peer.name(), isBulk), 1, Integer::sum);
     if (!peer.equals(connected.get(peer.name()))
         || message.getInt() != expected
         || !message.equals(ByteBuffer.wrap(filler(expected, length)))) {
       violations.add("message " + expected + " of " + peer + " is another one");
     }
     sizes.add(length);
+    if (throwsOnce) {
+      throwsOnce = false;
+      throw new IllegalStateException("the handler fails on purpose");
+    }
   }
 
   @Override
   public void onDisconnected(PeerId peer) {
+    disconnected.add(peer.name());
     disconnections.incrementAndGet();
     if (!connected.remove(peer.name(), peer)) {
       violations.add(peer + " was not connected");

@@ -9,12 +9,16 @@ import io.ashlar.network.HandlerFactory;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Tls;
 import io.ashlar.network.Transport;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import io.netty.pkitesting.X509Bundle;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +41,71 @@ class TlsPeersTest extends TcpPeersTest {
 
   private static Transport transport(Tls tls) {
     return TcpTransport.builder().tls(tls).build();
+  }
+
+  /** Tries each kind of certificate for the name bob, on each way in which a connection begins. */
+  @Seeds(1)
+  void onlyATrustedCertificateWithItsExactNameProvesAMember(
+      SeededRandom random, @TempDir Path folder) throws Exception {
+    Certificates foreign = new Certificates(folder);
+    List<String> names = List.of("bob", "cyd", "bobby", "bo", "Bob", "bob.example", "x.bob");
+    for (String dialer : List.of("ada", "bob", "app")) {
+      for (String name : names) {
+        boolean isAlternative = random.nextBoolean();
+        X509Bundle bundle =
+            isAlternative
+                ? authority.issue("dan", options -> options.addSanDnsName(name))
+                : authority.issue(name, options -> options);
+        assertThat(isAdmittedAsBob(dialer, bundle, random))
+            .as("%s dials, and bob has a certificate for %s", dialer, name)
+            .isEqualTo(name.equals("bob"));
+      }
+      for (X509Bundle worthless :
+          List.of(
+              foreign.issue("bob", options -> options),
+              authority.issue("cyd", options -> options.subject("CN=cyd,OU=bob")),
+              authority.issue("cyd", options -> options.addSanRfc822Name("bob@bob")),
+              authority.issue(
+                  "bob",
+                  options ->
+                      options.notBefore(Instant.EPOCH).notAfter(Instant.ofEpochSecond(60))))) {
+        assertThat(isAdmittedAsBob(dialer, worthless, random)).as("%s dials", dialer).isFalse();
+      }
+    }
+    assertThat(isAdmittedAsBob("bob", null, random)).as("without a certificate").isFalse();
+  }
+
+  /**
+   * Only the dialer knows the other side's address. Without a bundle, ada asks for no certificate.
+   */
+  private boolean isAdmittedAsBob(String dialer, X509Bundle bundle, SeededRandom random) {
+    X509Bundle shown = bundle == null ? authority.issue("bob", options -> options) : bundle;
+    Tls ofBob = authority.tls(shown.getCertificatePathPEM(), shown.getPrivateKeyPEM());
+    Tls.ClientAuth demand =
+        random.nextBoolean() ? Tls.ClientAuth.REQUIRED : Tls.ClientAuth.OPTIONAL;
+    Tls ofAda = authority.tls("ada").withClientAuth(bundle == null ? Tls.ClientAuth.NONE : demand);
+    String ada = "ada=" + newAddress("ada");
+    String bob = "bob=" + newAddress("bob");
+    String nowhere = "=" + address("nowhere");
+    Cluster other =
+        dialer.equals("app")
+            ? Cluster.ofClient(bob)
+            : Cluster.of("ada", ada, dialer.equals("ada") ? bob : "bob" + nowhere);
+    Cluster claimant = Cluster.of("bob", bob, dialer.equals("bob") ? ada : "ada" + nowhere);
+    boolean bobDials = dialer.equals("bob");
+    try (Transport first = transport(bobDials ? ofAda : ofBob.withClientAuth(demand));
+        Transport second = transport(bobDials ? ofBob : ofAda);
+        Peers listening = patient(bobDials ? other : claimant, first)) {
+      listening.register("test", Audience.CLIENTS, (peer, message) -> {});
+      try (Peers dialling = patient(bobDials ? claimant : other, second)) {
+        waitUntil(() -> dialling.status().get(0).reason() != PeerStatus.Reason.PENDING);
+        return dialling.status().get(0).connected();
+      }
+    }
+  }
+
+  private static Peers patient(Cluster cluster, Transport transport) {
+    return Peers.builder(cluster).transport(transport).timeout(Duration.ofMinutes(1)).build();
   }
 
   @Test
