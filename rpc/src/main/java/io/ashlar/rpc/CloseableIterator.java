@@ -13,10 +13,10 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p><b>Receiving.</b> {@link #hasNext} waits for the next message, and returns false only if the
- * sender has completed the stream. If the stream breaks, it throws an {@link RpcException} after
- * the messages that have arrived. It also does so if the thread is interrupted or its current
- * {@link io.ashlar.resilience.Deadline} passes. One thread at a time may iterate; any thread may
- * close.
+ * sender has completed the stream. If the stream breaks, it throws an {@link RpcException}: in a
+ * client after the messages that have arrived, and in a handler immediately. It also does so if the
+ * thread is interrupted or its current {@link io.ashlar.resilience.Deadline} passes. One thread at
+ * a time may iterate; any thread may close.
  *
  * <p><b>Sending.</b> The iterator is advanced only while the receiver has capacity, by one thread
  * at a time. It is closed exactly once, however the call ends, but never during a call of {@code

@@ -6,17 +6,23 @@ import io.ashlar.network.HandlerFactory;
 import io.ashlar.network.Listener;
 import io.ashlar.network.Transport;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Ends connections between any two steps of their handlers. Faults that strike at random times
  * almost never hit the short moments of a handshake.
  *
+ * @param controlDelayMillis how long tasks wait for the transport's own thread, which may be
+ *     another one than that of a connection
  * @param onStep is told the name and the number of each step, and may end the connection
  */
-record FragileTransport(Transport transport, StepListener onStep) implements Transport {
+record FragileTransport(Transport transport, int controlDelayMillis, StepListener onStep)
+    implements Transport {
   interface StepListener {
     void accept(Connection connection, String step, int number);
   }
@@ -33,7 +39,15 @@ record FragileTransport(Transport transport, StepListener onStep) implements Tra
 
   @Override
   public ScheduledExecutorService executor() {
-    return transport.executor();
+    ScheduledExecutorService own = transport.executor();
+    InvocationHandler delaying =
+        (proxy, method, arguments) ->
+            method.getName().equals("execute") && controlDelayMillis > 0
+                ? own.schedule((Runnable) arguments[0], controlDelayMillis, TimeUnit.MILLISECONDS)
+                : method.invoke(own, arguments);
+    return (ScheduledExecutorService)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {ScheduledExecutorService.class}, delaying);
   }
 
   @Override

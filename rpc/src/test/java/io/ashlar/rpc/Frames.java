@@ -9,6 +9,7 @@ import io.ashlar.rpc.wire.MetadataFormat;
 import io.ashlar.rpc.wire.Preface;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -54,6 +55,36 @@ final class Frames {
         FrameLayout.REQUEST,
         FrameLayout.METADATA | (announcedBytes > 0 ? FrameLayout.MORE | FrameLayout.SIZED : 0),
         body.toByteArray());
+  }
+
+  /** Adds a complete request, in as many frames as it needs. */
+  Frames request(String method, String token, byte[] arguments) {
+    int first = Math.min(arguments.length, FRAGMENT / 2);
+    request(method, token, Arrays.copyOf(arguments, first), arguments.length - first);
+    for (int from = first; from < arguments.length; from += FRAGMENT) {
+      int end = Math.min(from + FRAGMENT, arguments.length);
+      frame(
+          FrameLayout.DATA,
+          end < arguments.length ? FrameLayout.MORE : 0,
+          Arrays.copyOfRange(arguments, from, end));
+    }
+    return this;
+  }
+
+  /** Announces a method that the service does not have. */
+  Frames unknownMethod(String name) {
+    ByteOutput body = new ByteOutput(64);
+    body.writeVarint(methods.size());
+    body.writeText(name);
+    methods.add(name);
+    return frame(FrameLayout.METHOD, 0, body.toByteArray());
+  }
+
+  Frames dropLast(int count) {
+    byte[] all = out.toByteArray();
+    out.reset();
+    out.write(all, 0, all.length - count);
+    return this;
   }
 
   /** Adds a frame for the latest request. */

@@ -191,7 +191,7 @@ final class FuzzMain {
   /** Hands bytes to the server in this thread. */
   static final class LocalTransport implements Transport {
     private final ScheduledExecutorService executor;
-    private HandlerFactory handlers;
+    HandlerFactory handlers;
 
     LocalTransport(ScheduledExecutorService executor) {
       this.executor = executor;

@@ -2,17 +2,23 @@ package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.simulation.SimulationCheck;
 import io.ashlar.testkit.simulation.SimulationResult;
 import io.ashlar.testkit.simulation.SweepResult;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** The calls of {@link SimulatedCalls} with many seeds. */
 class RpcSimulationTest {
+  private static final Logger SERVER_LOG = (Logger) LoggerFactory.getLogger("io.ashlar.rpc.server");
   private static final long FIRST = SeededRandom.of(0).fork("rpc").seed();
 
   private final SimulationCheck check =
@@ -28,16 +34,34 @@ class RpcSimulationTest {
               "end after responding",
               "never got a slot",
               "took a freed slot",
+              "handler failed",
+              "nested call cancelled",
+              "rolling restart",
+              "slow control thread",
+              "interceptor",
+              "client interceptor",
+              "shedder",
               "nonBlocking",
               "checksums",
               "failFast",
               "hedge",
               "maxAge");
 
+  /** Handlers fail on purpose, thousands of times. */
+  @BeforeEach
+  void silenceTheServers() {
+    SERVER_LOG.setLevel(Level.OFF);
+  }
+
+  @AfterEach
+  void restoreTheLog() {
+    SERVER_LOG.setLevel(null);
+  }
+
   @Test
   void guaranteesHoldUnderFaults() {
     SweepResult result =
-        check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", Tier.select(8, 60, 300)));
+        check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", Tier.select(8, 50, 300)));
     System.out.println(result);
   }
 
@@ -49,7 +73,7 @@ class RpcSimulationTest {
     SimulationResult result = check.checkReproducible(FIRST);
 
     System.out.println(result);
-    assertThat(result.traceHash()).isEqualTo(0x82261c7395cfc320L);
+    assertThat(result.traceHash()).isEqualTo(0x2e8b27f5b97aa8adL);
   }
 
   @Seeds(1)

@@ -9,6 +9,7 @@ import io.ashlar.network.Connection;
 import io.ashlar.network.Transport;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.rpc.client.DeadlineWheel;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
@@ -17,16 +18,19 @@ import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
 import io.ashlar.testkit.simulation.Swarm;
 import java.net.InetSocketAddress;
+import java.security.Principal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -40,11 +44,12 @@ import java.util.function.LongSupplier;
  * <ul>
  *   <li>each call has ended, not later than its deadline plus two ticks;
  *   <li>a call that is not idempotent was executed at most once, at least once if it succeeded, and
- *       not at all if its failure says so;
+ *       not at all if its failure says so. This includes the calls that handlers make;
  *   <li>a call without valid credentials was never executed;
  *   <li>no call is left in any table, and no byte in a memory budget;
  *   <li>once the faults have ended, each server has a connection, calls succeed, and a call that
- *       waits for a slot takes the one that a timeout frees.
+ *       waits for a slot takes the one that a timeout frees;
+ *   <li>no call fails while the servers are then restarted one after the other.
  * </ul>
  */
 final class SimulatedCalls {
@@ -63,7 +68,19 @@ final class SimulatedCalls {
           FaultKind.NODE_PAUSE,
           FaultKind.CLOCK_DRIFT);
   private static final List<String> SERVERS = List.of("a", "b", "c");
+  private static final String BACKEND = "backend";
+  private static final int SHEDDER_LIMIT = 4;
   private static final int PORT = 7000;
+
+  private static final Metadata VALID = Metadata.empty().with("token", "valid");
+  private static final List<Metadata> FORGED =
+      List.of(
+          Metadata.empty(),
+          Metadata.empty().with("token", "wrong"),
+          Metadata.empty().with("token", "crash"),
+          Metadata.empty().with("token", "valie"));
+  private static final List<StatusCode> RETRYABLE_CODES =
+      List.of(StatusCode.UNAVAILABLE, StatusCode.RESOURCE_EXHAUSTED, StatusCode.UNAUTHENTICATED);
 
   /** The id of calls that get no response. */
   private static final int HANGING = -1;
@@ -80,6 +97,10 @@ final class SimulatedCalls {
     final boolean idempotent;
     final long latestEnd;
     boolean isForged;
+
+    /** Whether a handler has made the call. Its server may be killed before the call ends. */
+    boolean isNested;
+
     boolean ended;
     boolean succeeded;
     boolean maybeExecuted = true;
@@ -101,18 +122,23 @@ final class SimulatedCalls {
 
   private final int maxCalls;
   private final int fragility;
+  private final int controlDelayMillis;
   private final boolean authenticates;
   private final boolean isNonBlocking;
+  private final boolean sheds;
   private RpcClient client;
   private Ledger ledger;
   private boolean calling = true;
+  private boolean isRestarting;
 
   private SimulatedCalls(Simulation simulation) {
     this.simulation = simulation;
     this.random = simulation.random("calls");
     this.maxCalls = List.of(1, 3, 1_000).get(random.nextInt(3));
     this.fragility = random.nextInt(3);
+    this.controlDelayMillis = draws("slow control thread") ? 2 : 0;
     this.authenticates = draws("authenticator");
+    this.sheds = draws("shedder");
     this.isNonBlocking = draws("nonBlocking");
   }
 
@@ -125,7 +151,7 @@ final class SimulatedCalls {
   }
 
   private Transport transportOf(SimulatedNode node) {
-    return new FragileTransport(SimulatedTransport.of(node), this::afterStep);
+    return new FragileTransport(SimulatedTransport.of(node), controlDelayMillis, this::afterStep);
   }
 
   /** Ends many connections during their first steps, and a few at any later one. */
@@ -149,6 +175,7 @@ final class SimulatedCalls {
     for (String name : SERVERS) {
       simulation.addNode(name, this::startServer);
     }
+    simulation.addNode(BACKEND, this::startBackend);
     simulation.addNode("client", this::startClient);
     simulation.faults().targets(SERVERS);
     simulation.faults().unleash(Swarm.draw(simulation.random("swarm"), KINDS), FAULTS);
@@ -167,30 +194,67 @@ final class SimulatedCalls {
     });
     checkProgress();
     checkThatAWaitingCallTakesAFreedSlot();
+    checkRollingRestart();
+  }
+
+  private RpcServerBuilder serverOf(SimulatedNode node) {
+    return RpcServer.builder()
+        .transport(transportOf(node))
+        .listenAddress(InetSocketAddress.createUnresolved(node.name(), PORT))
+        .ticker(node.clock().ticker())
+        .executor(node.executor());
+  }
+
+  private RpcClientBuilder clientOf(SimulatedNode node) {
+    return RpcClient.builder()
+        .transport(transportOf(node))
+        .ticker(node.clock().ticker())
+        .random(node.random())
+        .executor(node.executor());
+  }
+
+  private void startBackend(SimulatedNode node) {
+    serverOf(node).service(Ledger.class, new Handler(node, null)).build();
   }
 
   private void startServer(SimulatedNode node) {
+    Ledger backend = clientOf(node).address(BACKEND, PORT).build().service(Ledger.class);
     RpcServerBuilder builder =
-        RpcServer.builder()
-            .transport(transportOf(node))
-            .listenAddress(InetSocketAddress.createUnresolved(node.name(), PORT))
-            .ticker(node.clock().ticker())
-            .executor(node.executor())
+        serverOf(node)
             .maxCalls(maxCalls)
             .maxBufferedBytes(1 << 20)
-            .service(Ledger.class, new Handler(node));
+            .service(Ledger.class, new Handler(node, backend));
     if (authenticates) {
-      builder.authenticator(call -> call.metadata().get("forged") == null ? () -> "ada" : null);
+      builder.authenticator(SimulatedCalls::authenticate);
+    }
+    if (draws("interceptor")) {
+      builder.interceptor((call, next) -> next.call());
+    }
+    if (sheds) {
+      builder.shedder(Bulkhead.builder(SHEDDER_LIMIT).maxWait(Duration.ZERO).build());
     }
     servers.put(node.name(), (isNonBlocking ? builder.nonBlocking() : builder).build());
+  }
+
+  private static Principal authenticate(IncomingCall call) {
+    return switch (Objects.requireNonNullElse(call.metadata().get("token"), "missing")) {
+      case "valid" -> () -> "ada";
+      case "wrong" -> throw new RpcException(StatusCode.UNAUTHENTICATED, "wrong token");
+      case "crash" -> throw new RpcException(StatusCode.INTERNAL, "the keys are unavailable");
+      default -> null;
+    };
   }
 
   /** Executes calls, some immediately and some after a while. */
   private final class Handler implements Ledger {
     private final SimulatedNode node;
 
-    Handler(SimulatedNode node) {
+    /** Null in the backend itself. */
+    private final Ledger backend;
+
+    Handler(SimulatedNode node, Ledger backend) {
       this.node = node;
+      this.backend = backend;
     }
 
     @Override
@@ -205,7 +269,22 @@ final class SimulatedCalls {
       if (id == HANGING) {
         return result;
       }
-      int wait = !calling || node.random().nextInt(10) < 7 ? 0 : node.random().nextInt(3_000);
+      if (calling && backend != null && node.random().nextInt(10) == 0) {
+        return callBackend().thenApply(nested -> id);
+      }
+      int outcome = calling ? node.random().nextInt(40) : -1;
+      if (outcome < RETRYABLE_CODES.size() && outcome >= 0) {
+        simulation.reached("handler failed");
+        throw new RpcException(
+            RETRYABLE_CODES.get(outcome), "the handler has begun, and then failed");
+      }
+      if (outcome == 10) {
+        result.completeExceptionally(new RpcException(StatusCode.UNAVAILABLE, "failed later"));
+      }
+      int wait =
+          !(calling || isRestarting) || node.random().nextInt(10) < 7
+              ? 0
+              : node.random().nextInt(3_000);
       if (wait == 0) {
         result.complete(id);
       } else {
@@ -213,19 +292,25 @@ final class SimulatedCalls {
       }
       return result;
     }
+
+    private CompletableFuture<Integer> callBackend() {
+      int id = calls.size();
+      Record record = new Record(false, Long.MAX_VALUE);
+      record.isNested = true;
+      calls.add(record);
+      CompletableFuture<Integer> future = backend.add(id, new byte[0]);
+      future.whenComplete((result, failure) -> end(id, result, failure, 0));
+      return future;
+    }
   }
 
   private void startClient(SimulatedNode node) {
     RpcClientBuilder builder =
-        RpcClient.builder()
-            .transport(transportOf(node))
+        clientOf(node)
             .balancing(balancer -> balancer.policy(Policies.roundRobin()))
             .source(
                 EndpointSource.fixed(
-                    SERVERS.stream().map(name -> Endpoint.of(name, name, PORT)).toList()))
-            .ticker(node.clock().ticker())
-            .random(node.random())
-            .executor(node.executor());
+                    SERVERS.stream().map(name -> Endpoint.of(name, name, PORT)).toList()));
     if (draws("checksums")) {
       builder.checksums();
     }
@@ -234,6 +319,10 @@ final class SimulatedCalls {
     }
     if (draws("hedge")) {
       builder.hedge(hedge -> hedge.after(Duration.ofMillis(50)));
+    }
+    if (draws("client interceptor")) {
+      builder.interceptor(
+          call -> call.setMetadata(call.metadata().with("attempt", "" + call.attempt())));
     }
     if (draws("maxAge")) {
       builder.maxAge(Duration.ofSeconds(10));
@@ -261,10 +350,11 @@ final class SimulatedCalls {
     long timeout = 1_000_000L + random.nextInt(random.nextBoolean() ? 100_000_000 : 2_000_000_000);
     int id = calls.size();
     byte[] ballast = new byte[random.nextInt(40) == 0 ? random.nextInt(300_000) : 20];
-    Record record =
-        new Record(idempotent, ticker.getAsLong() + timeout + 2 * DeadlineWheel.TICK_NANOS);
-    record.isForged = authenticates && random.nextInt(10) == 0;
-    Metadata metadata = record.isForged ? Metadata.empty().with("forged", "yes") : Metadata.empty();
+    long slack =
+        2 * DeadlineWheel.TICK_NANOS + TimeUnit.MILLISECONDS.toNanos(2L * controlDelayMillis);
+    Record record = new Record(idempotent, ticker.getAsLong() + timeout + slack);
+    record.isForged = authenticates && random.nextInt(5) == 0;
+    Metadata metadata = record.isForged ? FORGED.get(random.nextInt(FORGED.size())) : VALID;
     calls.add(record);
     CompletableFuture<Integer> future =
         Deadline.after(Duration.ofNanos(timeout), ticker)
@@ -295,6 +385,9 @@ final class SimulatedCalls {
     } else if (failure instanceof RpcException exception) {
       record.maybeExecuted = exception.maybeExecuted();
       simulation.reached(exception.code().name());
+      if (exception.reason().contains("that this one belongs to")) {
+        simulation.reached("nested call cancelled");
+      }
       if (exception.reason().contains("no capacity")) {
         simulation.reached("never got a slot");
       }
@@ -303,7 +396,7 @@ final class SimulatedCalls {
     }
   }
 
-  /** A deployment: no call may notice it. */
+  /** A deployment in the middle of the faults. */
   private void restartInOrder() {
     SimulatedNode node = simulation.node("b");
     if (node.isUp()) {
@@ -325,7 +418,7 @@ final class SimulatedCalls {
     for (int id = 0; id < calls.size(); id++) {
       Record record = calls.get(id);
       int count = executions.getOrDefault(id, 0);
-      assertThat(record.ended).as("call %s has ended", id).isTrue();
+      assertThat(record.ended || record.isNested).as("call %s has ended", id).isTrue();
       assertThat(count == 0 || !record.isForged).as("forged call %s was rejected", id).isTrue();
       if (!record.idempotent) {
         assertThat(count).as("executions of call %s", id).isLessThanOrEqualTo(1);
@@ -342,7 +435,7 @@ final class SimulatedCalls {
         .executor()
         .execute(() -> {
           for (int i = 0; i < 10; i++) {
-            last.add(ledger.read(i, new byte[0]));
+            last.add(VALID.call(() -> ledger.read(0, new byte[0])));
           }
         });
     assertThat(
@@ -363,15 +456,59 @@ final class SimulatedCalls {
         .execute(() -> {
           for (int i = 0; i < maxCalls * SERVERS.size(); i++) {
             Deadline.after(Duration.ofMillis(200), node.clock().ticker())
-                .call(() -> ledger.add(HANGING, new byte[0]));
+                .call(() -> VALID.call(() -> ledger.add(HANGING, new byte[0])));
           }
           waiting.add(
               Deadline.after(Duration.ofMillis(700), node.clock().ticker())
-                  .call(() -> ledger.add(0, new byte[0])));
+                  .call(() -> VALID.call(() -> ledger.add(0, new byte[0]))));
         });
     simulation.runFor(Duration.ofSeconds(1));
 
     assertThat(waiting.get(0)).as("the call that waited for a slot").isCompleted();
     simulation.reached("took a freed slot");
+  }
+
+  /** Calls of up to three seconds go on while each server drains, ends and starts again. */
+  private void checkRollingRestart() {
+    if (sheds || maxCalls < 10) {
+      return; // These limits reject calls with or without a restart.
+    }
+    simulation.runFor(Duration.ofSeconds(40)); // until the ejections of the faults have ended
+    isRestarting = true;
+    List<CompletableFuture<Integer>> results = new ArrayList<>();
+    Future<?> traffic =
+        simulation
+            .node("client")
+            .executor()
+            .scheduleAtFixedRate(
+                () ->
+                    results.add(
+                        VALID.call(
+                            () -> ledger.add(0, new byte[random.nextInt(50) == 0 ? 70_000 : 0]))),
+                0,
+                7,
+                TimeUnit.MILLISECONDS);
+    for (String name : SERVERS) {
+      simulation.runFor(Duration.ofMillis(200));
+      SimulatedNode node = simulation.node(name);
+      RpcServer server = servers.get(name);
+      node.executor().execute(server::close);
+      simulation.runUntil(
+          () -> server.engine().isClosed() && server.engine().connections().isEmpty(),
+          Duration.ofSeconds(15));
+      simulation.runFor(Duration.ofMillis(20));
+      node.crash(CrashKind.PROCESS_KILL);
+      node.restart();
+      assertThat(
+              simulation.runUntil(
+                  () -> !client.describe().contains("not connected"), Duration.ofSeconds(20)))
+          .as("the client is connected with %s again", name)
+          .isTrue();
+    }
+    traffic.cancel(false);
+    simulation.runFor(Duration.ofSeconds(5));
+    results.forEach(
+        result -> assertThat(result).as("a call during a rolling restart").isCompleted());
+    simulation.reached("rolling restart");
   }
 }

@@ -104,7 +104,7 @@ public abstract class CallScope implements IncomingCall {
 
   private static void abandon(Child child) {
     child.abandon(
-        Failure.rejected(StatusCode.CANCELLED, "the call that this one belongs to was cancelled"));
+        Failure.of(StatusCode.CANCELLED, "the call that this one belongs to was cancelled", null));
   }
 
   /** Returns how many of the handler's calls are remembered. */

@@ -119,13 +119,22 @@ public record Failure(
     return new Failure(code, message, false, detailType, detail, cause);
   }
 
+  /** Returns only the part that {@link #write} sends, whose size is limited. */
+  public Failure asSent() {
+    return new Failure(code, shortMessage(), maybeExecuted, detailType, detail, null);
+  }
+
+  private String shortMessage() {
+    return message.length() <= MAX_MESSAGE ? message : message.substring(0, MAX_MESSAGE);
+  }
+
   public boolean isUnexpected() {
     return cause != null && (code == StatusCode.UNKNOWN || code == StatusCode.INTERNAL);
   }
 
   public void write(ByteOutput out) {
     out.writeByte(StatusCodes.numberOf(code));
-    out.writeText(message.length() <= MAX_MESSAGE ? message : message.substring(0, MAX_MESSAGE));
+    out.writeText(shortMessage());
     if (detailType != null && detail != null) {
       out.writeText(detailType);
       out.writeBytes(detail, 0, detail.length);

@@ -212,6 +212,7 @@ public abstract class CallContext extends CallScope implements Traced {
     CompletableFuture<@Nullable Failure> listeners = outcome;
     if (listeners != null) {
       listeners.complete(failure);
+      outcome = null; // It would keep the failure's cause. A later listener creates its own.
     }
   }
 

@@ -406,8 +406,26 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     releasePermit();
     releaseRequest();
     notifyListeners();
+    if (reason != null) {
+      keepForTheCaller(reason);
+    }
     if (!responded) {
       origin.enqueue(this);
+    }
+  }
+
+  /**
+   * A failure may wait as long as a result, and its message or its cause may hold the whole
+   * request. So only the part that is sent is kept, and that is counted: once encoded, and once as
+   * an object.
+   */
+  private void keepForTheCaller(Failure reason) {
+    malformed = null;
+    int bytes = response.array().length;
+    if (bytes <= Admission.CALL_BYTES || memory.tryReserve(2L * bytes)) {
+      markEnded(reason.asSent());
+    } else {
+      setFailure(reason.maybeExecuted() ? Failure.OVER_BUDGET : Failure.OVER_BUDGET.notExecuted());
     }
   }
 

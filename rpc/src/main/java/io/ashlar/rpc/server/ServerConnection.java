@@ -116,10 +116,6 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
 
   @Override
   public void onOpen() {
-    if (!server.connectionLimit().tryAdd(this)) {
-      connection.reset();
-      return;
-    }
     thread = Thread.currentThread();
     server.add(this);
     principal = connection.peer();

@@ -12,7 +12,9 @@ import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.CallStats;
 import io.ashlar.rpc.wire.Preface;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -90,13 +92,30 @@ public final class ServerEngine {
   private final class Connections implements HandlerFactory {
     @Override
     public ConnectionHandler create(Connection connection) {
-      return new ServerConnection(ServerEngine.this, connection);
+      // A connection counts from now on, because a TLS handshake needs memory too.
+      ServerConnection handler = new ServerConnection(ServerEngine.this, connection);
+      if (connectionLimit.tryAdd(handler)) {
+        return handler;
+      }
+      connection.executor().execute(connection::reset);
+      return new RejectedConnection();
     }
 
     @Override
     public HttpResponder plainHttp() {
       return request -> HealthPage.respond(request, isHealthy());
     }
+  }
+
+  /** Discards what arrives before the connection is reset. */
+  private static final class RejectedConnection implements ConnectionHandler {
+    @Override
+    public void onRead(ByteBuffer bytes) {
+      bytes.position(bytes.limit());
+    }
+
+    @Override
+    public void onClosed(@Nullable IOException cause) {}
   }
 
   /** Runs in the only thread of a server that is no daemon, and so keeps the process alive. */

@@ -10,13 +10,19 @@ import java.util.Map;
 
 /**
  * Encodes or decodes the metadata of one connection. Consecutive calls usually have the same
- * metadata, so the last value is kept in both forms. Confined to the connection's thread.
+ * metadata, so the last value is kept in both forms, unless a peer has sent a large one. Confined
+ * to the connection's thread.
  */
 public final class MetadataFormat {
+  /** No budget counts the value that is kept. */
+  private static final int MAX_KEPT_BYTES = 4 << 10;
+
   private Metadata last = Metadata.empty();
 
   /** The entries of the last value, without their length. */
   private byte[] encoded = new byte[0];
+
+  private int lastSize;
 
   /** Creates the format of a connection. */
   public MetadataFormat() {}
@@ -40,7 +46,7 @@ public final class MetadataFormat {
 
   /** Returns the encoded size of the metadata that was read last. */
   public int lastSize() {
-    return encoded.length;
+    return lastSize;
   }
 
   /** Reads metadata. The length is checked before anything is copied. */
@@ -52,12 +58,17 @@ public final class MetadataFormat {
     }
     int start = in.position();
     int end = start + (int) length;
-    if (!Arrays.equals(in.array(), start, end, encoded, 0, encoded.length)) {
-      last = decode(new ByteInput(in.array(), start, (int) length));
+    lastSize = (int) length;
+    in.skip(lastSize);
+    if (Arrays.equals(in.array(), start, end, encoded, 0, encoded.length)) {
+      return last;
+    }
+    Metadata metadata = decode(new ByteInput(in.array(), start, lastSize));
+    if (lastSize <= MAX_KEPT_BYTES) {
+      last = metadata;
       encoded = Arrays.copyOfRange(in.array(), start, end);
     }
-    in.skip((int) length);
-    return last;
+    return metadata;
   }
 
   private static Metadata decode(ByteInput in) {
