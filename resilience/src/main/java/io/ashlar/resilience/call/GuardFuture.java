@@ -2,10 +2,12 @@ package io.ashlar.resilience.call;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public class GuardFuture<T extends @Nullable Object> extends CompletableFuture<T> {
   private volatile @Nullable CompletionStage<?> inner;
   private volatile boolean unwanted;
+
+  /** Whether the caller is completing this future, so that its guard no longer may. */
+  private volatile boolean isTakenOver;
 
   /** Creates a future that follows nothing yet. */
   public GuardFuture() {}
@@ -88,6 +93,9 @@ public class GuardFuture<T extends @Nullable Object> extends CompletableFuture<T
   /** Completes this future on behalf of its guard. */
   @SuppressWarnings("NullAway") // a result is null only where T allows it
   protected final void deliver(@Nullable T result, @Nullable Throwable failure) {
+    if (isTakenOver) {
+      return;
+    }
     if (failure == null) {
       super.complete(result);
     } else {
@@ -117,21 +125,30 @@ public class GuardFuture<T extends @Nullable Object> extends CompletableFuture<T
     return stage == null ? List.of() : List.of(stage);
   }
 
-  private boolean abandonIf(boolean completed) {
-    if (completed) {
-      abandon(this);
+  /** Stops the work first, because completion runs the caller's callbacks, which may be slow. */
+  private boolean takeOver(BooleanSupplier completion) {
+    if (isDone()) {
+      return false;
     }
-    return completed;
+    isTakenOver = true;
+    try {
+      abandon(this);
+    } catch (RuntimeException | Error brokenCancellation) {
+      boolean unused = completion.getAsBoolean();
+      throw brokenCancellation;
+    }
+    return completion.getAsBoolean();
   }
 
   @Override
   public final boolean complete(T value) {
-    return abandonIf(super.complete(value));
+    return takeOver(() -> super.complete(value));
   }
 
   @Override
   public final boolean completeExceptionally(Throwable failure) {
-    return abandonIf(super.completeExceptionally(failure));
+    Objects.requireNonNull(failure, "failure");
+    return takeOver(() -> super.completeExceptionally(failure));
   }
 
   @Override

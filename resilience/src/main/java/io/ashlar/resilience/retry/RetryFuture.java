@@ -81,7 +81,7 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
     if (!isWaiting.getAndSet(false)) {
       return;
     }
-    if (hasExpired()) {
+    if (isUnwanted() || hasExpired()) {
       finish(last);
     } else {
       var unused = follow(caller.begin(call));

@@ -136,6 +136,9 @@ class FaultPlanTest {
     for (int i = 0; i < REQUESTS; i++) {
       simulation.runFor(Duration.ofMillis(random.nextInt(400)));
       responses.add(blocks && random.nextBoolean() ? requestBlocking(guard) : requestAsync(guard));
+      if (isImpatient && random.nextInt(8) == 0) {
+        leaveWithSlowCallback(responses.get(i));
+      }
       assertThat(Deadline.current()).isNull();
       assertThat(Thread.interrupted()).isFalse();
     }
@@ -158,6 +161,7 @@ class FaultPlanTest {
               "rejected nesting",
               "broken callback",
               "cancellation",
+              "slow callback",
               "interrupt",
               "queue",
               "timeout",
@@ -166,6 +170,27 @@ class FaultPlanTest {
               "open circuit",
               "exact count");
     }
+  }
+
+  /** The caller's own outcome must win, and nothing may begin while its callback runs. */
+  private void leaveWithSlowCallback(CompletableFuture<?> response) {
+    if (response.isDone()) {
+      return;
+    }
+    DRAWN.add("slow callback");
+    CompletableFuture<?> callback =
+        response.handle((result, failure) -> {
+          simulation.runFor(LIMIT);
+          return true;
+        });
+    assertThat(
+            switch (random.nextInt(3)) {
+              case 0 -> response.cancel(true);
+              case 1 -> response.complete(null);
+              default -> response.completeExceptionally(new IOException("the caller's timeout"));
+            })
+        .isTrue();
+    var unused = callback.join();
   }
 
   private void check(boolean holds, String promise) {
