@@ -64,7 +64,7 @@ class HealthyServiceTest {
   }
 
   @Test
-  void oneLateRequestCountsOnceHoweverManyCallsItMakes() {
+  void lateRequestDoesNotCountAgainstItsCalls() {
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
     CompletableFuture<Integer> response = new CompletableFuture<>();
     Simulation simulation = Simulation.of(1);
@@ -80,7 +80,7 @@ class HealthyServiceTest {
     assertThatThrownBy(request::join).hasCauseInstanceOf(TimeLimitExceededException.class);
     response.complete(1);
     assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
-    assertThat(breaker.stats().ignored()).isEqualTo(59);
+    assertThat(breaker.stats().failed()).isZero();
   }
 
   @Test
@@ -125,7 +125,7 @@ class HealthyServiceTest {
    * A slow service uses most or all of a request's time, and then the request calls a healthy one.
    */
   @ParameterizedTest
-  @ValueSource(ints = {60, 99, 150})
+  @ValueSource(ints = {50, 60, 99, 150})
   void slowServiceDoesNotOpenAnotherCircuit(int slowMillis) {
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("prices");
     TimeLimiter request =

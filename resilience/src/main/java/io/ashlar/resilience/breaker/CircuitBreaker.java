@@ -3,12 +3,12 @@ package io.ashlar.resilience.breaker;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.CallbackFailures;
 import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.GuardFuture;
 import io.ashlar.resilience.call.NestedGuards;
-import io.ashlar.resilience.call.Observation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.List;
@@ -51,10 +51,11 @@ import org.slf4j.LoggerFactory;
  *
  * <h2>Time limits</h2>
  *
- * Put the breaker outside the time limiter of its service, as a pipeline does. If the breaker is
- * inside a time limit, it counts the expiry only against a call that had at least half of that
- * time, and only once for all calls within the limit. A call that had no time left when it began is
- * not counted.
+ * Put the breaker outside the time limiter of its service, as a pipeline does. A time limit around
+ * the breaker belongs to the caller, who may have spent it on other work, so its expiry never
+ * counts against the service. Neither does an exception that the call throws after that expiry,
+ * unless it comes from a time limiter inside the breaker. A call that had no time left when it
+ * began is not counted at all.
  *
  * <h2>Permits</h2>
  *
@@ -162,24 +163,16 @@ public final class CircuitBreaker implements Guard {
     Objects.requireNonNull(call, "call");
     long permit = acquire();
     long start = startNanos();
-    Observation observation =
-        CallContext.current().isTimed() ? observe(permit, start, admitted) : null;
+    CallContext caller = CallContext.current();
+    boolean isLate = caller.isLate();
     T result;
     try {
       result = Calls.make(call);
     } catch (Throwable failure) {
-      if (observation == null) {
-        finish(permit, start, admitted, outcomeOf(null, failure));
-      } else {
-        observation.end(null, failure);
-      }
+      finish(permit, start, admitted, isLate ? Outcome.NONE : outcomeFor(caller, null, failure));
       throw failure;
     }
-    if (observation == null) {
-      finish(permit, start, admitted, outcomeOf(result, null));
-    } else {
-      observation.end(result, null);
-    }
+    finish(permit, start, admitted, isLate ? Outcome.NONE : outcomeOf(result, null));
     return result;
   }
 
@@ -200,16 +193,26 @@ public final class CircuitBreaker implements Guard {
     } catch (RuntimeException rejection) {
       return CompletableFuture.failedFuture(rejection);
     }
-    Observation.Report report =
-        CallContext.current().isTimed()
-            ? observe(permit, start, admitted)::end
-            : (result, failure) -> finish(permit, start, admitted, outcomeOf(result, failure));
-    return GuardFuture.observing(Calls.<T>begin(call), report);
+    CallContext caller = CallContext.current();
+    boolean isLate = caller.isLate();
+    return GuardFuture.observing(
+        Calls.<T>begin(call),
+        (result, failure) ->
+            finish(
+                permit,
+                start,
+                admitted,
+                isLate ? Outcome.NONE : outcomeFor(caller, result, failure)));
   }
 
-  private Observation observe(long permit, long start, @Nullable AtomicLong admitted) {
-    return new Observation(
-        this, (result, failure) -> finish(permit, start, admitted, outcomeOf(result, failure)));
+  /** The expiry of the caller's time limit can surface as any exception of the client. */
+  private Outcome outcomeFor(
+      CallContext caller, @Nullable Object result, @Nullable Throwable failure) {
+    boolean isCutShort =
+        failure != null
+            && !(Calls.cause(failure) instanceof ResilienceException)
+            && caller.hasTimedOut();
+    return isCutShort ? Outcome.NONE : outcomeOf(result, failure);
   }
 
   private static long startOf(long outerStart, @Nullable AtomicLong admitted) {

@@ -115,6 +115,11 @@ public final class Attempt {
         && (Thread.currentThread().equals(outer.interrupted) || outer.isInterruptedFromOutside());
   }
 
+  /** Returns false for the deadline of a pipeline, which lets a running call go on. */
+  boolean stopsItsCall() {
+    return !(timeout.get() instanceof CallAbandonedException);
+  }
+
   boolean hasHalfOfItsTime() {
     return limit.leftNanos() >= limitNanos / 2;
   }

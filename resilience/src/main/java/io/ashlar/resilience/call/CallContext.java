@@ -111,6 +111,31 @@ public record CallContext(
     return deadline != null && deadline.hasPassed();
   }
 
+  /** Like {@link #hasExpired}, but never throws: if a ticker fails, the time counts as over. */
+  public boolean isLate() {
+    try {
+      return hasExpired();
+    } catch (RuntimeException brokenTicker) {
+      return true;
+    }
+  }
+
+  /**
+   * Returns whether an enclosing time limiter has given up. Deadlines do not count. Never throws.
+   */
+  public boolean hasTimedOut() {
+    try {
+      for (Attempt each = attempt; each != null; each = each.outer()) {
+        if (each.hasExpired() && each.stopsItsCall()) {
+          return true;
+        }
+      }
+      return false;
+    } catch (RuntimeException brokenTicker) {
+      return false;
+    }
+  }
+
   /**
    * Returns how long an asynchronous call may wait: less than it wants if the deadline is closer.
    */

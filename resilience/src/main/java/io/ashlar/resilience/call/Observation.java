@@ -10,13 +10,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call, as seen by a guard that judges the health of a service. The guard gets exactly one
- * report. That is usually the call's own result or exception, but an enclosing time limit may end
- * the call first:
+ * One call, as seen by a load balancer. The time limiter of its endpoints can only be outside it,
+ * so unlike a circuit breaker it must heed enclosing limits. It gets exactly one report. That is
+ * usually the call's own result or exception, but an enclosing time limit may end the call first:
  *
  * <ul>
  *   <li>A call that had at least half of that limit is reported as timed out as soon as the limit
- *       expires, even if it never returns. Of several such calls, each guard counts one.
+ *       expires, even if it never returns. Of several such calls, each endpoint counts one.
  *   <li>A call that had less is not blamed for the expiry, because other work has used up the time.
  *   <li>A call that had no time left when it began says nothing about the service.
  * </ul>

@@ -81,18 +81,10 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
     if (!isWaiting.getAndSet(false)) {
       return;
     }
-    if (isUnwanted() || hasExpired()) {
+    if (isUnwanted() || caller.context().isLate()) {
       finish(last);
     } else {
       var unused = follow(caller.begin(call));
-    }
-  }
-
-  private boolean hasExpired() {
-    try {
-      return caller.context().hasExpired();
-    } catch (RuntimeException brokenTicker) {
-      return true;
     }
   }
 

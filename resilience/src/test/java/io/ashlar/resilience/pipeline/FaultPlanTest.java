@@ -336,7 +336,7 @@ class FaultPlanTest {
     finalChecks.add(() -> {
       long own = spy.attempts().filter(FaultPlanTest::hasCountingFailure).count();
       long failed = breaker.stats().failed();
-      check(failed <= own + spy.longCalls, "a breaker judges only its own calls");
+      check(failed <= own, "a breaker judges only its own calls");
       if (onlyCounts && isUndisturbed) {
         DRAWN.add("exact count");
         check(failed == own, "a breaker counts what its predicate says");
@@ -413,9 +413,6 @@ class FaultPlanTest {
     private final Map<Visit, CompletableFuture<?>> pending = new IdentityHashMap<>();
     private Guard guard;
 
-    /** Calls that took half of a time limit, and may therefore be blamed for its expiry. */
-    private int longCalls;
-
     Stream<CompletableFuture<?>> attempts() {
       return visits.stream().flatMap(visit -> visit.attempts.stream());
     }
@@ -435,9 +432,6 @@ class FaultPlanTest {
       visit.attempts.add(attempt);
       unfinished.add(attempt);
       starts.add(start);
-      var unused =
-          attempt.handle(
-              (result, failure) -> longCalls += now() - start >= LIMIT.toNanos() / 2 ? 1 : 0);
       return attempt;
     }
 
