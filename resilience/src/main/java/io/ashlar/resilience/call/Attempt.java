@@ -124,7 +124,18 @@ public final class Attempt {
     return limit.leftNanos() >= limitNanos / 2;
   }
 
+  /**
+   * A wait that lasts until the limit stays counted. The waiter and the caller wake at the same
+   * moment, and the caller must not take the wait for a slow call.
+   */
   void addWaiting(int change) {
+    try {
+      if (change < 0 && hasExpired()) {
+        return;
+      }
+    } catch (RuntimeException brokenTicker) {
+      // The wait is taken to have ended in time.
+    }
     waiting.addAndGet(change);
   }
 
