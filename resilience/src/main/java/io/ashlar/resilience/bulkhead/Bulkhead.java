@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Permits.</b> A call holds its permit until it returns or its stage completes, even if its
  * caller has given up. A time limiter therefore belongs outside the bulkhead, or with it in a
  * pipeline. If the call itself stops waiting for a dependency, the abandoned work holds only the
- * permits of that dependency.
+ * permits of that dependency. A pipeline, or a guard from {@link #withTimeLimit}, is such a
+ * dependency: a bulkhead around it limits its callers, and not the work that they abandon.
  *
  * <p><b>Waiting.</b> Callers may wait for a permit in a queue of bounded length. New callers cannot
  * take a free permit from them, and callers that have given up or have waited too long never get
@@ -229,7 +230,8 @@ public final class Bulkhead implements Guard {
    * {@inheritDoc}
    *
    * @throws IllegalArgumentException if the inner guard is a time limiter or was nested from one,
-   *     because a call that outlasts its limit would then run without a permit
+   *     because a call that outlasts its limit would then run without a permit. A pipeline is
+   *     accepted; see the section on permits
    */
   @Override
   public Guard around(Guard inner) {
