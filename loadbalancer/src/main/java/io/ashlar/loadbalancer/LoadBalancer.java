@@ -274,8 +274,8 @@ public final class LoadBalancer implements AutoCloseable {
    * Outcome#of}. If an enclosing time limit expires, that counts immediately against an endpoint
    * whose call had at least half of the time, and only once for each endpoint.
    *
-   * <p>Inside a retry or a hedge, later attempts avoid the endpoints that the call has tried, as
-   * long as there are others.
+   * <p>Inside a retry or a hedge, a call avoids the endpoints of this balancer that earlier
+   * attempts have used, as long as there are others. Calls within one attempt are independent.
    *
    * @param call makes the call
    * @param <T> the type of the result
@@ -323,14 +323,14 @@ public final class LoadBalancer implements AutoCloseable {
     if (tried == null) {
       return lease();
     }
-    Lease lease = tried.isEmpty() ? lease() : leaseAvoiding(tried.ids());
-    tried.add(lease.endpoint().id());
+    Lease lease = tried.isRepetition() ? leaseAvoiding(tried.earlierIds(this)) : lease();
+    tried.add(this, lease.endpoint().id());
     return lease;
   }
 
   private Lease leaseAvoiding(Set<String> ids) {
     try {
-      return lease(endpoint -> !ids.contains(endpoint.id()));
+      return ids.isEmpty() ? lease() : lease(endpoint -> !ids.contains(endpoint.id()));
     } catch (NoEndpointException allTried) {
       return lease();
     }

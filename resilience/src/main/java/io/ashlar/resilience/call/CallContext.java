@@ -2,6 +2,7 @@ package io.ashlar.resilience.call;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Deadline;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -78,9 +79,14 @@ public record CallContext(
     return new CallContext(deadline, inner, tried);
   }
 
-  /** Returns this context with a record of the tried endpoints, which nested retries share. */
+  /** Returns this context for the first attempt of a retry or a hedge. */
   public CallContext trackingEndpoints() {
-    return tried != null ? this : new CallContext(deadline, attempt, new TriedEndpoints());
+    return new CallContext(deadline, attempt, new TriedEndpoints(tried, null));
+  }
+
+  /** Returns the context of the attempt after this one, which avoids the endpoints used so far. */
+  public CallContext repeated() {
+    return new CallContext(deadline, attempt, Objects.requireNonNull(tried).next());
   }
 
   /** Returns whether a deadline or a time limit may apply. Does not read a clock. */

@@ -6,37 +6,61 @@ import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints that the attempts of one call have used, so that a load balancer inside a retry or
- * a hedge can avoid them. Thread-safe, because the attempts of a hedge overlap.
+ * The endpoints that one attempt of a retry or a hedge has used, so that a load balancer can avoid
+ * them in later attempts. Calls within one attempt do not affect each other. Thread-safe, because
+ * the attempts of a hedge overlap.
  */
 public final class TriedEndpoints {
   private static final AtomicReferenceFieldUpdater<TriedEndpoints, Node> LATEST =
       AtomicReferenceFieldUpdater.newUpdater(TriedEndpoints.class, Node.class, "latest");
 
-  private record Node(String id, @Nullable Node earlier) {}
+  private record Node(Object balancer, String id, @Nullable Node earlier) {}
+
+  /** The attempt of the enclosing retry or hedge. */
+  private final @Nullable TriedEndpoints outer;
+
+  /** The attempt that this one repeats. */
+  private final @Nullable TriedEndpoints previous;
 
   private volatile @Nullable Node latest;
 
-  TriedEndpoints() {}
-
-  /** Returns whether no endpoint was used yet. */
-  public boolean isEmpty() {
-    return latest == null;
+  TriedEndpoints(@Nullable TriedEndpoints outer, @Nullable TriedEndpoints previous) {
+    this.outer = outer;
+    this.previous = previous;
   }
 
-  /** Returns the ids of the endpoints that were used so far. */
-  public Set<String> ids() {
-    Set<String> ids = new HashSet<>();
-    for (Node each = latest; each != null; each = each.earlier) {
-      ids.add(each.id);
+  TriedEndpoints next() {
+    return new TriedEndpoints(outer, this);
+  }
+
+  /** Returns whether this attempt, or one that encloses it, repeats another. */
+  public boolean isRepetition() {
+    return previous != null || (outer != null && outer.isRepetition());
+  }
+
+  /** Returns the ids of a balancer's endpoints that earlier attempts have used. */
+  public Set<String> earlierIds(Object balancer) {
+    Set<String> ids = outer == null ? new HashSet<>() : outer.earlierIds(balancer);
+    for (TriedEndpoints attempt = previous; attempt != null; attempt = attempt.previous) {
+      for (Node each = attempt.latest; each != null; each = each.earlier) {
+        if (each.balancer.equals(balancer)) {
+          ids.add(each.id);
+        }
+      }
     }
     return ids;
   }
 
-  /** Notes that an attempt uses an endpoint. */
-  public void add(String id) {
-    if (isEmpty() || !ids().contains(id)) {
-      LATEST.updateAndGet(this, earlier -> new Node(id, earlier));
+  /** Notes that this attempt, and so each one that encloses it, uses an endpoint. */
+  public void add(Object balancer, String id) {
+    for (Node each = latest; each != null; each = each.earlier) {
+      if (each.balancer.equals(balancer) && each.id.equals(id)) {
+        return;
+      }
+    }
+    LATEST.updateAndGet(this, earlier -> new Node(balancer, id, earlier));
+    if (outer != null) {
+      outer.add(balancer, id);
     }
   }
 }

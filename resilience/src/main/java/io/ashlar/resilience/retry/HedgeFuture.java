@@ -41,11 +41,11 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
   }
 
   CompletableFuture<T> start() {
-    race(1, caller.context().begin(call));
+    race(1, caller.context(), caller.context().begin(call));
     return this;
   }
 
-  private void race(int number, CompletionStage<T> stage) {
+  private void race(int number, CallContext context, CompletionStage<T> stage) {
     CompletableFuture<T> attempt = GuardFuture.of(stage);
     var unused =
         attempt.handle((result, failure) -> {
@@ -60,7 +60,12 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
       long delay = hedge.delayNanos();
       if (!hasLost && number < hedge.maxAttempts() && delay >= 0) {
         timer =
-            hedge.scheduler().schedule(() -> attemptAgain(number + 1), delay, TimeUnit.NANOSECONDS);
+            hedge
+                .scheduler()
+                .schedule(
+                    () -> attemptAgain(number + 1, context.repeated()),
+                    delay,
+                    TimeUnit.NANOSECONDS);
       }
     } catch (RuntimeException noTimer) {
       return; // The running attempts go on alone.
@@ -72,7 +77,7 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
     }
   }
 
-  private void attemptAgain(int number) {
+  private void attemptAgain(int number, CallContext context) {
     lock.lock();
     try {
       if (isOver || isUnwanted() || caller.context().hasExpired() || !hedge.tryPay()) {
@@ -82,7 +87,7 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
     } finally {
       lock.unlock();
     }
-    race(number, caller.begin(call));
+    race(number, context, caller.begin(() -> context.<T>begin(call)));
   }
 
   /** The first success decides the call. A failure decides it if no other attempt is running. */

@@ -27,6 +27,7 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
   // Used by one attempt at a time. The scheduler orders the attempts.
   private int attempt = 1;
   private long delay;
+  private CallContext context;
 
   /** The last attempt that may have had an effect. */
   private Retry.@Nullable AttemptResult<T> executed;
@@ -45,6 +46,7 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
     this.retry = retry;
     this.call = call;
     this.caller = new CarriedContext(context);
+    this.context = context;
     this.scheduler = scheduler;
     this.begin = begin;
   }
@@ -63,7 +65,7 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
   }
 
   private boolean planNext(Retry.AttemptResult<T> last) {
-    CallContext context = caller.context();
+
     delay = retry.nextDelay(attempt++, delay, begin, last, context, context.deadline());
     if (delay == Retry.GIVES_UP) {
       return false;
@@ -81,10 +83,11 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
     if (!isWaiting.getAndSet(false)) {
       return;
     }
-    if (isUnwanted() || caller.context().isLate()) {
+    if (isUnwanted() || context.isLate()) {
       finish(last);
     } else {
-      var unused = follow(caller.begin(call));
+      context = context.repeated();
+      var unused = follow(caller.begin(() -> context.<T>begin(call)));
     }
   }
 
