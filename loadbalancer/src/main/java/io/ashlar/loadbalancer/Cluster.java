@@ -58,6 +58,9 @@ final class Cluster implements HealthEvaluator {
   /** Changes that are not published yet. */
   private int unpublished;
 
+  /** In panic mode: by how many calls the successes exceeded the failures at the last look. */
+  private long panicBalance;
+
   private final List<MemberListener> listeners = new ArrayList<>();
 
   /** Written under the lock. */
@@ -270,6 +273,9 @@ final class Cluster implements HealthEvaluator {
       return;
     }
     try {
+      if (view.snapshot().isPanic()) {
+        closeCircuitsIfCallsSucceed();
+      }
       boolean changed = false;
       for (Member member : membership.members()) {
         changed |= followCircuit(member);
@@ -285,6 +291,28 @@ final class Cluster implements HealthEvaluator {
       lock.unlock();
       log.write();
     }
+  }
+
+  /**
+   * Ends all ejections together once most calls succeed in panic mode. If the members returned one
+   * by one, each would get all calls, be overloaded and be ejected again, without end.
+   */
+  private void closeCircuitsIfCallsSucceed() {
+    long before = panicBalance;
+    panicBalance = balance();
+    for (Member member : membership.members()) {
+      CircuitBreaker breaker = member.breaker();
+      if (panicBalance > before && breaker != null && member.has(HealthReason.EJECTED)) {
+        breaker.transitionTo(CircuitState.CLOSED);
+      }
+    }
+  }
+
+  private long balance() {
+    return membership.members().stream()
+        .map(Member::totals)
+        .mapToLong(totals -> totals.succeeded() - totals.failed())
+        .sum();
   }
 
   /**
@@ -326,8 +354,8 @@ final class Cluster implements HealthEvaluator {
     if (!closed) {
       unpublished = Math.max(1, unpublished);
       view = route(now, latest, name);
+      panicBalance = view.snapshot().isPanic() ? balance() : 0;
       policy = latest;
-
       policyName = name;
       unpublished = 0;
     }
