@@ -117,6 +117,16 @@ final class Cluster implements HealthEvaluator {
     return view;
   }
 
+  /** Returns the view after the change that is being made, if there is one. */
+  RoutingSnapshot awaitView() {
+    lock.lock();
+    try {
+      return view;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   ClusterContext fleet() {
     return fleet;
   }

@@ -253,7 +253,10 @@ public final class LoadBalancer implements AutoCloseable {
         return lease;
       }
     }
-    throw noEndpoint(now);
+    if (cluster.awaitView().equals(now)) {
+      throw noEndpoint(now);
+    }
+    return lease(hash, allowed); // Its members were drained after this call had read the view.
   }
 
   private int present(int index, RoutingSnapshot now) {

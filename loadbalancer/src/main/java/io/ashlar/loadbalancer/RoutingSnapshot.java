@@ -1,6 +1,8 @@
 package io.ashlar.loadbalancer;
 
+import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.loadbalancer.policy.Picker;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
@@ -24,10 +26,19 @@ record RoutingSnapshot(
   int pick(long hash, IntPredicate rejected) {
     int index = picker.pick(hash, rejected);
     for (int tier = 0; index == Picker.NONE && tier < standbys.size(); tier++) {
-      List<Integer> accepted =
-          standbys.get(tier).stream().filter(standby -> !rejected.test(standby)).toList();
-      index = accepted.isEmpty() ? Picker.NONE : accepted.get(Math.floorMod(hash, accepted.size()));
+      index =
+          standbys.get(tier).stream()
+              .filter(standby -> !rejected.test(standby))
+              .max(Comparator.comparingDouble(standby -> score(standby, hash)))
+              .orElse(Picker.NONE);
     }
     return index;
+  }
+
+  /** Weighted rendezvous hashing, because the policy knows only the serving members. */
+  private double score(int index, long hash) {
+    Endpoint endpoint = snapshot.member(index).endpoint();
+    double uniform = (Murmur3.hash64(endpoint.id() + "/" + hash) >>> 11) * 0x1p-53;
+    return endpoint.weight() / -Math.log(uniform);
   }
 }
