@@ -7,6 +7,7 @@ import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.ResilienceException;
+import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.call.Attempt;
 import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.Calls;
@@ -47,14 +48,15 @@ import org.jspecify.annotations.Nullable;
  * such a call is dropped, so a call should close its own resources.
  *
  * <p><b>The limit is the call's {@link Deadline}</b> while the call runs. Asynchronous work that
- * the call starts is stopped if the limit expires, and goes on without a limit if the call returns
- * in time. The timer of an asynchronous call starts when the call has returned its stage.
+ * the call starts begins no further attempt once the limit expires, and goes on without a limit if
+ * the call returns in time. The timer of an asynchronous call starts when the call has returned its
+ * stage.
  *
  * <p><b>Three exceptions</b> tell what happened: {@link TimeLimitExceededException} if this limit
  * expired during the call, {@link CallAbandonedException} if the caller's own {@link Deadline}
- * passed first or the call was waiting for a permit, and {@link CallRejectedException} if the call
- * had not begun, for example because the executor was full. Only the first one counts against the
- * service.
+ * passed first or any part of the call was waiting for a permit, and {@link CallRejectedException}
+ * if the call had not begun, for example because the executor was full. Only the first one counts
+ * against the service.
  *
  * <p><b>An interrupt never reaches another call</b>: it is not sent after the call has ended, and
  * it is never left behind in a thread that makes other calls.
@@ -142,6 +144,17 @@ public final class TimeLimiter implements Guard {
     } catch (RuntimeException notStarted) {
       return CompletableFuture.failedFuture(notStarted);
     }
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>If the inner guard is a circuit breaker, the two change places. This limit is then that of
+   * the breaker's service, and a breaker counts only the timeouts inside it.
+   */
+  @Override
+  public Guard around(Guard inner) {
+    return inner instanceof CircuitBreaker ? inner.around(this) : Guard.super.around(inner);
   }
 
   /** One call under this limit. */
