@@ -80,8 +80,7 @@ class BalancerModelTest {
             .scheduler(simulation.executor())
             .random(() -> random);
     if (hasProbes) {
-      builder.checks(
-          ActiveChecks.by((endpoint, timeout) -> completedFuture(!dead.contains(endpoint.id()))));
+      builder.checks(checks());
     }
     balancer = builder.build();
     for (int i = random.nextInt(2, 7); i > 0; i--) {
@@ -116,8 +115,30 @@ class BalancerModelTest {
               "nothing to call",
               "left its zone",
               "standby",
+              "new breakers",
+              "moved while drained",
               "returned after a drain",
               "recovery");
+    }
+  }
+
+  private ActiveChecks checks() {
+    return ActiveChecks.by((endpoint, timeout) -> completedFuture(!dead.contains(endpoint.id())));
+  }
+
+  /** The same id gets another address, and keeps its drain. */
+  private void move(String id) {
+    Endpoint before = listed.get(id);
+    if (before != null) {
+      DRAWN.add(drained.contains(id) ? "moved while drained" : "");
+      failures.remove(id);
+      listed.put(
+          id,
+          Endpoint.of(id, id, before.address().getPort() + 1)
+              .withWeight(before.weight())
+              .withZone(before.zone())
+              .withPriority(before.priority()));
+      feed.publish(List.copyOf(listed.values()));
     }
   }
 
@@ -142,7 +163,17 @@ class BalancerModelTest {
 
   private void change() {
     String id = anyId();
-    switch (random.nextInt(9)) {
+    switch (random.nextInt(12)) {
+      case 9 -> move(id);
+      case 10 -> {
+        DRAWN.add("new breakers");
+        balancer.setBreaker(options -> options);
+        failures.clear();
+      }
+      case 11 -> {
+        hasProbes = !hasProbes;
+        balancer.setChecks(hasProbes ? checks() : null);
+      }
       case 0 -> list();
       case 1 -> {
         // A rolling deployment: the drain ends when the endpoint has left and its calls have ended.
@@ -222,6 +253,7 @@ class BalancerModelTest {
         switch (random.nextInt(4)) {
           case 0 -> balancer.lease("user " + random.nextInt(1_000));
           case 1 -> balancer.leaseEndpoint(anyId()).orElseGet(balancer::lease);
+          case 2 -> balancer.lease(endpoint -> true);
           default -> balancer.lease();
         };
     open.add(lease);
@@ -249,6 +281,12 @@ class BalancerModelTest {
                     .anyMatch(each -> each.zone().equals(HOME) && dead.contains(each.id()))
             ? "left its zone"
             : "");
+    assertThat(lease.endpoint()).isEqualTo(listed.get(id));
+    assertThat(balancer.snapshot().isPanic()).isEqualTo(healthy.isEmpty());
+    assertThat(ids(member -> member.health() == HealthState.DRAINING)).isEqualTo(drained);
+    assertThat(available())
+        .contains(
+            balancer.pick().endpoint().id(), balancer.pick(random.nextLong()).endpoint().id());
     checkRetry(healthy);
     closeAllBut(concurrency);
   }
@@ -261,6 +299,10 @@ class BalancerModelTest {
       Lease retry = balancer.lease(endpoint -> endpoint.id().equals(wanted));
       assertThat(retry.endpoint().id()).isEqualTo(wanted);
       retry.close(Outcome.NONE);
+    } else if (!mayServe(wanted) || !healthy.isEmpty()) {
+      assertThat(balancer.leaseEndpoint(wanted)).isEmpty();
+      assertThatThrownBy(() -> balancer.lease(endpoint -> endpoint.id().equals(wanted)))
+          .isInstanceOf(NoEndpointException.class);
     }
   }
 
@@ -269,7 +311,11 @@ class BalancerModelTest {
       Lease lease = open.remove();
       String id = lease.endpoint().id();
       boolean fails = dead.contains(id);
-      lease.close(fails ? Outcome.FAILURE : Outcome.SUCCESS);
+      Outcome failure = random.nextBoolean() ? Outcome.FAILURE : Outcome.TIMEOUT;
+      Outcome outcome = fails ? failure : Outcome.SUCCESS;
+      assertThat(random.nextBoolean() ? lease.close(outcome) : lease.close(outcome, 1_000_000))
+          .isTrue();
+      assertThat(random.nextBoolean() ? lease.close(outcome) : lease.close(outcome, 0)).isFalse();
       if (lease.member().has(HealthReason.EJECTED)) {
         DRAWN.add("ejection");
         assertThat(fails || failures.containsKey(id))

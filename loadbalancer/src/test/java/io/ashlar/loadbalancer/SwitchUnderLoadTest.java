@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -13,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -59,6 +62,65 @@ class SwitchUnderLoadTest {
     assertThat(balancer.snapshot().members())
         .contains(alwaysThere)
         .allSatisfy(member -> assertThat(member.inFlight()).isZero());
+  }
+
+  /** The filter runs after the lease has read the members, and before it begins its call. */
+  @Seeds(50)
+  void drainDuringALeaseSendsTheCallElsewhere(SeededRandom random) {
+    List<String> names = List.copyOf(Policies.names());
+    LoadBalancer rolling =
+        LoadBalancer.builder()
+            .source(new EndpointFeed(endpoints(2)))
+            .policy(Policies.named(names.get(random.nextInt(names.size()))))
+            .build();
+    rolling.drain("e1");
+
+    Lease lease =
+        rolling.lease(endpoint -> {
+          rolling.undrain("e1");
+          rolling.drain("e0");
+          return true;
+        });
+
+    assertThat(lease.endpoint().id()).isEqualTo("e1");
+    assertThat(rolling.snapshot().members()).map(Member::inFlight).containsExactly(0, 1);
+  }
+
+  /** Once a drained endpoint was seen without calls, no call may reach it. */
+  @Test
+  void rollingDrainsNeitherLeakNorFailCalls() throws Exception {
+    LoadBalancer rolling = LoadBalancer.builder().source(new EndpointFeed(endpoints(2))).build();
+    AtomicReference<Member> stopped = new AtomicReference<>();
+    Callable<Integer> caller =
+        () -> {
+          int wrong = 0;
+          while (!over.get()) {
+            Lease lease = rolling.lease();
+            wrong += lease.member().equals(stopped.get()) ? 1 : 0;
+            lease.close(Outcome.SUCCESS);
+          }
+          return wrong;
+        };
+    ExecutorService threads = Executors.newCachedThreadPool();
+    Future<Integer> calls = threads.submit(caller);
+    try {
+      for (int i = 0; i < 20_000; i++) {
+        Member member = rolling.snapshot().member(i % 2);
+        rolling.drain(member.endpoint().id());
+        stopped.set(member.inFlight() == 0 ? member : null);
+        for (int spin = 0; spin < 200; spin++) {
+          Thread.onSpinWait();
+        }
+        stopped.set(null);
+        rolling.undrain(member.endpoint().id());
+      }
+    } finally {
+      over.set(true);
+      threads.shutdown();
+    }
+
+    assertThat(calls.get(100, TimeUnit.SECONDS)).isZero();
+    assertThat(rolling.snapshot().members()).allMatch(member -> member.inFlight() == 0);
   }
 
   /** Returns how often it was sent to an endpoint that drains, or that was never listed. */

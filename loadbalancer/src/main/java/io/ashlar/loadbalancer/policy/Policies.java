@@ -206,8 +206,9 @@ public final class Policies {
   }
 
   /**
-   * Returns a policy that maps keys to the same servers as memcached's Ketama clients. Ids of
-   * endpoints must have the form {@code host:port}.
+   * Returns a policy that maps keys to the same servers as memcached's Ketama clients. The id of an
+   * endpoint must be the text that the other client hashes. For spymemcached, that is {@code
+   * ip:port} if it was given an IP address, and {@code name/ip:port} if it was given a name.
    *
    * @return the policy
    */

@@ -39,6 +39,9 @@ public final class PipelineBuilder {
    * Limits the total time of all attempts by setting a {@link Deadline} for the other guards.
    * Without a time limiter, it does not end a call that hangs.
    *
+   * <p>The deadline of an asynchronous call binds all work that begins under it. That of a blocking
+   * call ends with the call, so it does not shorten the waits of asynchronous guards inside it.
+   *
    * @param limit from 1 nanosecond to 366 days
    * @return this builder
    * @throws IllegalArgumentException if the limit is out of range

@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * {@link RetryBudget}, without which retries keep an overloaded service overloaded. After the last
  * attempt, the caller gets its result or exception as it is. If that attempt was rejected, for
  * example because the circuit has opened meanwhile, the caller gets the exception of the last
- * attempt that may have been executed.
+ * attempt that may have been executed, or a {@link CallAbandonedException} if that attempt had a
+ * result which the retry discarded.
  *
  * <p>Interrupted and cancelled calls are <b>never retried</b>, and neither are rejections by
  * limiters, breakers and bulkheads, which exist to prevent an immediate retry. No predicate changes

@@ -6,16 +6,22 @@ import io.ashlar.resilience.VirtualTime;
 import io.ashlar.testkit.random.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests threads that race to add new keys. */
+/** Tests threads that race for the same permits. */
 @Tag("jdk")
 class KeyedConcurrencyTest {
   private static final int THREADS = 4;
@@ -61,5 +67,52 @@ class KeyedConcurrencyTest {
     executor.shutdown();
 
     assertThat(all).containsOnly(BURST);
+  }
+
+  /** Every reading of the clock advances it, so readings go stale while queues fill and empty. */
+  @ParameterizedTest
+  @ValueSource(strings = {"keyed", "token bucket", "sliding log"})
+  void contendingThreadsKeepTheBound(String kind) throws Exception {
+    AtomicLong nanos = new AtomicLong();
+    LongSupplier ticker =
+        () -> {
+          long now = nanos.addAndGet(1_000_000);
+          if (now % 7 == 0) {
+            Thread.yield();
+          }
+          return now;
+        };
+    Rate rate = Rate.of(BURST, Duration.ofMillis(10 * BURST));
+    Limit bucket = Limit.tokenBucket(rate, BURST);
+    KeyedLimiter keyed = KeyedLimiter.builder(bucket).ticker(ticker).build();
+    RateLimiter limiter =
+        RateLimiter.builder(kind.equals("sliding log") ? Limit.slidingLog(rate) : bucket)
+            .ticker(ticker)
+            .build();
+    Callable<Integer> caller =
+        () -> {
+          int granted = 0;
+          for (int i = 0; i < 5_000; i++) {
+            try {
+              if (kind.equals("keyed")) {
+                keyed.acquire("alice");
+              } else {
+                Duration unused = limiter.reserve(1, Duration.ofMillis(20));
+              }
+              granted++;
+            } catch (RateLimitedException expected) {
+              // Most requests exceed the rate.
+            }
+          }
+          return granted;
+        };
+    ExecutorService executor = Executors.newFixedThreadPool(THREADS);
+    long granted = 0;
+    for (Future<Integer> part : executor.invokeAll(Collections.nCopies(THREADS, caller))) {
+      granted += part.get();
+    }
+    executor.shutdown();
+
+    assertThat(granted).isBetween((long) BURST, nanos.get() / 10_000_000 + 2 + BURST);
   }
 }

@@ -10,6 +10,7 @@ import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
 import io.ashlar.resilience.breaker.CircuitState;
@@ -17,12 +18,14 @@ import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.bulkhead.BulkheadBuilder;
 import io.ashlar.resilience.bulkhead.Criticality;
 import io.ashlar.resilience.call.Calls;
+import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
+import io.ashlar.resilience.retry.RetryBuilder;
 import io.ashlar.resilience.timeout.TimeLimitExceededException;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import io.ashlar.testkit.random.SeededRandom;
@@ -38,6 +41,7 @@ import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +74,7 @@ class FaultPlanTest {
     HEDGE,
     BREAKER,
     RATE_LIMITER,
+    KEYED_LIMITER,
     BULKHEAD,
     TIME_LIMITER,
     PIPELINE
@@ -90,7 +95,7 @@ class FaultPlanTest {
   }
 
   /** One call of a guard, and the calls that the guard has made for it. */
-  private record Visit(long nanos, List<CompletableFuture<?>> attempts) {}
+  private record Visit(long nanos, List<CompletableFuture<?>> attempts, List<Long> starts) {}
 
   private final List<String> violations = new ArrayList<>();
   private final List<Runnable> invariants = new ArrayList<>();
@@ -166,6 +171,8 @@ class FaultPlanTest {
               "queue",
               "timeout",
               "retry",
+              "hedge",
+              "own exception",
               "background",
               "open circuit",
               "exact count");
@@ -210,6 +217,14 @@ class FaultPlanTest {
     }
   }
 
+  /** Listeners and predicates may also throw errors. */
+  private void mayBreakBadly() {
+    if (random.nextDouble() < frailty / 2) {
+      throw new LinkageError("a broken callback");
+    }
+    mayBreak();
+  }
+
   private long fragileNow() {
     mayBreak();
     return now();
@@ -225,9 +240,10 @@ class FaultPlanTest {
     check(
         !(failure instanceof CallRejectedException
             || failure instanceof CallAbandonedException
-            || failure instanceof CancellationException),
+            || failure instanceof CancellationException
+            || failure instanceof InterruptedException),
         "a predicate sees no rejection or cancellation");
-    mayBreak();
+    mayBreakBadly();
     return counts(failure);
   }
 
@@ -264,11 +280,8 @@ class FaultPlanTest {
     spy.guard =
         switch (kind) {
           case RETRY -> retry(spy, isUndisturbed);
-          case HEDGE ->
-              Hedge.builder(simulation.executor())
-                  .after(Duration.ofMillis(400))
-                  .ticker(simulation.ticker())
-                  .build();
+          case HEDGE -> hedge(spy);
+          case KEYED_LIMITER -> keyedLimiter(spy);
           case BREAKER -> breaker(spy, isUndisturbed);
           case RATE_LIMITER -> rateLimiter(spy);
           case BULKHEAD -> bulkhead(spy).forCriticality(Criticality.values()[random.nextInt(3)]);
@@ -299,7 +312,14 @@ class FaultPlanTest {
             "a retry repeats all that its predicate says");
       }
     });
-    return Retry.builder()
+    RetryBuilder builder = Retry.builder();
+    if (random.nextBoolean()) {
+      builder.retryIfResult(result -> {
+        mayBreakBadly();
+        return false;
+      });
+    }
+    return builder
         .maxAttempts(MAX_ATTEMPTS)
         .withoutBudget()
         .retryIf(this::predicate)
@@ -307,10 +327,43 @@ class FaultPlanTest {
           mayBreak();
           return blocks ? 0 : random.nextLong(LIMIT.toNanos());
         })
-        .onRetry(event -> mayBreak())
+        .onRetry(event -> mayBreakBadly())
         .ticker(this::fragileNow)
         .scheduler(simulation.executor())
         .build();
+  }
+
+  private Hedge hedge(Spy spy) {
+    int most = random.nextInt(2, 4);
+    Duration delay = Duration.ofMillis(400);
+    finalChecks.add(() -> {
+      for (Visit visit : spy.visits) {
+        check(visit.starts.size() <= most, "a hedge keeps to its attempts");
+        for (int i = 1; i < visit.starts.size(); i++) {
+          DRAWN.add("hedge");
+          check(
+              visit.starts.get(i) - visit.starts.get(i - 1) == delay.toNanos(),
+              "a hedge waits for its delay");
+        }
+      }
+    });
+    return Hedge.builder(simulation.executor())
+        .maxAttempts(most)
+        .after(delay)
+        .ticker(simulation.ticker())
+        .build();
+  }
+
+  private Guard keyedLimiter(Spy spy) {
+    invariants.add(() ->
+        check(
+            spy.starts.stream().filter(start -> now() - start < LIMIT.toNanos()).count() <= 4,
+            "a keyed limiter keeps its bound"));
+    KeyedLimiter limiter =
+        KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(2), 2))
+            .ticker(this::fragileNow)
+            .build();
+    return random.nextBoolean() ? limiter.forKey("alice") : limiter.forKey(7);
   }
 
   private CircuitBreaker breaker(Spy spy, boolean isUndisturbed) {
@@ -321,7 +374,11 @@ class FaultPlanTest {
             .probes(2)
             .openWait(Duration.ofMillis(500))
             .failureIf(this::predicate)
-            .onTransition(transition -> mayBreak())
+            .failureIfResult(result -> {
+              mayBreakBadly();
+              return false;
+            })
+            .onTransition(transition -> mayBreakBadly())
             .ticker(this::fragileNow);
     CircuitBreaker breaker =
         (random.nextBoolean() ? builder.slowCallRate(0.9, LIMIT) : builder).build();
@@ -423,13 +480,30 @@ class FaultPlanTest {
     }
 
     private Visit visit() {
-      Visit visit = new Visit(now(), new ArrayList<>());
+      Visit visit = new Visit(now(), new ArrayList<>(), new ArrayList<>());
       visits.add(visit);
       return visit;
     }
 
+    /** A guard passes on the outcome of one of its attempts, or one of its own exceptions. */
+    private void checkResponse(Visit visit, Throwable failure) {
+      boolean isOwn =
+          visit.attempts.stream()
+              .filter(CompletableFuture::isDone)
+              .anyMatch(attempt -> Objects.equals(failureOf(attempt), failure));
+      DRAWN.add(isOwn && failure != null ? "own exception" : "");
+      check(
+          isOwn
+              || isImpatient
+              || frailty > 0
+              || failure instanceof ResilienceException
+              || failure instanceof CancellationException,
+          "a guard passes on the call's own outcome, but gave " + failure);
+    }
+
     private <T> CompletableFuture<T> watch(Visit visit, long start, CompletableFuture<T> attempt) {
       visit.attempts.add(attempt);
+      visit.starts.add(start);
       unfinished.add(attempt);
       starts.add(start);
       return attempt;
@@ -457,6 +531,11 @@ class FaultPlanTest {
       CompletableFuture<T> future =
           guard.callAsync(() -> watch(visit, now(), Calls.<T>begin(call).toCompletableFuture()));
       pending.put(visit, future);
+      var unused =
+          future.handle((result, failure) -> {
+            finalChecks.add(() -> checkResponse(visit, failure));
+            return true;
+          });
       return future;
     }
   }
@@ -514,22 +593,23 @@ class FaultPlanTest {
 
   private CompletableFuture<?> requestAsync(Guard guard) {
     boolean isCancellable = random.nextBoolean();
+    Deadline deadline =
+        isImpatient && random.nextInt(4) == 0
+            ? Deadline.after(Duration.ofMillis(random.nextInt(1, 2_000)), simulation.ticker())
+            : null;
     List<CompletableFuture<Integer>> works = new ArrayList<>();
     AtomicReference<CompletableFuture<Integer>> response =
         new AtomicReference<>(new CompletableFuture<>());
     Call<CompletionStage<Integer>, RuntimeException> call =
         () -> {
           check(!response.get().isDone(), "no call begins after its caller has left");
+          check(deadline == null || Deadline.current() != null, "every attempt sees the deadline");
           works.add(begin());
           return works.get(works.size() - 1);
         };
     Call<CompletionStage<Integer>, RuntimeException> guarded =
         () -> guard.callAsync(isCancellable ? Call.cancellable(call) : call);
-    response.set(
-        isImpatient && random.nextInt(4) == 0
-            ? Deadline.after(Duration.ofMillis(random.nextInt(1, 2_000)), simulation.ticker())
-                .callAsync(guarded)
-            : Guard.none().callAsync(guarded));
+    response.set(deadline == null ? Guard.none().callAsync(guarded) : deadline.callAsync(guarded));
     if (isImpatient && random.nextInt(3) == 0) {
       later(
           random.nextInt(1_500),
