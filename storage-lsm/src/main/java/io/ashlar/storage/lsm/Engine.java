@@ -10,6 +10,7 @@ import io.ashlar.storage.log.file.OpenFiles;
 import io.ashlar.storage.log.file.SpaceReserve;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
+import io.ashlar.storage.log.file.StoreLog;
 import io.ashlar.storage.lsm.memtable.ChunkPool;
 import io.ashlar.storage.lsm.memtable.MemTable;
 import io.ashlar.storage.lsm.spi.MergeOperator;
@@ -234,7 +235,7 @@ final class Engine implements AutoCloseable {
   private WriteAheadLog openLog(Manifest manifest) {
     boolean mapped = options.writeOptions.durability() != Durability.SYNC;
     int stepBytes = (int) Math.max(MIN_LOG_STEP, Math.min(options.memTableBytes, MAX_LOG_STEP));
-    return WriteAheadLog.create(
+    return StoreLog.create(
         directory,
         Math.max(manifest.logNumber(), LogPosition.segment(manifest.logEnd()) + 1),
         new LogOptions(mapped, stepBytes, LsmOptions.MEMTABLES));

@@ -145,9 +145,7 @@ final class WriteSide implements AutoCloseable {
             this::frozen,
             this::flushUnlogged);
     keyCheck =
-        options.comparator instanceof GuardedComparator order
-            ? new KeyCheck(order.order(), engine.reads.greatestKey())
-            : null;
+        options.comparator instanceof GuardedComparator order ? new KeyCheck(order.order()) : null;
     treeChanged();
   }
 

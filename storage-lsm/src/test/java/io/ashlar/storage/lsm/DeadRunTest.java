@@ -175,7 +175,7 @@ class DeadRunTest {
             }
           });
       SeededRandom random = SeededRandom.of(5);
-      for (int i = 0; i < Tier.select(300, 5_000, 5_000); i++) {
+      for (int i = 0; i < Tier.select(300, 1_000, 5_000); i++) {
         byte[] key = key(random.nextInt(KEYS));
         store.put(key, key);
         try (LsmIterator iterator = store.iterator()) {

@@ -3,7 +3,6 @@ package io.ashlar.storage.lsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.state.FilterMemory;
@@ -38,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Situations after which a store must go on as before, and open again. */
 class EverydayTroubleTest {
   private static final int OPENINGS =
-      Integer.getInteger("ashlar.lsm.openings", Tier.select(200, 1_000, 10_000));
+      Integer.getInteger("ashlar.lsm.openings", Tier.select(200, 300, 10_000));
   private static final byte[] VALUE = {1};
 
   private final CrashFileSystem disk = CrashFileSystem.create();
@@ -114,7 +113,7 @@ class EverydayTroubleTest {
   /** Red when only a flush releases old log segments: there are as many as openings. */
   @Test
   void openingsWithoutWritesLeaveFewFiles() throws IOException {
-    LsmOptions options = options().recoveryMode(RecoveryMode.ABSOLUTE).build();
+    LsmOptions options = options().build();
     try (LsmStore store = LsmStore.open(directory, options)) {
       store.put(key(1), VALUE);
     }

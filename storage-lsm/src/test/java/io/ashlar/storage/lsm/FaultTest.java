@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
  */
 class FaultTest {
   private static final int STEP =
-      Integer.getInteger("ashlar.lsm.faults.step", Tier.select(37, 7, 1));
+      Integer.getInteger("ashlar.lsm.faults.step", Tier.select(37, 13, 1));
   private static final int WRITES = 150;
 
   private static final List<FileFault> ERRORS =

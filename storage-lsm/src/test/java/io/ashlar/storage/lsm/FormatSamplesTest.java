@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.FormatSample;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads data that an earlier build has written; see {@code docs/compatibility.md}. */
-@Tag("soak")
 class FormatSamplesTest {
   @TempDir Path directory;
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.lsm.spi.MergeOperator;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -43,6 +44,24 @@ class LsmStoreExampleTest {
 
     assertThat(birds)
         .containsExactly("bird:lark sings in the morning", "bird:owl sings in the night");
+  }
+
+  @Test
+  void scansBetweenTwoKeys() {
+    try (LsmStore store = LsmStore.open(directory)) {
+      // snippet: range
+      TypedStore<Double, String> cities =
+          store.typed(StorageCodec.doubles(), StorageCodec.strings());
+      cities.put(-33.9, "Sydney"); // by latitude
+      cities.put(-1.3, "Nairobi");
+      cities.put(1.4, "Singapore");
+      cities.put(59.9, "Oslo");
+      List<String> tropical = new ArrayList<>();
+      cities.forEach(-23.4, 23.4, (latitude, city) -> tropical.add(city)); // Nairobi, Singapore
+      // end
+
+      assertThat(tropical).containsExactly("Nairobi", "Singapore");
+    }
   }
 
   @Test

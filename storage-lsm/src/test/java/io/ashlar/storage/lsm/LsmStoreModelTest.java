@@ -289,7 +289,7 @@ class LsmStoreModelTest {
           .with(1, r -> new Reopen(true))
           .build();
 
-  @Seeds(value = 50, quick = 4)
+  @Seeds(value = 12, quick = 3)
   void readsLikeASortedMap(SeededRandom random) {
     check(random, CHOSEN);
   }

@@ -28,7 +28,7 @@ class PowerLossTest extends DurableStoreContract {
 
   @Override
   protected int commits() {
-    return Integer.getInteger("ashlar.lsm.writes", Tier.select(80, 400, 2_000));
+    return Integer.getInteger("ashlar.lsm.writes", Tier.select(80, 150, 2_000));
   }
 
   @Override

@@ -95,6 +95,12 @@ class RocksDbDifferentialTest {
           .build();
 
   @Seeds(HISTORIES)
+  @Tag("soak")
+  void readsLikeRocksDbWithMoreSeeds(SeededRandom random) {
+    readsLikeRocksDb(random);
+  }
+
+  @Seeds(30)
   void readsLikeRocksDb(SeededRandom random) {
     CompactionStyle style =
         CompactionStyle.values()[random.nextInt(CompactionStyle.values().length)];

@@ -193,22 +193,6 @@ class UserCodeTest {
     }
   }
 
-  /** The key was equal to itself, so it reached the log, and the store could not be opened. */
-  @Test
-  void invalidKeyIsRejectedEvenIfTheComparatorSkipsEqualKeys() {
-    LsmOptions options = small().comparator(new WithShortcut("shortcut.v1", () -> {})).build();
-    try (LsmStore store = LsmStore.open(directory, options)) {
-      store.put(number(1), number(1));
-
-      assertThatIllegalArgumentException().isThrownBy(() -> store.put(new byte[3], number(2)));
-    }
-
-    try (LsmStore store = LsmStore.open(directory, options)) {
-      assertThatIllegalArgumentException().isThrownBy(() -> store.put(new byte[3], number(2)));
-      assertThat(store.get(number(1))).isEqualTo(number(1));
-    }
-  }
-
   /**
    * The unlogged write came while the synced one was on its way to the log, and was not flushed.
    */

@@ -7,9 +7,9 @@ package io.ashlar.storage.lsm.spi;
  * allocate, and must not retain or modify the arrays.
  *
  * <p>If it returns 0 for keys with different bytes, as a case-insensitive comparator does, the
- * store still treats them as different keys and orders them by their bytes. If it throws an
- * exception for a key, writes of that key are rejected. The first key of an empty store can only be
- * compared with itself, so validate keys before any shortcut for equal ones.
+ * store still treats them as different keys and orders them by their bytes. A write is rejected if
+ * comparing its key with itself throws an exception. A key that passes this check must be
+ * comparable with every other such key, so validate keys before any shortcut for equal ones.
  */
 public interface KeyComparator {
   /**

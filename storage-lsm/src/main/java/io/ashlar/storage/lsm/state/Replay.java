@@ -2,10 +2,11 @@ package io.ashlar.storage.lsm.state;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.LogPosition;
-import io.ashlar.storage.log.LogRecovery;
 import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.log.RecoveryResult;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.storage.log.file.StoreLog;
 import io.ashlar.storage.lsm.entry.BatchReader;
 import io.ashlar.storage.lsm.memtable.MemTable;
 import io.ashlar.storage.lsm.spi.KeyComparator;
@@ -79,11 +80,11 @@ public final class Replay {
    * Reads the log, starting with the given segment. The log must be intact up to the given
    * position.
    */
-  public LogRecovery.Result read(
+  public RecoveryResult read(
       StoreDirectory directory, long oldest, long durable, RecoveryMode mode) {
-    LogRecovery.Result result;
+    RecoveryResult result;
     try {
-      result = LogRecovery.replay(directory, oldest, durable, mode, this::take);
+      result = StoreLog.replay(directory, oldest, durable, mode, this::take);
     } catch (CorruptionException e) {
       throw new CorruptionException(e.getMessage() + ADVICE, e);
     }

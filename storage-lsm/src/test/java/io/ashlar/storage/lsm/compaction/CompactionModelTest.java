@@ -63,6 +63,12 @@ class CompactionModelTest {
   }
 
   @Seeds(300)
+  @Tag("soak")
+  void readsLikeTheHistoryOfAllWritesWithMoreSeeds(SeededRandom random) {
+    readsLikeTheHistoryOfAllWrites(random);
+  }
+
+  @Seeds(80)
   void readsLikeTheHistoryOfAllWrites(SeededRandom random) {
     CompactionJob job =
         new CompactionJob(

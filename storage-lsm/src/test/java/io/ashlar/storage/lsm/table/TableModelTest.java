@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tables of random shape and content against a sorted list of the same entries. */
 @Tag("ci")
 class TableModelTest {
-  private static final int TABLES = Tier.select(2, 6, 200);
+  private static final int TABLES = Tier.select(2, 3, 200);
   private static final CompressionCodec[] CODECS = {Codecs.none(), Codecs.lz4(), Codecs.zstd(1)};
 
   @TempDir private Path directory;

@@ -31,16 +31,7 @@ import org.jspecify.annotations.Nullable;
  * the torn tail and deletes the segments after it, which would otherwise appear to continue the log
  * from where it is resumed.
  */
-public final class LogRecovery {
-  /**
-   * The outcome of a recovery.
-   *
-   * @param records the number of records
-   * @param corruption where the log was invalid and what was left out, or null if the log ended
-   *     cleanly
-   */
-  public record Result(long records, @Nullable String corruption) {}
-
+final class LogRecovery {
   private final StoreDirectory directory;
   private final long oldest;
   private final long durable;
@@ -77,25 +68,8 @@ public final class LogRecovery {
     numbers = directory.numbers(FileKind.LOG).stream().filter(number -> number >= oldest).toList();
   }
 
-  /**
-   * Reads all records of a log that are still needed.
-   *
-   * @param directory the log's directory. If it is locked, the log is made durable and its torn
-   *     tail removed as described above. A read-only directory is left unchanged
-   * @param oldest the first segment still needed: the last argument of {@link
-   *     WriteAheadLog#release}
-   * @param durable the position up to which the log is known to have been durable, or 0 if unknown.
-   *     The {@linkplain LogPosition#startOf start} of the oldest segment means that at least its
-   *     file must exist. That file is then kept even if it has no header, so a caller that receives
-   *     no record must release it before appending
-   * @param mode how to handle corruption
-   * @param consumer receives the records. If it throws, the recovery ends with that exception
-   * @return the number of records, and a description of any data that was dropped
-   * @throws CorruptionException if the log has corruption that the mode does not tolerate. By then
-   *     the consumer has received the records before the corruption
-   * @throws StorageException if a file cannot be read or was written by a newer version
-   */
-  public static Result replay(
+  /** Implements {@link io.ashlar.storage.log.file.StoreLog#replay}. */
+  static RecoveryResult replay(
       StoreDirectory directory,
       long oldest,
       long durable,
@@ -108,8 +82,8 @@ public final class LogRecovery {
             durable,
             mode,
             (position, bytes, offset, length) -> consumer.accept(bytes, offset, length));
-    Result result = recovery.read();
-    if ((mode != RecoveryMode.SKIP_CORRUPT || result.corruption == null)
+    RecoveryResult result = recovery.read();
+    if ((mode != RecoveryMode.SKIP_CORRUPT || result.corruption() == null)
         && !directory.isReadOnly()) {
       recovery.putInOrder();
     }
@@ -117,7 +91,7 @@ public final class LogRecovery {
   }
 
   /** Passes the records to the consumer, and changes no file. */
-  Result read() {
+  RecoveryResult read() {
     return mode == RecoveryMode.SKIP_CORRUPT ? salvage() : replay(consumer);
   }
 
@@ -143,7 +117,7 @@ public final class LogRecovery {
     return durable == LogPosition.startOf(oldest);
   }
 
-  private Result replay(PositionedRecordConsumer receiver) {
+  private RecoveryResult replay(PositionedRecordConsumer receiver) {
     if (mustOldestExist() && !numbers.contains(oldest)) {
       throw new CorruptionException(directory.log(oldest) + " is missing, and was durable");
     }
@@ -168,7 +142,7 @@ public final class LogRecovery {
       previous = number;
       replayed++;
     }
-    return new Result(records, judge(clean));
+    return new RecoveryResult(records, judge(clean));
   }
 
   private void take(long number, RecordReader reader, PositionedRecordConsumer receiver) {
@@ -223,11 +197,7 @@ public final class LogRecovery {
     if (clean && !followed && !isGone) {
       return null;
     }
-    String corruption = place + (followed ? ", but records follow" : ", and no record follows");
-    if (mode == RecoveryMode.ABSOLUTE || (mode == RecoveryMode.TOLERATE_TAIL && followed)) {
-      throw new CorruptionException(corruption);
-    }
-    return corruption;
+    return place + (followed ? ", but records follow" : ", and no record follows");
   }
 
   /** Recognizes a file such as {@code 20261226.log}, which must not be deleted as a torn tail. */
@@ -281,7 +251,7 @@ public final class LogRecovery {
   }
 
   /** Reads all valid records of all segments. */
-  private Result salvage() {
+  private RecoveryResult salvage() {
     long holes = 0;
     long previous = 0;
     for (long number : numbers) {
@@ -312,13 +282,13 @@ public final class LogRecovery {
       replayed = numbers.size();
       end = 0;
     }
-    return new Result(salvaged, corruption);
+    return new RecoveryResult(salvaged, corruption);
   }
 
   /** Segments that are valid by themselves may still have lost their ends. */
   private @Nullable String findBreakInChain() {
     try {
-      return replay((position, bytes, offset, length) -> {}).corruption;
+      return replay((position, bytes, offset, length) -> {}).corruption();
     } catch (CorruptionException e) {
       return e.getMessage();
     }

@@ -38,7 +38,7 @@ final class StandaloneRecovery {
     this.consumer = consumer;
   }
 
-  LogRecovery.Result run() {
+  RecoveryResult run() {
     ReleasedRange released = control.released();
     List<Long> numbers = directory.numbers(FileKind.LOG);
     long last = numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1);
@@ -53,7 +53,7 @@ final class StandaloneRecovery {
             || from < released.start()
             || (LogPosition.beginsSegment(from) && LogPosition.segment(from) <= nextSegment);
     LogRecovery recovery = new LogRecovery(directory, released.below(), 0, mode, this::take);
-    LogRecovery.Result result = recovery.read();
+    RecoveryResult result = recovery.read();
     String corruption = result.corruption();
     if (numbers.stream().noneMatch(number -> number >= released.below())) {
       corruption = null; // The name of a segment that was never synced may be lost.
@@ -74,7 +74,7 @@ final class StandaloneRecovery {
     if (!directory.isReadOnly()) {
       tidy(recovery, numbers);
     }
-    return new LogRecovery.Result(result.records(), corruption);
+    return new RecoveryResult(result.records(), corruption);
   }
 
   private void take(long position, byte[] bytes, int offset, int length) {

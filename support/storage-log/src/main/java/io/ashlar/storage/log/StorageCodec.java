@@ -99,6 +99,23 @@ public interface StorageCodec<T> {
         bytes -> wrap(bytes, Integer.BYTES).getInt() ^ Integer.MIN_VALUE);
   }
 
+  /**
+   * {@return a codec that encodes a {@code double} in eight bytes} The order is that of {@link
+   * Double#compare}: -0.0 is a different key from 0.0 and comes before it, and NaN comes last.
+   * Decoding throws an {@link IllegalArgumentException} if the input has a different length.
+   */
+  static StorageCodec<Double> doubles() {
+    StorageCodec<Long> longs = longs();
+    return of(
+        number -> longs.encode(reverseIfNegative(Double.doubleToLongBits(number))),
+        bytes -> Double.longBitsToDouble(reverseIfNegative(longs.decode(bytes))));
+  }
+
+  /** The bits of a double hold its magnitude, which grows as a negative number gets smaller. */
+  private static long reverseIfNegative(long bits) {
+    return bits < 0 ? bits ^ Long.MAX_VALUE : bits;
+  }
+
   private static ByteBuffer wrap(byte[] bytes, int length) {
     if (bytes.length != length) {
       throw new IllegalArgumentException(

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <h2>Guarantees</h2>
  *
  * A record survives a kill of the process once {@link #append} has returned, and a power loss once
- * {@link #sync} has. After either event, {@link LogRecovery} finds a prefix of the appended records
- * that includes all records guaranteed to survive.
+ * {@link #sync} has. After either event, {@link #open} finds a prefix of the appended records that
+ * includes all records guaranteed to survive.
  *
  * <h2>Implementation</h2>
  *
@@ -106,14 +106,14 @@ public final class WriteAheadLog implements AutoCloseable {
   /** Null if the log belongs to a store, which remembers the oldest segment itself. */
   private final @Nullable ControlFile control;
 
-  private final LogRecovery.Result recovery;
+  private final RecoveryResult recovery;
 
   private WriteAheadLog(
       StoreDirectory directory,
       @Nullable ControlFile control,
       long minNumber,
       LogOptions options,
-      LogRecovery.Result recovery) {
+      RecoveryResult recovery) {
     if (minNumber < 1 || minNumber > Integer.MAX_VALUE) {
       throw new IllegalArgumentException(
           "firstNumber=" + minNumber + ", must be from 1 to " + Integer.MAX_VALUE);
@@ -172,9 +172,9 @@ public final class WriteAheadLog implements AutoCloseable {
    * Opens or creates a log, and replays only the records after a position, such as the position of
    * the caller's last checkpoint. Earlier records are verified, too.
    *
-   * <p>After {@link RecoveryMode#SKIP_CORRUPT} the corrupt segments remain, and other modes still
-   * reject them. Append the salvaged records again or store them elsewhere, then release the old
-   * segments.
+   * <p>After {@link RecoveryMode#SKIP_CORRUPT} the corrupt segments remain, and the default mode
+   * still rejects them. Append the salvaged records again or store them elsewhere, then release the
+   * old segments.
    *
    * @param directory the log's own directory. It is created if it does not exist, and locked until
    *     the log is closed
@@ -200,7 +200,7 @@ public final class WriteAheadLog implements AutoCloseable {
     try {
       ControlFile control = new ControlFile(locked, mode);
       StandaloneRecovery recovery = new StandaloneRecovery(locked, control, from, mode, recovered);
-      LogRecovery.Result result = recovery.run();
+      RecoveryResult result = recovery.run();
       WriteAheadLog log =
           new WriteAheadLog(locked, control, recovery.nextSegment(), options, result);
       log.lastRecords.putAll(recovery.lastRecords());
@@ -224,7 +224,7 @@ public final class WriteAheadLog implements AutoCloseable {
    * @throws StorageException if the log is open, a record after the position was released, or a
    *     file cannot be read
    */
-  public static LogRecovery.Result replay(
+  public static RecoveryResult replay(
       Path directory, long from, RecoveryMode mode, PositionedRecordConsumer records) {
     requireNotNegative(from);
     try (StoreDirectory locked = StoreDirectory.lockToRead(directory, StoreKind.LOG)) {
@@ -239,24 +239,9 @@ public final class WriteAheadLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Creates a log for a store that keeps track of the oldest needed segment itself, for example in
-   * a manifest. Most applications should use {@link #open} instead. If the directory already
-   * contains segments, first recover them with {@link LogRecovery}, which truncates the torn tail
-   * and makes the rest durable. The new log continues after those segments and keeps them until
-   * they are released.
-   *
-   * @param directory a locked directory
-   * @param firstNumber the number of the first segment, at least 1. If a segment with this or a
-   *     higher number exists, the log uses the next free number, see {@link #segment()}
-   * @param options the options for writing segments
-   * @return the log, open for appending
-   * @throws StorageException if the first segment cannot be written
-   */
-  public static WriteAheadLog create(
-      StoreDirectory directory, long firstNumber, LogOptions options) {
-    return new WriteAheadLog(
-        directory, null, firstNumber, options, new LogRecovery.Result(0, null));
+  /** Implements {@link io.ashlar.storage.log.file.StoreLog#create}. */
+  static WriteAheadLog create(StoreDirectory directory, long firstNumber, LogOptions options) {
+    return new WriteAheadLog(directory, null, firstNumber, options, new RecoveryResult(0, null));
   }
 
   /**
@@ -264,7 +249,7 @@ public final class WriteAheadLog implements AutoCloseable {
    *
    * @return the number of records that the log had, and what was dropped
    */
-  public LogRecovery.Result recovery() {
+  public RecoveryResult recovery() {
     return recovery;
   }
 

@@ -2,10 +2,10 @@
  * A write-ahead log: records that survive a kill of the process and a power loss.
  *
  * <p>A log is a chain of files, its segments. {@link io.ashlar.storage.log.WriteAheadLog} appends
- * records to the newest one and makes them durable. {@link io.ashlar.storage.log.LogRecovery} reads
- * them back and distinguishes a torn tail from corruption. {@link
- * io.ashlar.storage.log.record.RecordWriter} and {@link io.ashlar.storage.log.record.RecordReader}
- * store records in any other file, such as the manifest.
+ * records to the newest one and makes them durable. {@code LogRecovery} reads them back and
+ * distinguishes a torn tail from corruption. {@link io.ashlar.storage.log.record.RecordWriter} and
+ * {@link io.ashlar.storage.log.record.RecordReader} store records in any other file, such as the
+ * manifest.
  *
  * <pre>
  * WriteAheadLog --> Segment --> FragmentWriter --> LogLayout &lt;-- FragmentReader &lt;-- RecordReader &lt;-- LogRecovery

@@ -42,6 +42,12 @@ class EverydayTroubleTest {
     return open(path, SMALL, 0, RecoveryMode.POINT_IN_TIME);
   }
 
+  private WriteAheadLog openIntact(Path directory, LogOptions options, long from) {
+    WriteAheadLog log = open(directory, options, from, RecoveryMode.POINT_IN_TIME);
+    assertThat(log.recovery().corruption()).isNull();
+    return log;
+  }
+
   private WriteAheadLog open(Path directory, LogOptions options, long from, RecoveryMode mode) {
     recovered.clear();
     return WriteAheadLog.open(
@@ -168,7 +174,7 @@ class EverydayTroubleTest {
     SplittableRandom random = new SplittableRandom(seed);
     Path directory = disk.getPath("/" + seed);
     LogOptions options = SMALL.withSegmentBytes(512);
-    WriteAheadLog log = open(directory, options, 0, RecoveryMode.ABSOLUTE);
+    WriteAheadLog log = openIntact(directory, options, 0);
     List<String> unread = new ArrayList<>();
     long firstUnread = 0;
     boolean missed = false;
@@ -184,7 +190,7 @@ class EverydayTroubleTest {
         case 2 -> {
           reader.close();
           log.close();
-          log = open(directory, options, 0, RecoveryMode.ABSOLUTE);
+          log = openIntact(directory, options, 0);
           reader = log.read(reader.position());
         }
         case 3 -> {
@@ -292,9 +298,9 @@ class EverydayTroubleTest {
     List<Long> positions = new ArrayList<>();
     try (WriteAheadLog log =
         WriteAheadLog.open(
-            path, SMALL, first, RecoveryMode.ABSOLUTE, (at, b, o, l) -> positions.add(at))) {
+            path, SMALL, first, RecoveryMode.POINT_IN_TIME, (at, b, o, l) -> positions.add(at))) {
       assertThat(positions).containsExactly(second);
-      assertThat(log.recovery()).isEqualTo(new LogRecovery.Result(2, null));
+      assertThat(log.recovery()).isEqualTo(new RecoveryResult(2, null));
       assertThat(log).hasToString("WriteAheadLog[/log, ends at byte 40 of segment 2]");
     }
   }
@@ -309,16 +315,15 @@ class EverydayTroubleTest {
     }
 
     for (long unknown : new long[] {first + 1, second + 16, LogPosition.of(9, 0)}) {
-      assertThatThrownBy(() -> open(path, SMALL, unknown, RecoveryMode.ABSOLUTE))
+      assertThatThrownBy(() -> openIntact(path, SMALL, unknown))
           .isInstanceOf(IllegalArgumentException.class);
       assertThat(recovered).isEmpty();
     }
     try (WriteAheadLog log = open()) {
       log.release(log.segment());
     }
-    assertThatThrownBy(() -> open(path, SMALL, first, RecoveryMode.ABSOLUTE))
-        .hasMessageContaining("were released");
-    open(path, SMALL, second, RecoveryMode.ABSOLUTE).close();
+    assertThatThrownBy(() -> openIntact(path, SMALL, first)).hasMessageContaining("were released");
+    openIntact(path, SMALL, second).close();
   }
 
   /**
@@ -381,11 +386,11 @@ class EverydayTroubleTest {
   @Test
   void releaseDoesNotChangeAHardLinkedBackup(@TempDir Path real) throws IOException {
     Path directory = real.resolve("log");
-    open(directory, SMALL, 0, RecoveryMode.ABSOLUTE).close();
+    openIntact(directory, SMALL, 0).close();
     Path backup = Files.createLink(real.resolve("backup"), directory.resolve("OLDEST"));
     byte[] before = Files.readAllBytes(backup);
 
-    try (WriteAheadLog log = open(directory, SMALL, 0, RecoveryMode.ABSOLUTE)) {
+    try (WriteAheadLog log = openIntact(directory, SMALL, 0)) {
       append(log, "a");
       log.release(log.roll());
     }
@@ -428,7 +433,7 @@ class EverydayTroubleTest {
 
   @Test
   void segmentsRollBySize() throws IOException {
-    try (WriteAheadLog log = open(path, SMALL.withSegmentBytes(1_000), 0, RecoveryMode.ABSOLUTE)) {
+    try (WriteAheadLog log = openIntact(path, SMALL.withSegmentBytes(1_000), 0)) {
       for (int length : new int[] {400, 400, 400, 5_000, 1}) {
         log.reserve(length);
         log.append(new byte[length]);
@@ -500,7 +505,7 @@ class EverydayTroubleTest {
     WriteAheadLog.replay(
         volume.getPath("/log"),
         0,
-        RecoveryMode.ABSOLUTE,
+        RecoveryMode.POINT_IN_TIME,
         (position, bytes, offset, length) -> lengths.add(length));
 
     assertThat(lengths).containsExactly(10);
@@ -575,7 +580,7 @@ class EverydayTroubleTest {
   void openingAHardLinkedBackupDoesNotChangeTheOriginal(@TempDir Path real) throws IOException {
     Path original = real.resolve("log");
     Path backup = Files.createDirectory(real.resolve("backup"));
-    try (WriteAheadLog log = open(original, LogOptions.buffered(), 0, RecoveryMode.ABSOLUTE)) {
+    try (WriteAheadLog log = openIntact(original, LogOptions.buffered(), 0)) {
       append(log, "a");
       for (String name : List.of("OLDEST", "000001.log")) {
         Files.createLink(backup.resolve(name), original.resolve(name));
@@ -585,9 +590,9 @@ class EverydayTroubleTest {
       log.sync(append(log, "b"));
     }
 
-    open(original, SMALL, 0, RecoveryMode.ABSOLUTE).close();
+    openIntact(original, SMALL, 0).close();
     assertThat(recovered).containsExactly("a", "b");
-    open(backup, SMALL, 0, RecoveryMode.ABSOLUTE).close();
+    openIntact(backup, SMALL, 0).close();
     assertThat(recovered).containsExactly("a");
   }
 }

@@ -70,7 +70,7 @@ class LogExampleTest {
             folder,
             LogOptions.buffered(),
             checkpoint,
-            RecoveryMode.ABSOLUTE,
+            RecoveryMode.POINT_IN_TIME,
             (position, bytes, offset, length) ->
                 replayed.add(new String(bytes, offset, length, UTF_8)))
         .close();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
+import io.ashlar.storage.log.file.StoreLog;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
@@ -76,7 +77,7 @@ class LogFaultTest {
   private static Told run(CrashFileSystem disk) {
     Told told = new Told();
     try (StoreDirectory directory = StoreDirectory.lock(disk.getPath("/"), StoreKind.LOG, false);
-        WriteAheadLog log = WriteAheadLog.create(directory, 1, new LogOptions(false, 512, 2))) {
+        WriteAheadLog log = StoreLog.create(directory, 1, new LogOptions(false, 512, 2))) {
       for (int i = 0; i < RECORDS; i++) {
         attempt(told, log, "record " + i);
         if (i % 10 == 9) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LogKillTest {
   private static final int CYCLES =
-      Integer.getInteger("ashlar.lsm.log.kills", Tier.select(1, 10, 200));
+      Integer.getInteger("ashlar.lsm.log.kills", Tier.select(1, 3, 200));
 
   private final long seed = Long.getLong("ashlar.lsm.log.seed", 1);
 

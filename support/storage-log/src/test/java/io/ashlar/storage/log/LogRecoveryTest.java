@@ -93,7 +93,7 @@ class LogRecoveryTest {
     assertThat(look(mode)).isEqualTo("abcdef");
   }
 
-  // The four modes
+  // The modes
 
   @Test
   void pointInTimeStopsAtTheFirstTornRecord() {
@@ -114,21 +114,23 @@ class LogRecoveryTest {
   }
 
   @Test
-  void absoluteRejectsEvenATornTail() {
+  void reportsATornTail() {
     writeUnsynced();
     corruption('f');
 
-    assertCorrupt(RecoveryMode.ABSOLUTE, "of segment 3, and no record follows");
+    assertThat(result(RecoveryMode.POINT_IN_TIME).corruption())
+        .contains("of segment 3, and no record follows");
   }
 
   @Test
-  void tolerateTailAcceptsATornTailButRejectsAHole() {
+  void tellsATornTailFromAHole() {
     writeUnsynced();
     corruption('f');
-    assertThat(look(RecoveryMode.TOLERATE_TAIL)).isEqualTo("abcde");
+    assertThat(look(RecoveryMode.POINT_IN_TIME)).isEqualTo("abcde");
 
     corruption('b');
-    assertCorrupt(RecoveryMode.TOLERATE_TAIL, "of segment 1, but records follow");
+    assertThat(result(RecoveryMode.POINT_IN_TIME).corruption())
+        .contains("of segment 1, but records follow");
   }
 
   @Test
@@ -144,18 +146,18 @@ class LogRecoveryTest {
   @Test
   void reportsDroppedData() {
     writeUnsynced();
-    assertThat(result(RecoveryMode.POINT_IN_TIME)).isEqualTo(new LogRecovery.Result(6, null));
-    assertThat(result(RecoveryMode.SKIP_CORRUPT)).isEqualTo(new LogRecovery.Result(6, null));
+    assertThat(result(RecoveryMode.POINT_IN_TIME)).isEqualTo(new RecoveryResult(6, null));
+    assertThat(result(RecoveryMode.SKIP_CORRUPT)).isEqualTo(new RecoveryResult(6, null));
 
     corruption('c');
 
     assertThat(result(RecoveryMode.POINT_IN_TIME).corruption())
         .endsWith("of segment 2, but records follow");
     assertThat(result(RecoveryMode.SKIP_CORRUPT))
-        .isEqualTo(new LogRecovery.Result(5, "the log in / is not valid in 1 places"));
+        .isEqualTo(new RecoveryResult(5, "the log in / is not valid in 1 places"));
   }
 
-  private LogRecovery.Result result(RecoveryMode mode) {
+  private RecoveryResult result(RecoveryMode mode) {
     return LogRecovery.replay(
         StoreDirectory.readOnly(path), 1, 0, mode, (bytes, offset, length) -> {});
   }
@@ -168,7 +170,7 @@ class LogRecoveryTest {
     Files.delete(segment(2));
 
     assertThat(look(RecoveryMode.POINT_IN_TIME)).isEqualTo("ab");
-    assertCorrupt(RecoveryMode.TOLERATE_TAIL, "of segment 1");
+    assertThat(result(RecoveryMode.POINT_IN_TIME).corruption()).contains("of segment 1");
     assertThat(look(RecoveryMode.SKIP_CORRUPT)).isEqualTo("abef");
   }
 
@@ -226,7 +228,7 @@ class LogRecoveryTest {
 
     assertThat(segment(3)).doesNotExist();
     assertThat(Files.size(segment(2))).isEqualTo(LogPosition.offset(ends[2]));
-    assertThat(look(RecoveryMode.ABSOLUTE)).isEqualTo("abc");
+    assertThat(Logs.lookAtIntact(path, 1)).hasSize(3);
   }
 
   @Test
@@ -277,13 +279,12 @@ class LogRecoveryTest {
   @Test
   void reportsAMissingLog() {
     try (StoreDirectory directory = StoreDirectory.lock(path, StoreKind.LOG, false)) {
-      assertThat(LogRecovery.replay(directory, 1, 0, RecoveryMode.ABSOLUTE, IGNORE).corruption())
+      assertThat(
+              LogRecovery.replay(directory, 1, 0, RecoveryMode.POINT_IN_TIME, IGNORE).corruption())
           .isNull();
       assertThat(
               LogRecovery.replay(directory, 7, 0, RecoveryMode.POINT_IN_TIME, IGNORE).corruption())
           .isEqualTo("the log in / is not valid at byte 0 of segment 7, and no record follows");
-      assertThatThrownBy(() -> LogRecovery.replay(directory, 7, 0, RecoveryMode.ABSOLUTE, IGNORE))
-          .isInstanceOf(CorruptionException.class);
     }
   }
 }

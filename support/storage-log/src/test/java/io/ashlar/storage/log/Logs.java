@@ -1,8 +1,10 @@
 package io.ashlar.storage.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.storage.log.file.StoreLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,13 +23,26 @@ final class Logs {
     return replay(StoreDirectory.readOnly(directory), oldest, mode);
   }
 
+  /** Reads a log, and asserts that it does not even have a torn tail. */
+  static List<String> lookAtIntact(Path directory, long oldest) {
+    RecoveryResult result =
+        StoreLog.replay(
+            StoreDirectory.readOnly(directory),
+            oldest,
+            0,
+            RecoveryMode.POINT_IN_TIME,
+            (bytes, offset, length) -> {});
+    assertThat(result.corruption()).isNull();
+    return look(directory, oldest, RecoveryMode.POINT_IN_TIME);
+  }
+
   static List<String> look(Path directory) {
     return look(directory, 1, RecoveryMode.POINT_IN_TIME);
   }
 
   static List<String> replay(StoreDirectory directory, long oldest, RecoveryMode mode) {
     List<String> records = new ArrayList<>();
-    LogRecovery.replay(
+    StoreLog.replay(
         directory,
         oldest,
         0,

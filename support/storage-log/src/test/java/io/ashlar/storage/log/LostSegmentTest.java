@@ -55,7 +55,8 @@ class LostSegmentTest {
     appendAndGetKilled(RecoveryMode.POINT_IN_TIME);
     appendAndGetKilled(RecoveryMode.SKIP_CORRUPT);
 
-    try (WriteAheadLog log = open(RecoveryMode.ABSOLUTE)) {
+    try (WriteAheadLog log = open(RecoveryMode.POINT_IN_TIME)) {
+      assertThat(log.recovery().corruption()).isNull();
       assertThat(log.recovery().records()).isEqualTo(2);
     }
   }

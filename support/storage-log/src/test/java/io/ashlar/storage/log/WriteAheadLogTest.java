@@ -85,7 +85,7 @@ class WriteAheadLogTest {
       log.release(10);
     }
 
-    assertThat(Logs.look(real, 10, RecoveryMode.ABSOLUTE)).hasSize(11);
+    assertThat(Logs.lookAtIntact(real, 10)).hasSize(11);
   }
 
   private static int openFilesIn(Path folder) throws IOException {
@@ -276,7 +276,7 @@ class WriteAheadLogTest {
         bytes += Files.size(file);
       }
       assertThat(bytes).isLessThan(500);
-      assertThat(Logs.look(real, 2, RecoveryMode.ABSOLUTE)).containsExactly("kept");
+      assertThat(Logs.lookAtIntact(real, 2)).containsExactly("kept");
     }
   }
 
@@ -301,13 +301,11 @@ class WriteAheadLogTest {
         }
       }
 
-      assertThat(Logs.look(real, oldest, RecoveryMode.ABSOLUTE)).isEqualTo(expected);
+      assertThat(Logs.lookAtIntact(real, oldest)).isEqualTo(expected);
     }
   }
 
-  /**
-   * Red without the call of {@code terminator}: the end is then not explicit, and ABSOLUTE rejects.
-   */
+  /** Red without the call of {@code terminator}: the end is then not explicit, and looks torn. */
   @Test
   void recycledTailIsNotReplayedAndTheEndIsExplicit() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
@@ -319,7 +317,7 @@ class WriteAheadLogTest {
       for (int i = 0; i < 40; i++) {
         append(log, "again " + i);
 
-        assertThat(Logs.look(path, again, RecoveryMode.ABSOLUTE)).hasSize(i + 1);
+        assertThat(Logs.lookAtIntact(path, again)).hasSize(i + 1);
       }
       assertThat(directory.numbers(FileKind.SPARE)).isEmpty();
     }
@@ -371,7 +369,7 @@ class WriteAheadLogTest {
 
       append(log, "in the second");
       assertThat(log.roll()).isEqualTo(3);
-      assertThat(Logs.look(path, 1, RecoveryMode.ABSOLUTE)).containsExactly("in the second");
+      assertThat(Logs.lookAtIntact(path, 1)).containsExactly("in the second");
     }
   }
 
@@ -385,7 +383,7 @@ class WriteAheadLogTest {
       log.prepare();
       assertThat(directory.numbers(FileKind.LOG)).containsExactly(2L, 3L);
 
-      assertThat(Logs.look(path, 2, RecoveryMode.ABSOLUTE)).containsExactly("kept");
+      assertThat(Logs.lookAtIntact(path, 2)).containsExactly("kept");
     }
 
     assertThat(directory.numbers(FileKind.LOG)).containsExactly(2L);
@@ -443,7 +441,7 @@ class WriteAheadLogTest {
       append(log, "after");
     }
 
-    assertThat(Logs.look(path, 1, RecoveryMode.ABSOLUTE)).containsExactly("whole", "after");
+    assertThat(Logs.lookAtIntact(path, 1)).containsExactly("whole", "after");
   }
 
   // Mapped memory
@@ -480,7 +478,7 @@ class WriteAheadLogTest {
           log.roll();
         }
       }
-      assertThat(Logs.look(real, 1, RecoveryMode.ABSOLUTE)).isEqualTo(written);
+      assertThat(Logs.lookAtIntact(real, 1)).isEqualTo(written);
     }
   }
 

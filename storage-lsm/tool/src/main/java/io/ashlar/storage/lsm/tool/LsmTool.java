@@ -3,13 +3,14 @@ package io.ashlar.storage.lsm.tool;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.storage.log.LogPosition;
-import io.ashlar.storage.log.LogRecovery;
 import io.ashlar.storage.log.RecordConsumer;
 import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.log.RecoveryResult;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.storage.log.file.StoreLog;
 import io.ashlar.storage.lsm.Compression;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
@@ -196,10 +197,10 @@ public final class LsmTool implements Runnable {
     out().printf(Locale.ROOT, "  log %20d %12d%n", bytesAndEntries[0], bytesAndEntries[1]);
   }
 
-  private static LogRecovery.Result readLog(Path directory, RecordConsumer consumer) {
+  private static RecoveryResult readLog(Path directory, RecordConsumer consumer) {
     try (StoreDirectory files = StoreDirectory.readOnly(directory)) {
       long oldest = files.numbers(FileKind.LOG).stream().findFirst().orElse(1L);
-      return LogRecovery.replay(files, oldest, 0, RecoveryMode.SKIP_CORRUPT, consumer);
+      return StoreLog.replay(files, oldest, 0, RecoveryMode.SKIP_CORRUPT, consumer);
     }
   }
 
@@ -259,7 +260,7 @@ public final class LsmTool implements Runnable {
 
   @Command(name = "dump-wal", description = "Shows each change in the log that can be read.")
   int dumpLog(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory) {
-    LogRecovery.Result result = readLog(directory, this::print);
+    RecoveryResult result = readLog(directory, this::print);
     if (result.corruption() != null) {
       out().println(result.corruption());
       return 1;
