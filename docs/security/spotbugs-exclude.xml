@@ -62,7 +62,6 @@
     <Bug pattern="OBJECT_DESERIALIZATION"/>
     <Or>
       <Class name="~io\.ashlar\.cache\.jcache\.Copier\b.*"/>
-      <Class name="~io\.ashlar\.storage\.btree\.SerializedMap\b.*"/>
     </Or>
   </Match>
   <Match>
@@ -203,7 +202,7 @@
     <Or>
       <Class name="~io\.ashlar\.cache\.table\.Entry\b.*"/>
       <Class name="~io\.ashlar\.kv\.protocol\.Message\b.*"/>
-      <Class name="~io\.ashlar\.storage\.btree\.counted\..*"/>
+      <Class name="~io\.ashlar\.storage\.btree\.map\.counted\..*"/>
       <Class name="~io\.ashlar\.storage\.btree\.cow\.Keys\b.*"/>
     </Or>
   </Match>
@@ -228,7 +227,7 @@
   <Match>
     <!-- Comparing a key with itself checks its type, as in TreeMap. -->
     <Bug pattern="RV_RETURN_VALUE_IGNORED_NO_SIDE_EFFECT"/>
-    <Class name="~io\.ashlar\.storage\.btree\.(BPlusTreeMap|RangeView)\b.*"/>
+    <Class name="~io\.ashlar\.storage\.btree\.map\.(BPlusTreeMap|RangeView)\b.*"/>
   </Match>
   <Match>
     <!-- The operator &= accumulates a flag, and its right side is always safe to evaluate. -->

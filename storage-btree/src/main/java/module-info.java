@@ -1,5 +1,5 @@
 /**
- * B+trees: sorted maps in memory, and an embedded store with transactions and tables.
+ * B+trees: sorted maps in memory, and an embedded store with transactions.
  *
  * <p>Micrometer is optional, and used only by {@link io.ashlar.storage.btree.BTreeMetrics}.
  */
@@ -10,6 +10,6 @@ module io.ashlar.storage.btree {
   requires static org.jspecify;
 
   exports io.ashlar.storage.btree;
+  exports io.ashlar.storage.btree.map;
   exports io.ashlar.storage.btree.picture;
-  exports io.ashlar.storage.btree.table;
 }

@@ -2,13 +2,9 @@ package example;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.conventions.MarkdownSnippets;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -33,17 +29,6 @@ class ProgramsTest {
   @Test
   void bank() {
     assertThat(output(() -> Bank.main(new String[] {directory.toString()}))).contains("70");
-  }
-
-  @Test
-  void shop() throws IOException {
-    String guide = Files.readString(MarkdownSnippets.moduleDirectory().resolve("docs/guide.md"));
-    List<String> printed =
-        output(() ->
-            assertThatThrownBy(() -> Shop.main(new String[] {directory.toString()}))
-                .satisfies(violation -> assertThat(guide).contains(violation.getMessage())));
-
-    assertThat(printed).contains("[Order[id=7, customerId=1, cents=950]]");
   }
 
   @Test

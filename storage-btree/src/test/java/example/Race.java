@@ -1,7 +1,7 @@
 package example;
 
 // snippet: race
-import io.ashlar.storage.btree.BPlusTreeMap;
+import io.ashlar.storage.btree.map.BPlusTreeMap;
 
 class Race {
   public static void main(String[] arguments) {

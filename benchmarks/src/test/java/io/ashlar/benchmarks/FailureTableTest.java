@@ -58,7 +58,6 @@ import io.ashlar.rpc.call.Attempt;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.storage.btree.ConflictException;
-import io.ashlar.storage.btree.table.ConstraintViolationException;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.WriteStallException;
@@ -92,7 +91,6 @@ class FailureTableTest {
           ClockSkewException.class,
           CodecException.class,
           ConflictException.class,
-          ConstraintViolationException.class,
           CorruptionException.class,
           DeadlineExceededException.class,
           ExpressionException.class,

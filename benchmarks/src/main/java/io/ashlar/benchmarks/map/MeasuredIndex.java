@@ -1,6 +1,6 @@
 package io.ashlar.benchmarks.map;
 
-import io.ashlar.storage.btree.BPlusTreeMap;
+import io.ashlar.storage.btree.map.BPlusTreeMap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -6,8 +6,7 @@ package io.ashlar.storage.btree;
  *
  * @param commits committed transactions with at least one write
  * @param conflicts transactions that failed validation
- * @param exclusiveRuns transactions that ran exclusively after three conflicts, and calls of {@link
- *     BTreeStore#runExclusively}
+ * @param exclusiveRuns transactions that ran exclusively after three conflicts
  * @param checkpoints checkpoints since the store was created
  * @param recoveredCommits commits that were replayed from the log when the store was opened
  * @param openReaders open snapshots and transactions. If this grows steadily, some are not closed

@@ -76,8 +76,7 @@ public final class BTreeStore implements AutoCloseable {
 
   /**
    * Copies all readable entries of a corrupt store to a new store, without changing the original.
-   * Use this only if there is no backup: the copy can lack parts of transactions, and the indexes
-   * of its tables must be rebuilt with {@code Schema.rebuild}.
+   * Use this only if there is no backup: the copy can lack parts of transactions.
    *
    * @param corrupt the directory of a store that is not open
    * @param target a directory without a store, which is created if necessary. If this method fails,
@@ -89,18 +88,7 @@ public final class BTreeStore implements AutoCloseable {
     UnfinishedCopy.reject(corrupt);
     List<String> losses = new ArrayList<>();
     UnfinishedCopy.write(
-        target, StoreKind.BTREE, () -> losses.addAll(copyReadableEntries(corrupt, target)));
-    return losses;
-  }
-
-  private static List<String> copyReadableEntries(Path corrupt, Path target) {
-    List<String> losses = Salvage.run(corrupt, target);
-    try (BTreeStore copy = new BTreeStore(target, BTreeOptions.ofDefaults())) {
-      if (!losses.isEmpty()
-          && copy.read(Snapshot::treeNames).stream().anyMatch(tree -> tree.startsWith("$"))) {
-        copy.update(tx -> tx.tree(Salvage.MARKER_TREE).put(new byte[1], new byte[0]));
-      }
-    }
+        target, StoreKind.BTREE, () -> losses.addAll(Salvage.run(corrupt, target)));
     return losses;
   }
 
@@ -174,23 +162,6 @@ public final class BTreeStore implements AutoCloseable {
         return result;
       }
     });
-  }
-
-  /**
-   * Runs an action while only the calling thread can commit, for maintenance that needs several
-   * transactions. Readers continue, and see each of its commits. Other threads' commits wait, and
-   * fail after {@link BTreeOptionsBuilder#maxWait}.
-   *
-   * @param action runs once, and must not wait for another writer
-   * @throws IllegalStateException if this thread is inside an update of this store
-   */
-  public void runExclusively(Runnable action) {
-    requireOutsideUpdate();
-    Boolean unused =
-        engine.runExclusively(() -> {
-          action.run();
-          return true;
-        });
   }
 
   /** Only the commit's conflict causes a retry, never an exception of the function. */

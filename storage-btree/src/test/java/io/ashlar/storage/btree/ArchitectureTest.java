@@ -12,9 +12,9 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.micrometer.core..");
   }
 
-  /** Both use public types: a comparator, and the store's options, results and exception. */
+  /** The engine uses the store's public options, results and exception. */
   @Override
   protected Set<String> cyclesWithRoot() {
-    return Set.of("counted", "mvcc");
+    return Set.of("mvcc");
   }
 }

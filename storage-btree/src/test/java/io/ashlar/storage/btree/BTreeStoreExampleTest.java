@@ -53,7 +53,7 @@ class BTreeStoreExampleTest {
         finishers.put(450, "Cem");
 
         long before400 = finishers.countRange(0, 400); // 2, without reading the entries
-        for (Map.Entry<Integer, String> finisher : finishers.entries(300, null)) {
+        for (Map.Entry<Integer, String> finisher : finishers.entries(300, 500)) {
           System.out.println(finisher); // 310=Ann, 450=Cem
         }
         Cursor<Integer, String> cursor = finishers.cursor(null, null);

@@ -3,6 +3,7 @@ package io.ashlar.storage.btree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
@@ -56,7 +57,7 @@ class CommitCostTest {
         new Thread(() -> store.update(tx -> Stores.tree(tx).deleteRange(10, entries - 10)));
     AtomicLong readBeforeLock = new AtomicLong();
 
-    store.runExclusively(() -> {
+    holdCommitLock(() -> {
       deleting.start();
       await().until(() -> deleting.getState() == Thread.State.TIMED_WAITING);
       readBeforeLock.set(store.stats().pagesRead());
@@ -64,7 +65,21 @@ class CommitCostTest {
     await().until(() -> !deleting.isAlive());
 
     assertThat(store.stats().pagesRead() - readBeforeLock.get()).isLessThan(35);
-    assertThat(store.check().entries()).isEqualTo(20);
+    assertThat(store.check().entries()).isEqualTo(20 + 1);
+  }
+
+  /** Provokes three conflicts, after which an update runs alone. Leaves one more entry. */
+  private void holdCommitLock(Runnable action) {
+    AtomicInteger attempts = new AtomicInteger();
+    store.update(tx -> {
+      int attempt = attempts.incrementAndGet();
+      if (attempt > 3) {
+        action.run();
+      } else {
+        Stores.tree(tx).put(-1, "after " + Stores.tree(tx).get(-1));
+        Stores.inThread(() -> Stores.put(store, -1, 0, "rival " + attempt)).join();
+      }
+    });
   }
 
   /** Each cursor once passed all entries that its transaction had already deleted. */

@@ -4,12 +4,6 @@ import static io.ashlar.storage.log.StorageCodec.ints;
 import static io.ashlar.storage.log.StorageCodec.strings;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.storage.btree.picture.TreeShape;
-import io.ashlar.storage.btree.table.Condition;
-import io.ashlar.storage.btree.table.Explanation;
-import io.ashlar.storage.btree.table.Schema;
-import io.ashlar.storage.btree.table.Table;
-import io.ashlar.storage.btree.table.TableDefinition;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileOperation;
@@ -18,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -131,42 +126,43 @@ class ExperimentsExampleTest {
     }
   }
 
-  record User(int id, String city, String biography) {}
-
   /** Pages this small make even twelve rows need several levels. */
   static final BTreeOptions TINY_PAGES = BTreeOptions.builder().pageBytes(256).build();
 
-  static Table<User> createUsers(BTreeStore store) {
+  /** Stores each row under its id, and an index entry without a value under its city and id. */
+  static void createUsers(BTreeStore store) {
     List<String> cities = List.of("Rome", "Oslo", "Bern", "Riga");
-    TableDefinition<User> definition =
-        TableDefinition.builder("users", User.class).primaryKey("id").index("city").build();
-    Schema.of("create tables", migration -> migration.create(definition)).migrate(store);
-    Table<User> users = definition.open(store);
-    store.update(tx ->
-        IntStream.rangeClosed(1, 12)
-            .forEach(id -> users.insert(tx, new User(id, cities.get(id % 4), "x".repeat(40)))));
-    return users;
+    store.update(tx -> {
+      for (int id = 1; id <= 12; id++) {
+        String city = cities.get(id % 4);
+        tx.tree("users", ints(), strings()).put(id, city + ", " + "x".repeat(40));
+        tx.tree("users by city", strings(), strings()).put("%s/%02d".formatted(city, id), "");
+      }
+    });
+  }
+
+  static TreeReader<Integer, String> rows(ReadView view) {
+    return view.tree("users", ints(), strings());
+  }
+
+  static TreeReader<String, String> cities(ReadView view) {
+    return view.tree("users by city", strings(), strings());
   }
 
   @Test
   void clusteredIndexHoldsTheRowsAndASecondaryIndexTheirPrimaryKeys() {
     try (BTreeStore small = BTreeStore.open(disk.getPath("/users"), TINY_PAGES)) {
-      Table<User> users = createUsers(small);
+      createUsers(small);
 
       try (Snapshot view = small.snapshot()) {
-        for (String index : List.of("users_pkey", "users_city_idx")) {
-          TreeShape shape = users.shape(view, index);
-          System.out.println(index + "\n" + shape.toText());
+        System.out.println(rows(view).shape(String::valueOf).toText());
+        System.out.println(cities(view).shape(key -> key).toText());
+        List<String> inOslo = new ArrayList<>();
+        for (Map.Entry<String, String> match : cities(view).entries("Oslo/00", "Oslo/99")) {
+          int id = Integer.parseInt(match.getKey().substring("Oslo/".length()));
+          inOslo.add(rows(view).get(id)); // Each match costs a lookup in the clustered index.
         }
-        Explanation plan =
-            users
-                .query()
-                .where(Condition.equal("city", "Oslo"))
-                .limit(2)
-                .orderBy("city")
-                .explain(view);
-        System.out.println(plan);
-        assertThat(plan.lookups()).isEqualTo(2);
+        assertThat(inOslo).hasSize(3).allMatch(row -> row.startsWith("Oslo"));
       }
     }
   }

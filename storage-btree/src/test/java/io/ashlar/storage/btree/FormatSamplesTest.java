@@ -1,20 +1,23 @@
 package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.conventions.FormatSample;
 import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads data that an earlier build has written; see {@code docs/compatibility.md}. */
-@Tag("soak")
 class FormatSamplesTest {
   @TempDir Path directory;
 
@@ -33,6 +36,20 @@ class FormatSamplesTest {
       assertThat(texts.get(-2)).isEqualTo("only in the log");
       assertThat(store.stats().recoveredCommits()).isOne();
     }
+  }
+
+  @Test
+  void rejectsANewerFormatByName() throws Exception {
+    FormatSample.extract("store-0.1.zip", directory, this::record);
+    Path pages = directory.resolve("pages");
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(pages));
+    CRC32C checksum = new CRC32C();
+    checksum.update(bytes.putInt(8, 2).array(), 0, 508);
+    Files.write(pages, bytes.putInt(508, (int) checksum.getValue()).array());
+
+    assertThatThrownBy(() -> BTreeStore.open(directory))
+        .isExactlyInstanceOf(StorageException.class)
+        .hasMessageContaining("has format 2, and this release reads format 1");
   }
 
   private void record() throws Exception {

@@ -3,13 +3,12 @@ package io.ashlar.storage.btree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.storage.btree.map.BPlusTreeMap;
 import io.ashlar.storage.btree.picture.TreeShape;
-import io.ashlar.storage.btree.table.Table;
 import io.ashlar.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReadmeTest {
@@ -42,11 +41,10 @@ class ReadmeTest {
     try (BTreeStore store =
         BTreeStore.open(
             CrashFileSystem.create().getPath("/users"), ExperimentsExampleTest.TINY_PAGES)) {
-      Table<?> users = ExperimentsExampleTest.createUsers(store);
+      ExperimentsExampleTest.createUsers(store);
       try (Snapshot view = store.snapshot()) {
-        for (String index : List.of("users_pkey", "users_city_idx")) {
-          assertPicture(index, users.shape(view, index));
-        }
+        assertPicture("users_pkey", ExperimentsExampleTest.rows(view).shape(String::valueOf));
+        assertPicture("users_city_idx", ExperimentsExampleTest.cities(view).shape(key -> key));
       }
     }
   }

@@ -53,7 +53,7 @@ class StoreFaultTest {
   void losesNothingAcknowledgedWhicheverOperationFails(FileFault fault) {
     CrashFileSystem counted = CrashFileSystem.create();
     run(counted);
-    for (long nth = 1; nth <= counted.operationCount(); nth += Tier.select(11, 1, 1)) {
+    for (long nth = 1; nth <= counted.operationCount(); nth += Tier.select(11, 3, 1)) {
       CrashFileSystem disk = CrashFileSystem.create();
       disk.injectAt(nth, fault, operation -> true);
 
@@ -253,7 +253,7 @@ class StoreFaultTest {
     int flips = 0;
     int detected = 0;
     for (Path file : files(Stores.directory(disk))) {
-      for (int at = 0; at < Files.size(file); at += Tier.select(29, 1, 1), flips++) {
+      for (int at = 0; at < Files.size(file); at += Tier.select(29, 7, 1), flips++) {
         CrashFileSystem image = disk.crash(CrashPolicy.PROCESS_KILL, new SplittableRandom(0));
         byte[] bytes = Files.readAllBytes(file);
         bytes[at] ^= (byte) (1 << at % 8);

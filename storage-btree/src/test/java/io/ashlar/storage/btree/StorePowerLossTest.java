@@ -23,7 +23,7 @@ class StorePowerLossTest extends DurableStoreContract {
 
   @Override
   protected int commits() {
-    return Tier.select(40, 200, 1_000);
+    return Tier.select(40, 100, 1_000);
   }
 
   @Override

@@ -21,9 +21,6 @@ import java.util.List;
  * commits in its log.
  */
 public final class Salvage {
-  /** An entry in this tree tells the tables that some of their entries may be lost. */
-  public static final String MARKER_TREE = "$salvaged";
-
   private static final int BATCH_BYTES = 1 << 20;
 
   private final Engine target;

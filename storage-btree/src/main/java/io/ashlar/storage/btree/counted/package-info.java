@@ -1,5 +1,0 @@
-/** The B+tree of the single-threaded maps, whose inner nodes count their entries. */
-@NullMarked
-package io.ashlar.storage.btree.counted;
-
-import org.jspecify.annotations.NullMarked;

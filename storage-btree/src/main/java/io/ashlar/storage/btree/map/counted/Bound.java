@@ -1,0 +1,13 @@
+package io.ashlar.storage.btree.map.counted;
+
+import org.jspecify.annotations.Nullable;
+
+/** One end of a key range. Null represents an open end. */
+public record Bound<K extends @Nullable Object>(K key, boolean inclusive) {
+
+  /** Returns a description for messages. */
+  @Override
+  public String toString() {
+    return inclusive ? "" + key : key + " (exclusive)";
+  }
+}
