@@ -366,6 +366,16 @@ public final class CrashFileSystem extends FileSystem {
     }
   }
 
+  /** {@return the number of channels that have been opened and not yet closed} */
+  public int openChannelCount() {
+    lock.lock();
+    try {
+      return channels.size();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   // For the provider and the channels
 
   /** The disk; only to be touched between {@link #lock()} and {@link #unlock()}. */

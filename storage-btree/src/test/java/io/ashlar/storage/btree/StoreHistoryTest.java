@@ -1,0 +1,206 @@
+package io.ashlar.storage.btree;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.Durability;
+import io.ashlar.storage.log.StorageException;
+import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.FileOperation;
+import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.recovery.FaultHistoryContract;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** Random histories of a store, with commits that are larger than its memory. */
+class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Integer, String>> {
+  private static final int KEYS = 300;
+
+  /** Snapshots of the current run, with the content that each must keep. */
+  private final List<Map.Entry<Snapshot, NavigableMap<Integer, String>>> snapshots =
+      new ArrayList<>();
+
+  private BTreeOptionsBuilder options;
+  private int pageBytes;
+  private Durability durability;
+  private int lastValue;
+
+  StoreHistoryTest() {
+    operation("small commit", 12, store -> commit(store, 1 + random().nextInt(6)));
+    operation("commit larger than the memory", 4, store -> commit(store, 150));
+    operation(
+        "rollback",
+        1,
+        store -> {
+          try (Transaction tx = store.begin(Isolation.SERIALIZABLE)) {
+            change(new TreeMap<>()).accept(Stores.tree(tx));
+          }
+        });
+    operation("synced commit that changes nothing", 1, this::confirm);
+    operation(
+        "checkpoint",
+        2,
+        store -> {
+          store.checkpoint();
+          acknowledge(Survives.POWER_LOSS);
+        });
+    operation("compact", 1, BTreeStore::compact);
+    operation(
+        "check",
+        1,
+        store -> {
+          CheckReport report = store.check();
+          assertThat(report.entries()).isEqualTo(state().size());
+          assertThat(store.stats().openReaders()).isEqualTo(snapshots.size());
+          assertThat(report.snapshotPages() == 0 || !snapshots.isEmpty())
+              .as("no page leaks")
+              .isTrue();
+        });
+    operation("backup", 1, store -> copy(store::backup));
+    operation("open a snapshot", 1, store -> snapshots.add(Map.entry(store.snapshot(), state())));
+    operation(
+        "read a snapshot",
+        2,
+        store -> {
+          if (!snapshots.isEmpty()) {
+            Map.Entry<Snapshot, NavigableMap<Integer, String>> old =
+                snapshots.remove(random().nextInt(snapshots.size()));
+            try (Snapshot snapshot = old.getKey()) {
+              assertThat(Stores.toMap(Stores.reader(snapshot))).isEqualTo(old.getValue());
+            }
+          }
+        });
+  }
+
+  private Consumer<Tree<Integer, String>> change(NavigableMap<Integer, String> model) {
+    int key = random().nextInt(KEYS);
+    int kind = random().nextInt(100);
+    if (kind < 80) {
+      String value = ++lastValue + "v".repeat(random().nextInt(kind < 5 ? 2_000 : 120));
+      model.put(key, value);
+      return tree -> tree.put(key, value);
+    }
+    if (kind < 98) {
+      model.remove(key);
+      return tree -> tree.delete(key);
+    }
+    int end = key + random().nextInt(KEYS / 2);
+    model.subMap(key, end).clear();
+    return tree -> tree.deleteRange(key, end);
+  }
+
+  private void commit(BTreeStore store, int size) {
+    NavigableMap<Integer, String> next = new TreeMap<>(state());
+    List<Consumer<Tree<Integer, String>>> changes =
+        IntStream.range(0, size).mapToObj(i -> change(next)).toList();
+    boolean overrides = random().nextInt(3) == 0;
+    boolean isSynced = (durability == Durability.SYNC) != overrides;
+    Isolation isolation = Isolation.values()[random().nextInt(Isolation.values().length)];
+    write(
+        next,
+        isSynced ? Survives.POWER_LOSS : Survives.KILL,
+        () ->
+            store.update(
+                isolation,
+                tx -> {
+                  if (overrides) {
+                    tx.setDurability(isSynced ? Durability.SYNC : Durability.OS_BUFFERED);
+                  }
+                  changes.forEach(change -> change.accept(Stores.tree(tx)));
+                }));
+  }
+
+  private void confirm(BTreeStore store) {
+    store.update(tx -> {
+      tx.setDurability(Durability.SYNC);
+      Stores.tree(tx).delete(KEYS);
+    });
+    acknowledge(Survives.POWER_LOSS);
+  }
+
+  @Override
+  protected int histories() {
+    return Tier.select(4, 50, 2_000);
+  }
+
+  @Override
+  protected NavigableMap<Integer, String> begin() {
+    pageBytes = option("pageBytes", List.of(256, 512));
+    return new TreeMap<>();
+  }
+
+  @Override
+  protected void configure() {
+    snapshots.clear();
+    durability = option("durability", List.of(Durability.SYNC, Durability.OS_BUFFERED));
+    options =
+        Stores.tiny()
+            .pageBytes(pageBytes)
+            .durability(durability)
+            .memoryBytes(option("memoryBytes", List.of(16 << 10, 1 << 20)))
+            .logBytes(option("logBytes", List.of(4_096, 1 << 17)))
+            .reserveBytes(option("reserveBytes", List.of(0, 8_192)));
+  }
+
+  @Override
+  protected BTreeStore open(Path directory) {
+    return BTreeStore.open(directory, options.readOnly(false).build());
+  }
+
+  @Override
+  protected NavigableMap<Integer, String> read(BTreeStore store) {
+    return new TreeMap<>(Stores.content(store));
+  }
+
+  /** A read-only store and a salvaged copy must agree with the recovered store. */
+  @Override
+  protected NavigableMap<Integer, String> inspect(Path directory) {
+    List<NavigableMap<Integer, String>> others = new ArrayList<>();
+    int way = Files.exists(directory.resolve("log/OLDEST")) ? random().nextInt(40) : -1;
+    if (way == 0) {
+      Path copy = CrashFileSystem.create().getPath("/salvaged");
+      BTreeStore.salvage(directory, copy);
+      try (BTreeStore store = open(copy)) {
+        others.add(read(store));
+      }
+    } else if (way > 30) {
+      CrashFileSystem disk = (CrashFileSystem) directory.getFileSystem();
+      try (BTreeStore store = BTreeStore.open(directory, options.readOnly(true).build())) {
+        others.add(read(store));
+      }
+      assertThat(disk.operationCount(OperationKind.WRITE)).isZero();
+    }
+    try (BTreeStore store = open(directory)) {
+      NavigableMap<Integer, String> content = read(store);
+      assertThat(others).allMatch(content::equals);
+      assertThat(store.check().snapshotPages()).isZero();
+      return content;
+    }
+  }
+
+  @Override
+  protected boolean isWritable(BTreeStore store) {
+    return store.stats().writable();
+  }
+
+  /** The two meta pages are at the start of the data file. */
+  @Override
+  protected boolean isFatal(FileOperation failed, boolean isDiskFull) {
+    return failed.kind() == OperationKind.WRITE
+        && failed.path().endsWith("pages")
+        && failed.position() < 8_192;
+  }
+
+  @Override
+  protected boolean reportsFault(RuntimeException failure) {
+    return failure instanceof StorageException && !(failure instanceof CorruptionException);
+  }
+}

@@ -1,0 +1,148 @@
+package io.ashlar.storage.lsm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.log.StorageException;
+import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.recovery.ConcurrentWritesContract;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+
+/**
+ * Batches, merges and conditional writes race with each other, and with flushes and compactions.
+ */
+class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
+  /** Grows by one byte with each write. */
+  private static final byte[] TOTAL = {'t'};
+
+  private static final StorageCodec<Integer> NUMBERS = StorageCodec.ints();
+
+  /** The results of the atomic updates of the current store, which must all differ. */
+  private final Set<Integer> tickets = ConcurrentHashMap.newKeySet();
+
+  private Path directory;
+
+  @Override
+  protected int rounds() {
+    return Tier.select(2, 12, 1_000);
+  }
+
+  @Override
+  protected LsmStore open(Path directory, SeededRandom random) {
+    tickets.clear();
+    this.directory = directory;
+    return LsmStore.open(
+        directory,
+        LsmOptions.builder()
+            .memoryBytes(1 << 20)
+            .memTableBytes(4_096L << random.nextInt(3))
+            .tableBytes(4_096)
+            .baseLevelBytes(4_096)
+            .maxOpenTables(16)
+            .reserveBytes(0)
+            .compactionStyle(CompactionStyle.values()[random.nextInt(2)])
+            .compactionThreads(1 + random.nextInt(3))
+            .mergeOperator(StoreModel.APPEND)
+            .build());
+  }
+
+  private static byte[] counter(int writer) {
+    return new byte[] {'c', (byte) writer};
+  }
+
+  private static byte[] row(int writer, int count) {
+    return new byte[] {'r', (byte) count, (byte) writer};
+  }
+
+  private static int length(byte[] value) {
+    return value == null ? 0 : value.length;
+  }
+
+  @Override
+  protected void write(LsmStore store, int writer, int count, boolean isSynced) {
+    byte[] filler = new byte[count % 25 == 0 ? 5_000 : 150];
+    SeededRandom.of(count).nextBytes(filler);
+    if (count % 3 == 0) {
+      int ticket = store.typed(NUMBERS, NUMBERS).update(0, last -> last == null ? 1 : last + 1);
+      assertThat(tickets.add(ticket)).as("ticket %s is new", ticket).isTrue();
+    }
+    while (true) {
+      WriteBatch batch =
+          new WriteBatch().put(counter(writer), new byte[count]).put(row(writer, count), filler);
+      if (isSynced || writer < 2) {
+        store.write(
+            batch.merge(TOTAL, new byte[1]),
+            isSynced ? WriteOptions.sync() : WriteOptions.ofDefaults());
+        return;
+      }
+      try (Snapshot before = store.snapshot()) {
+        batch.put(TOTAL, new byte[length(before.get(TOTAL)) + 1]);
+        if (store.writeIfUnchanged(batch, before, List.of(TOTAL))) {
+          return;
+        }
+      }
+    }
+  }
+
+  @Override
+  protected int[] read(LsmStore store) {
+    int[] counts = IntStream.range(0, WRITERS).map(i -> length(store.get(counter(i)))).toArray();
+    List<byte[]> values =
+        store.multiGet(List.of(counter(0), counter(1), counter(2), counter(3), TOTAL));
+    assertThat(values.stream().limit(WRITERS).mapToInt(ConcurrentStoreTest::length).sum())
+        .isEqualTo(length(values.get(WRITERS)));
+    try (Snapshot snapshot = store.snapshot()) {
+      int total = length(snapshot.get(TOTAL));
+      assertThat(total).isGreaterThanOrEqualTo(IntStream.of(counts).sum());
+      assertThat(countRows(store)).isGreaterThanOrEqualTo(total);
+      assertThat(countRows(snapshot)).isEqualTo(total);
+      assertThat(length(snapshot.get(TOTAL))).isEqualTo(total);
+    }
+    return counts;
+  }
+
+  private static int countRows(LsmView view) {
+    int rows = 0;
+    try (LsmIterator iterator = view.iterator(ReadOptions.ofDefaults().prefix(new byte[] {'r'}))) {
+      for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
+        rows++;
+      }
+    }
+    return rows;
+  }
+
+  @Override
+  protected void maintain(LsmStore store, SeededRandom random) {
+    switch (random.nextInt(20)) {
+      case 0 -> store.compactMajor();
+      case 1 -> store.flush();
+      case 2 -> store.verifyChecksums();
+      case 3 -> {
+        Path copy = directory.resolveSibling("copy" + random.nextLong());
+        store.checkpoint(copy);
+        try (LsmStore opened =
+            LsmStore.open(
+                copy,
+                LsmOptions.builder()
+                    .memoryBytes(1 << 20)
+                    .mergeOperator(StoreModel.APPEND)
+                    .readOnly(true)
+                    .build())) {
+          read(opened);
+        }
+      }
+      default -> read(store);
+    }
+  }
+
+  @Override
+  protected boolean reportsFault(RuntimeException failure) {
+    return failure instanceof StorageException && !(failure instanceof CorruptionException);
+  }
+}

@@ -1,0 +1,310 @@
+package io.ashlar.storage.lsm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.Durability;
+import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.log.StorageException;
+import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.FileOperation;
+import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.recovery.FaultHistoryContract;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+/** Random histories of a store, with batches that are larger than its memtable. */
+class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<String, String>> {
+  private static final int KEYS = 100;
+  private static final StorageCodec<String> TEXT = StorageCodec.strings();
+
+  /** Snapshots of the current run, with the content that each must keep. */
+  private final List<Map.Entry<Snapshot, NavigableMap<String, String>>> snapshots =
+      new ArrayList<>();
+
+  /** Each reading is a minute later, so failed background work is retried at once. */
+  private final AtomicLong ticker = new AtomicLong();
+
+  private LsmOptionsBuilder options;
+  private Durability durability;
+  private int lastValue;
+
+  StoreHistoryTest() {
+    operation("small batch", 14, store -> writeBatch(store, 1 + random().nextInt(8)));
+    operation("batch larger than the memtable", 3, store -> writeBatch(store, 80));
+    operation("single write", 8, this::writeOne);
+    operation("conditional write", 3, this::writeIfUnchanged);
+    operation(
+        "sync",
+        1,
+        store ->
+            write(
+                state(),
+                Survives.POWER_LOSS,
+                () -> store.write(new WriteBatch(), WriteOptions.sync())));
+    operation(
+        "flush",
+        3,
+        store -> {
+          store.flush();
+          acknowledge(Survives.POWER_LOSS);
+        });
+    operation("compactRange", 1, store -> store.compactRange(bytes("2"), bytes("6")));
+    operation("compactMajor", 1, LsmStore::compactMajor);
+    operation("verifyChecksums", 1, LsmStore::verifyChecksums);
+    operation("checkpoint", 1, store -> copy(store::checkpoint));
+    operation("get", 2, store -> verify(store, state()));
+    operation("open a snapshot", 1, store -> snapshots.add(Map.entry(store.snapshot(), state())));
+    operation(
+        "read a snapshot",
+        2,
+        store -> {
+          assertThat(store.stats().snapshots()).isEqualTo(snapshots.size());
+          if (!snapshots.isEmpty()) {
+            Map.Entry<Snapshot, NavigableMap<String, String>> old =
+                snapshots.remove(random().nextInt(snapshots.size()));
+            try (Snapshot snapshot = old.getKey()) {
+              verify(snapshot, old.getValue());
+            }
+          }
+        });
+  }
+
+  private static byte[] bytes(String text) {
+    return TEXT.encode(text);
+  }
+
+  private static String text(byte[] bytes) {
+    return bytes == null ? null : TEXT.decode(bytes);
+  }
+
+  private String key() {
+    return Integer.toString(random().nextInt(KEYS));
+  }
+
+  private String value() {
+    return ++lastValue + "v".repeat(random().nextInt(lastValue % 40 == 0 ? 5_000 : 200));
+  }
+
+  private static Survives guarantee(Durability durability) {
+    return switch (durability) {
+      case SYNC -> Survives.POWER_LOSS;
+      case OS_BUFFERED -> Survives.KILL;
+      case NONE -> Survives.CLOSE;
+    };
+  }
+
+  private void writeBatch(LsmStore store, int size) {
+    NavigableMap<String, String> next = new TreeMap<>(state());
+    WriteBatch batch = new WriteBatch();
+    for (int i = 0; i < size; i++) {
+      String key = key();
+      String value = value();
+      int kind = random().nextInt(40);
+      if (kind == 0) {
+        batch.deleteRange(bytes(key), bytes(key + "5"));
+        next.subMap(key, key + "5").clear();
+      } else if (kind < 8) {
+        batch.delete(bytes(key));
+        next.remove(key);
+      } else if (kind < 14) {
+        batch.merge(bytes(key), bytes(value));
+        next.merge(key, value, String::concat);
+      } else {
+        batch.put(bytes(key), bytes(value));
+        next.put(key, value);
+      }
+    }
+    Durability chosen =
+        random().nextBoolean() ? durability : Durability.values()[random().nextInt(3)];
+    write(
+        next, guarantee(chosen), () -> store.write(batch, WriteOptions.ofDefaults().with(chosen)));
+  }
+
+  private void writeOne(LsmStore store) {
+    NavigableMap<String, String> next = new TreeMap<>(state());
+    String key = key();
+    String value = value();
+    TypedStore<String, String> typed = store.typed(TEXT, TEXT);
+    Runnable action;
+    switch (random().nextInt(7)) {
+      case 0 -> {
+        next.remove(key);
+        action = () -> typed.delete(key);
+      }
+      case 1 -> {
+        next.keySet().removeIf(each -> each.startsWith(key));
+        action = () -> store.deletePrefix(bytes(key));
+      }
+      case 2 -> {
+        next.merge(key, value, String::concat);
+        action = () -> store.merge(bytes(key), bytes(value));
+      }
+      case 3 -> {
+        next.merge(key, value, String::concat);
+        action = () -> typed.update(key, old -> old == null ? value : old + value);
+      }
+      case 4 -> {
+        next.put(key, value);
+        action = () -> typed.put(key, value, Duration.ofDays(1));
+      }
+      case 5 -> {
+        if (next.putIfAbsent(key, value) != null) {
+          assertThat(typed.putIfAbsent(key, value)).isFalse();
+          return;
+        }
+        action = () -> assertThat(typed.putIfAbsent(key, value)).isTrue();
+      }
+      default -> {
+        next.put(key, value);
+        action = () -> typed.put(key, value);
+      }
+    }
+    write(next, guarantee(durability), action);
+  }
+
+  /**
+   * Uses the oldest open snapshot, so that flushes and compactions lie between it and the write.
+   */
+  private void writeIfUnchanged(LsmStore store) {
+    String key = key();
+    String value = value();
+    WriteBatch batch = new WriteBatch().put(bytes(key), bytes(value));
+    List<byte[]> keys = List.of(bytes(key));
+    if (!snapshots.isEmpty()
+        && !Objects.equals(snapshots.get(0).getValue().get(key), state().get(key))) {
+      assertThat(store.writeIfUnchanged(batch, snapshots.get(0).getKey(), keys)).isFalse();
+      return;
+    }
+    NavigableMap<String, String> next = new TreeMap<>(state());
+    next.put(key, value);
+    try (Snapshot now = store.snapshot()) {
+      write(
+          next,
+          guarantee(durability),
+          () -> assertThat(store.writeIfUnchanged(batch, now, keys)).isTrue());
+    }
+  }
+
+  private void verify(LsmView view, NavigableMap<String, String> expected) {
+    List<String> keys = IntStream.range(0, 20).mapToObj(i -> key()).toList();
+    List<byte[]> values = view.multiGet(keys.stream().map(StoreHistoryTest::bytes).toList());
+    for (int i = 0; i < keys.size(); i++) {
+      String value = expected.get(keys.get(i));
+      assertThat(text(values.get(i))).isEqualTo(value);
+      assertThat(text(view.get(bytes(keys.get(i))))).isEqualTo(value);
+    }
+    assertThat(scan(view)).isEqualTo(expected);
+  }
+
+  private static NavigableMap<String, String> scan(LsmView view) {
+    NavigableMap<String, String> content = new TreeMap<>();
+    try (LsmIterator iterator = view.iterator()) {
+      for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
+        content.put(text(iterator.key()), text(iterator.value()));
+      }
+    }
+    return content;
+  }
+
+  @Override
+  protected int histories() {
+    return Tier.select(3, 40, 2_000);
+  }
+
+  @Override
+  protected NavigableMap<String, String> begin() {
+    return new TreeMap<>();
+  }
+
+  @Override
+  protected void configure() {
+    snapshots.clear();
+    durability = option("durability", List.of(Durability.values()));
+    options =
+        LsmOptions.builder()
+            .writeOptions(WriteOptions.ofDefaults().with(durability))
+            .compactionStyle(option("compactionStyle", List.of(CompactionStyle.values())))
+            .compression(option("compression", List.of(Compression.none(), Compression.lz4())))
+            .memTableBytes(option("memTableBytes", List.of(4_096, 32_768)))
+            .tableBytes(option("tableBytes", List.of(4_096, 1 << 20)))
+            .blockBytes(option("blockBytes", List.of(256, 4_096)))
+            .filterBitsPerKey(option("filterBitsPerKey", List.of(0, 10)))
+            .baseLevelBytes(option("baseLevelBytes", List.of(4_096, 65_536)))
+            .levelRatio(option("levelRatio", List.of(3, 10)))
+            .reserveBytes(option("reserveBytes", List.of(0, 8_192)))
+            .maxOpenTables(option("maxOpenTables", List.of(16, 1_000)))
+            .compactionThreads(option("compactionThreads", List.of(1, 3)))
+            .memoryBytes(option("memoryBytes", List.of(1 << 20, 2 << 20)))
+            .mergeOperator(StoreModel.APPEND)
+            .executor(Runnable::run)
+            .clock(() -> Instant.EPOCH)
+            .ticker(() -> ticker.addAndGet(Duration.ofMinutes(1).toNanos()))
+            .random(SeededRandom.of(random().nextLong()));
+  }
+
+  @Override
+  protected LsmStore open(Path directory) {
+    return LsmStore.open(directory, options.readOnly(false).build());
+  }
+
+  @Override
+  protected NavigableMap<String, String> read(LsmStore store) {
+    return scan(store);
+  }
+
+  /** A read-only store and a repaired copy must agree with the recovered store. */
+  @Override
+  protected NavigableMap<String, String> inspect(Path directory) {
+    NavigableMap<String, String> readOnly = null;
+    if (Files.exists(directory.resolve("CURRENT")) && random().nextInt(6) == 0) {
+      try (LsmStore store = LsmStore.open(directory, options.readOnly(true).build())) {
+        readOnly = scan(store);
+      }
+      assertThat(((CrashFileSystem) directory.getFileSystem()).operationCount(OperationKind.WRITE))
+          .isZero();
+    }
+    NavigableMap<String, String> content;
+    try (LsmStore store = open(directory)) {
+      content = scan(store);
+      assertThat(readOnly).isIn(null, content);
+    }
+    if (random().nextInt(30) == 0) {
+      Path copy = directory.resolveSibling("repaired");
+      LsmStore.repair(directory, copy, options.build());
+      try (LsmStore store = open(copy)) {
+        assertThat(scan(store)).isEqualTo(content);
+      }
+    }
+    return content;
+  }
+
+  @Override
+  protected boolean isWritable(LsmStore store) {
+    return store.stats().isWritable();
+  }
+
+  @Override
+  protected boolean isFatal(FileOperation failed, boolean isDiskFull) {
+    return failed.path().contains("MANIFEST")
+        || failed.path().contains("CURRENT")
+        || (!isDiskFull && failed.kind() == OperationKind.WRITE && failed.path().endsWith(".log"));
+  }
+
+  @Override
+  protected boolean reportsFault(RuntimeException failure) {
+    return failure instanceof StorageException && !(failure instanceof CorruptionException);
+  }
+}

@@ -1,0 +1,288 @@
+package io.ashlar.testkit.recovery;
+
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.files.FileFault;
+import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * Tests a store whose threads write, read and maintain it while the power or the disk fails.
+ *
+ * <p>Each of {@link #WRITERS} threads raises its own counter. A read must see each write that was
+ * acknowledged before it began, and so must the recovery of a crash image if the write was durable
+ * enough. File operations are delayed at random, so that other threads overtake them. Some rounds
+ * have an I/O error, and some close the store while it is in use. No call may hang.
+ *
+ * <p>Beyond the quick tier, the test fails unless each kind of round has occurred. The soak tier
+ * takes fresh seeds. A seed does not determine the schedule of the threads.
+ *
+ * @param <T> the type of the store
+ */
+@SuppressWarnings("try") // The test fails if closing is interrupted.
+public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
+  /** The number of writing threads. */
+  protected static final int WRITERS = 4;
+
+  private static final int WRITES = 60;
+
+  private final Tally tally = new Tally();
+
+  /** Creates the test. */
+  protected ConcurrentWritesContract() {}
+
+  /** {@return the number of rounds to run at least} */
+  protected abstract int rounds();
+
+  /**
+   * Opens or creates the store.
+   *
+   * @param directory its directory
+   * @param random chooses its options
+   * @return the recovered store
+   */
+  protected abstract T open(Path directory, SeededRandom random);
+
+  /**
+   * Raises a counter by one.
+   *
+   * @param store an open store
+   * @param writer the counter, which only the calling thread changes
+   * @param count its new value
+   * @param isSynced whether the write must survive a power loss, or only a kill
+   */
+  protected abstract void write(T store, int writer, int count, boolean isSynced);
+
+  /**
+   * Reads all counters, and asserts any invariant between them.
+   *
+   * @param store an open store
+   * @return a value for each writer, which is 0 before its first write
+   */
+  protected abstract int[] read(T store);
+
+  /**
+   * Runs an operation that leaves the counters unchanged, such as a compaction.
+   *
+   * @param store an open store
+   * @param random chooses the operation
+   */
+  protected abstract void maintain(T store, SeededRandom random);
+
+  /**
+   * Classifies an exception.
+   *
+   * @param failure thrown by the store after a disk fault
+   * @return whether the store may report a disk fault in this way
+   */
+  protected abstract boolean reportsFault(RuntimeException failure);
+
+  /** {@return whether readers see a synced write only once it is durable} */
+  protected boolean hidesWritesUntilDurable() {
+    return false;
+  }
+
+  /**
+   * Runs the rounds.
+   *
+   * @param seeded the source of randomness
+   */
+  @Seeds(1)
+  public void keepsWhatItAcknowledgesToConcurrentThreads(SeededRandom seeded) {
+    SeededRandom random = Tally.freshInSoak(seeded);
+    tally.require("images", "rounds with a fault", "rounds closed early", "rounds fully synced");
+    tally.run(rounds(), () -> new Round(SeededRandom.of(random.nextLong())).run());
+  }
+
+  private record Image(CrashFileSystem disk, int[] floor, String cause) {}
+
+  private final class Round {
+    final SeededRandom random;
+    final CrashFileSystem disk = CrashFileSystem.create();
+    final AtomicIntegerArray acknowledged = new AtomicIntegerArray(WRITERS);
+    final AtomicIntegerArray durable = new AtomicIntegerArray(WRITERS);
+    final AtomicInteger writing = new AtomicInteger(WRITERS);
+    final List<FutureTask<Boolean>> threads = new ArrayList<>();
+    final boolean isAllSynced;
+
+    /** Guarded by the lock of the disk, like the random numbers of its callbacks. */
+    final List<Image> images = new ArrayList<>();
+
+    volatile boolean hasFault;
+    volatile boolean isClosing;
+
+    Round(SeededRandom random) {
+      this.random = random;
+      isAllSynced = random.nextInt(3) == 0;
+    }
+
+    void run() throws Exception {
+      T store = open(disk.getPath("/store"), random);
+      disturb(random.fork("disk"));
+      int closeAt = random.nextInt(3) == 0 ? random.nextInt(1, WRITES) : Integer.MAX_VALUE;
+      for (int i = 0; i < WRITERS; i++) {
+        int writer = i;
+        SeededRandom own = random.fork(i);
+        start(() -> writeNext(store, writer, own), writing::decrementAndGet);
+      }
+      start(() -> readAll(store), () -> {});
+      SeededRandom own = random.fork("maintenance");
+      start(
+          () -> {
+            if (acknowledged.get(0) >= closeAt) {
+              return close(store);
+            }
+            maintain(store, own);
+            return writing.get() > 0;
+          },
+          () -> {});
+      join();
+      count("rounds closed early", isClosing);
+      start(() -> close(store), () -> {});
+      join();
+      count("rounds with a fault", hasFault);
+      count("rounds fully synced", isAllSynced);
+      takeImage(CrashPolicy.LOSE_UNSYNCED, random, "at the end");
+      for (Image image : List.copyOf(images)) {
+        try (T recovered = open(image.disk.getPath("/store"), random)) {
+          requireAtLeast(image.floor, read(recovered), image.cause);
+        }
+        tally.count("images");
+      }
+    }
+
+    void count(String event, boolean hasOccurred) {
+      if (hasOccurred) {
+        tally.count(event);
+      }
+    }
+
+    void disturb(SeededRandom chance) {
+      disk.onOperation(operation -> {
+        if (chance.nextInt(operation.kind() == OperationKind.FORCE ? 12 : 150) == 0) {
+          CrashPolicy any = CrashPolicy.values()[chance.nextInt(CrashPolicy.values().length)];
+          takeImage(
+              chance.nextBoolean() ? CrashPolicy.LOSE_UNSYNCED : any,
+              chance,
+              "before " + operation);
+        }
+      });
+      disk.inject(
+          FileFault.delay(Duration.ofNanos(200_000)),
+          operation -> chance.nextInt(operation.kind() == OperationKind.FORCE ? 2 : 20) == 0);
+      if (random.nextInt(3) == 0) {
+        OperationKind kind = random.nextBoolean() ? OperationKind.FORCE : OperationKind.WRITE;
+        disk.inject(
+            FileFault.ioError(),
+            operation -> {
+              boolean strikes = !hasFault && operation.kind() == kind && chance.nextInt(80) == 0;
+              if (strikes) {
+                hasFault = true;
+              }
+              return strikes;
+            });
+      }
+    }
+
+    void takeImage(CrashPolicy policy, SeededRandom chance, String moment) {
+      int[] floor = copyOf(policy == CrashPolicy.PROCESS_KILL ? acknowledged : durable);
+      images.add(new Image(disk.crash(policy, chance), floor, policy + " " + moment));
+    }
+
+    boolean writeNext(T store, int writer, SeededRandom own) {
+      int count = acknowledged.get(writer) + 1;
+      boolean isSynced = isAllSynced || own.nextInt(3) == 0;
+      write(store, writer, count, isSynced);
+      acknowledged.set(writer, count);
+      if (isSynced) {
+        durable.set(writer, count);
+      }
+      if (own.nextInt(4) == 0) {
+        readAll(store);
+      }
+      return count < WRITES;
+    }
+
+    boolean readAll(T store) {
+      int[] floor = copyOf(acknowledged);
+      int[] found = read(store);
+      requireAtLeast(floor, found, "a read");
+      for (int i = 0; isAllSynced && hidesWritesUntilDurable() && i < WRITERS; i++) {
+        durable.accumulateAndGet(i, found[i], Math::max);
+      }
+      Thread.yield();
+      return writing.get() > 0;
+    }
+
+    boolean close(T store) {
+      isClosing = true;
+      try {
+        store.close();
+      } catch (RuntimeException e) {
+        throw e;
+      } catch (Exception e) {
+        throw new AssertionError(e);
+      }
+      return false;
+    }
+
+    /** Repeats a step on a new thread until it returns false, or fails for a good reason. */
+    void start(BooleanSupplier step, Runnable atEnd) {
+      FutureTask<Boolean> task =
+          new FutureTask<>(() -> {
+            try {
+              boolean continues = true;
+              while (continues) {
+                continues = step.getAsBoolean();
+              }
+            } catch (RuntimeException e) {
+              if (!(hasFault && reportsFault(e))
+                  && !(isClosing && e instanceof IllegalStateException)) {
+                throw e;
+              }
+            } finally {
+              atEnd.run();
+            }
+            return true;
+          });
+      Thread thread = new Thread(task, "concurrent-writes-" + threads.size());
+      thread.setDaemon(true);
+      thread.start();
+      threads.add(task);
+    }
+
+    void join() throws Exception {
+      for (FutureTask<Boolean> thread : threads) {
+        thread.get(45, TimeUnit.SECONDS);
+      }
+    }
+  }
+
+  private static int[] copyOf(AtomicIntegerArray counters) {
+    return IntStream.range(0, WRITERS).map(counters::get).toArray();
+  }
+
+  private static void requireAtLeast(int[] floor, int[] found, String cause) {
+    if (IntStream.range(0, WRITERS).anyMatch(i -> found[i] < floor[i])) {
+      throw new AssertionError(
+          cause
+              + " gives "
+              + Arrays.toString(found)
+              + ", but "
+              + Arrays.toString(floor)
+              + " was acknowledged");
+    }
+  }
+}
