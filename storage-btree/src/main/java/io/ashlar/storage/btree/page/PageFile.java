@@ -30,13 +30,7 @@ public final class PageFile implements AutoCloseable {
     try {
       MetaPage newest = newestMeta(channel);
       PageFile file = new PageFile(channel, newest.pageBytes());
-      channel.force(true); // After a kill, the newest meta page may be in the page cache only.
-      for (int slot = 0; slot < 2; slot++) {
-        MetaPage copy = MetaPage.read(channel, slot);
-        if (copy == null || copy.checkpoint() < newest.checkpoint()) {
-          file.writeMeta(newest, slot);
-        }
-      }
+      file.commit(newest); // After a kill or a failed fsync, it may be in the page cache only.
       return file;
     } catch (Throwable e) {
       channel.close();

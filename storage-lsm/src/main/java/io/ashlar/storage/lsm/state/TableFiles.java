@@ -116,11 +116,16 @@ public final class TableFiles implements TableAccess {
 
   @Override
   public void discard(FileMetadata file) {
+    close(file);
+    delete(file.number());
+  }
+
+  /** Closes a table that no table set contains. */
+  void close(FileMetadata file) {
     OpenTable opened = tables.remove(file.number());
     if (opened != null) {
       opened.reader.close();
     }
-    delete(file.number());
   }
 
   // Reading

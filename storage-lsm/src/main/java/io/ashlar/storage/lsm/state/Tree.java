@@ -4,6 +4,7 @@ import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.lsm.memtable.MemoryRun;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.version.DeadRanges;
+import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.Manifest;
 import io.ashlar.storage.lsm.version.ManifestState;
 import io.ashlar.storage.lsm.version.Version;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,14 +139,18 @@ public final class Tree implements AutoCloseable {
     try {
       edit.added().forEach(addition -> files.open(addition.file()));
     } catch (RuntimeException | Error e) {
-      Set<Long> old = new HashSet<>();
-      edit.removed().forEach(removal -> old.add(removal.number()));
-      edit.added().stream()
-          .map(VersionEdit.Addition::file)
-          .filter(file -> !old.contains(file.number()))
-          .forEach(files::discard);
+      created(edit).forEach(files::discard);
       throw e;
     }
+  }
+
+  /** Returns the tables that an edit adds, without those that only move to another level. */
+  private static Stream<FileMetadata> created(VersionEdit edit) {
+    Set<Long> old = new HashSet<>();
+    edit.removed().forEach(removal -> old.add(removal.number()));
+    return edit.added().stream()
+        .map(VersionEdit.Addition::file)
+        .filter(file -> !old.contains(file.number()));
   }
 
   /**
@@ -158,7 +164,12 @@ public final class Tree implements AutoCloseable {
     installing.lock();
     try {
       List<OpenTable> replaced = replaced(edit);
-      manifest.commit(edit);
+      try {
+        manifest.commit(edit);
+      } catch (RuntimeException | Error e) {
+        created(edit).forEach(files::close); // Not deleted: the manifest on the disk may name them.
+        throw e;
+      }
       TableSet tables = files.open(manifest.current());
       replaced.forEach(OpenTable::markObsolete);
       exchange.lock();

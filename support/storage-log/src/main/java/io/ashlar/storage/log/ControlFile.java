@@ -86,7 +86,7 @@ final class ControlFile implements AutoCloseable {
         released = new ReleasedRange(bytes.getInt(), bytes.getLong());
         durable = bytes.getLong();
         if (!directory.isReadOnly()) {
-          repair(at == 0 ? SECOND_COPY : 0);
+          repair(at);
         }
         return true;
       }
@@ -94,15 +94,16 @@ final class ControlFile implements AutoCloseable {
     return false;
   }
 
-  /** Makes the copy that was read durable, and then the other one equal to it. */
-  private void repair(int other) {
+  /** Writes the valid copy again, because its fsync may have failed, and then the other one. */
+  private void repair(int valid) {
     if (SegmentFiles.isLinkedElsewhere(file)) {
       return; // The next change replaces the whole file.
     }
     try (UninterruptibleChannel channel = UninterruptibleChannel.openToWrite(file)) {
-      channel.force(false);
-      channel.write(ByteBuffer.wrap(encode(released, durable)), other);
-      channel.force(false);
+      for (int at : new int[] {valid, SECOND_COPY - valid}) {
+        channel.write(ByteBuffer.wrap(encode(released, durable)), at);
+        channel.force(false);
+      }
     }
   }
 

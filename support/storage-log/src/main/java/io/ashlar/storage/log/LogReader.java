@@ -204,10 +204,14 @@ public final class LogReader implements AutoCloseable {
   /** Continues in the next segment, if it begins where the current one ends. */
   private ReadableFile enter(long next) {
     ReadableFile opened = ReadableFile.open(directory.log(next));
-    SegmentHeader header = new RecordReader(opened, next).header();
-    if (header == null || !continuesFromPosition(header)) {
+    try {
+      SegmentHeader header = new RecordReader(opened, next).header();
+      if (header == null || !continuesFromPosition(header)) {
+        throw corruption();
+      }
+    } catch (Throwable e) {
       opened.close();
-      throw corruption();
+      throw e;
     }
     closeFile();
     file = opened;

@@ -51,7 +51,7 @@ final class LogRecovery {
   /** The end of the segment before the last one that counts. */
   private long previousEnd;
 
-  /** The position up to which the headers of these segments say that the log was durable. */
+  /** The position up to which these segments say that the log was durable. */
   private long knownDurable;
 
   LogRecovery(
@@ -134,6 +134,9 @@ final class LogRecovery {
         previousEnd = end;
         knownDurable = Math.max(knownDurable, header.synced());
         while (reader.advance()) {
+          if (reader.synced() > 0) {
+            knownDurable = Math.max(knownDurable, LogPosition.of(number, reader.synced()));
+          }
           take(number, reader, receiver);
         }
         clean = reader.isAtEnd();
@@ -242,11 +245,29 @@ final class LogRecovery {
         if (number == LogPosition.segment(end)) {
           file.truncate(LogPosition.offset(end));
         }
+        if (end != 0) {
+          rewriteUnsynced(file, number);
+        }
         file.force(true);
       }
     }
     if (!numbers.isEmpty()) {
       directory.force();
+    }
+  }
+
+  /**
+   * Writes the bytes again that are not known to be durable. After a failed fsync, the operating
+   * system may keep them in its cache but regard them as written, so another fsync would skip them
+   * (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020).
+   */
+  private void rewriteUnsynced(UninterruptibleChannel file, long number) {
+    long synced = Math.max(durable, knownDurable);
+    long at = LogPosition.segment(synced) == number ? LogPosition.offset(synced) : 0;
+    ByteBuffer block = ByteBuffer.allocate(LogLayout.BLOCK_BYTES);
+    for (long size = file.size(); at < size; at += block.capacity()) {
+      file.read(block.clear(), at);
+      file.write(block.flip(), at);
     }
   }
 

@@ -105,7 +105,10 @@ final class StandaloneRecovery {
    */
   private void tidy(LogRecovery recovery, List<Long> numbers) {
     long last = recovery.lastSegment();
-    if (last > 0 && !lastRecords.containsKey(last) && mode != RecoveryMode.SKIP_CORRUPT) {
+    // A later segment may say that this one was durable, and a crash could leave only the later
+    // one.
+    boolean isNewest = last > 0 && last == numbers.get(numbers.size() - 1);
+    if (isNewest && !lastRecords.containsKey(last) && mode != RecoveryMode.SKIP_CORRUPT) {
       recovery.dropLastSegment();
     }
     control.endAt(recovery.end(), nextSegment - 1);

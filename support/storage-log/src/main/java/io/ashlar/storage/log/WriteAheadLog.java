@@ -588,6 +588,14 @@ public final class WriteAheadLog implements AutoCloseable {
         own.add(segments.removeFirst());
       }
     });
+    try {
+      dispose(old, own);
+    } finally {
+      own.forEach(Segment::close);
+    }
+  }
+
+  private void dispose(List<Long> old, List<Segment> own) {
     old.forEach(files::discardInherited);
     if (isConservingSpace
         || (control != null && isShortOfSpace && !(old.isEmpty() && own.isEmpty()))) {
@@ -662,8 +670,8 @@ public final class WriteAheadLog implements AutoCloseable {
 
   private void closeSegments() {
     try {
-      segments.forEach(segment -> segment.shrink(segment.end()));
       discardPrepared();
+      segments.forEach(segment -> segment.shrink(segment.end()));
       files.deleteSpares();
     } finally {
       segments.forEach(Segment::close);

@@ -79,7 +79,7 @@ public final class StoreDirectory implements AutoCloseable {
    */
   public static StoreDirectory lock(Path directory, StoreKind kind, boolean create) {
     kind.requireNoOtherIn(directory);
-    if (create) {
+    if (create && !Files.exists(directory.resolve(LOCK))) {
       create(directory.toAbsolutePath());
     }
     DirectoryLock lock = DirectoryLock.acquire(directory, LOCK, false);
@@ -113,18 +113,23 @@ public final class StoreDirectory implements AutoCloseable {
         : readOnly(directory);
   }
 
+  /** Also fsyncs the name of a directory that exists: its creator may not have done so. */
   private static void create(Path directory) {
     Path parent = directory.getParent();
-    if (parent == null || Files.isDirectory(directory)) {
+    if (parent == null) {
       return;
     }
-    create(parent);
-    try {
-      Files.createDirectory(directory);
-    } catch (IOException e) {
-      if (!Files.isDirectory(directory)) {
-        throw new StorageException("cannot create the directory " + directory, e);
+    if (!Files.isDirectory(directory)) {
+      create(parent);
+      try {
+        Files.createDirectory(directory);
+      } catch (IOException e) {
+        if (!Files.isDirectory(directory)) {
+          throw new StorageException("cannot create the directory " + directory, e);
+        }
       }
+    } else if (!Files.isWritable(parent) || !Files.isReadable(parent)) {
+      return; // A mount point, or a directory that an administrator has made.
     }
     if (!isWindows(parent)) {
       try (UninterruptibleChannel names = UninterruptibleChannel.openToForce(parent)) {

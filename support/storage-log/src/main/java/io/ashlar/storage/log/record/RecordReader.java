@@ -146,6 +146,11 @@ public final class RecordReader {
     return end;
   }
 
+  /** Returns the offset up to which the file was durable when the current record was written. */
+  public long synced() {
+    return fragments.synced();
+  }
+
   /** Returns whether the file ends cleanly after the last record, as opposed to a torn tail. */
   public boolean isAtEnd() {
     return fragments.isEnd(LogLayout.fragmentAt(end));
