@@ -15,6 +15,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -106,6 +107,7 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
     tally.run(rounds(), () -> new Round(SeededRandom.of(random.nextLong())).run());
   }
 
+  @SuppressWarnings("ArrayRecordComponent") // Images are never compared.
   private record Image(CrashFileSystem disk, int[] floor, String cause) {}
 
   private final class Round {
@@ -172,7 +174,8 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
     void disturb(SeededRandom chance) {
       disk.onOperation(operation -> {
         if (chance.nextInt(operation.kind() == OperationKind.FORCE ? 12 : 150) == 0) {
-          CrashPolicy any = CrashPolicy.values()[chance.nextInt(CrashPolicy.values().length)];
+          List<CrashPolicy> policies = List.of(CrashPolicy.values());
+          CrashPolicy any = policies.get(chance.nextInt(policies.size()));
           takeImage(
               chance.nextBoolean() ? CrashPolicy.LOSE_UNSYNCED : any,
               chance,
@@ -222,7 +225,7 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
       for (int i = 0; isAllSynced && hidesWritesUntilDurable() && i < WRITERS; i++) {
         durable.accumulateAndGet(i, found[i], Math::max);
       }
-      Thread.yield();
+      LockSupport.parkNanos(50_000); // Leaves the processor to the writers.
       return writing.get() > 0;
     }
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -64,6 +65,8 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   private record Image(CrashFileSystem disk, int killFloor, int powerFloor, String cause) {}
 
   private static final int RUNS = 6;
+  private static final List<CrashPolicy> POWER_LOSSES =
+      List.copyOf(EnumSet.complementOf(EnumSet.of(CrashPolicy.PROCESS_KILL)));
 
   private final Tally tally = new Tally();
   private final List<Operation<T>> operations = new ArrayList<>();
@@ -463,7 +466,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
 
   private Image crash(String moment) {
     boolean isKill = !hasLostNames && random.nextInt(4) == 0;
-    CrashPolicy policy = CrashPolicy.values()[random.nextInt(CrashPolicy.values().length - 1)];
+    CrashPolicy policy = POWER_LOSSES.get(random.nextInt(POWER_LOSSES.size()));
     policy = isKill ? CrashPolicy.PROCESS_KILL : policy;
     tally.count(policy.name());
     return new Image(

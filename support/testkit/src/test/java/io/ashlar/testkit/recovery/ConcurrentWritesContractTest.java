@@ -36,7 +36,7 @@ class ConcurrentWritesContractTest extends ConcurrentWritesContract<CounterFile>
 
   @Override
   protected void maintain(CounterFile counter, SeededRandom random) {
-    Thread.yield();
+    read(counter);
   }
 
   @Override
