@@ -120,7 +120,6 @@
     <spring-kafka.version>4.0.0</spring-kafka.version>
     <shedlock.version>7.10.1</shedlock.version>
     <curator.version>5.9.0</curator.version>
-    <jsqlparser.version>5.3</jsqlparser.version>
     <postgresql.version>42.7.15</postgresql.version>
 
     <!-- Tests and measurements -->
@@ -321,11 +320,6 @@
         <groupId>io.zonky.test.postgres</groupId>
         <artifactId>embedded-postgres-binaries-${ashlar.postgres.platform}</artifactId>
         <version>${postgres-binaries.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.jsqlparser</groupId>
-        <artifactId>jsqlparser</artifactId>
-        <version>${jsqlparser.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.curator</groupId>
@@ -728,7 +722,7 @@
                 <additionalOption>--add-reads=io.ashlar.coordination=ALL-UNNAMED</additionalOption>
               </additionalOptions>
               <!-- Exported to other modules of Ashlar alone. -->
-              <excludePackageNames>io.ashlar.capacity.internal,io.ashlar.messaging.engine,io.ashlar.messaging.format,io.ashlar.resilience.call,io.ashlar.resilience.concurrent,io.ashlar.resilience.meter,io.ashlar.rpc.call,io.ashlar.rpc.server,io.ashlar.rpc.stream,io.ashlar.rpc.wire,io.ashlar.sharding.jdbc,io.ashlar.sharding.plan,io.ashlar.sharding.sql,io.ashlar.storage.log.file,io.ashlar.storage.log.record,io.ashlar.storage.lsm.entry,io.ashlar.storage.lsm.table,io.ashlar.storage.lsm.version</excludePackageNames>
+              <excludePackageNames>io.ashlar.capacity.internal,io.ashlar.messaging.engine,io.ashlar.messaging.format,io.ashlar.resilience.call,io.ashlar.resilience.concurrent,io.ashlar.resilience.meter,io.ashlar.rpc.call,io.ashlar.rpc.server,io.ashlar.rpc.stream,io.ashlar.rpc.wire,io.ashlar.sharding.jdbc,io.ashlar.sharding.schema,io.ashlar.sharding.sql,io.ashlar.storage.log.file,io.ashlar.storage.log.record,io.ashlar.storage.lsm.entry,io.ashlar.storage.lsm.table,io.ashlar.storage.lsm.version</excludePackageNames>
             </configuration>
           </execution>
         </executions>

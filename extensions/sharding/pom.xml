@@ -13,12 +13,12 @@
 
   <artifactId>ashlar-sharding</artifactId>
   <name>Ashlar sharding</name>
-  <description>Sharded and replicated data sources, sagas and two-phase commit for PostgreSQL.</description>
+  <description>Sharding, read replicas and sagas for PostgreSQL.</description>
 
   <properties>
     <!-- In all tiers: these tests start servers and frameworks, and have no loop that would repay the optimizing compiler. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
-    <!-- For FrameworksTest: the versions that Spring Boot 3.5 manages. -->
+    <!-- For the example tests: the versions that Spring Boot 3.5 manages. -->
     <flyway.version>11.7.2</flyway.version>
     <hibernate.version>6.6.53.Final</hibernate.version>
     <spring.version>6.2.19</spring.version>
@@ -27,24 +27,8 @@
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-loadbalancer</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-resilience</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.github.jsqlparser</groupId>
-      <artifactId>jsqlparser</artifactId>
-      <exclusions>
-        <exclusion>
-          <!-- Only its own benchmarks use it. -->
-          <groupId>org.openjdk.jmh</groupId>
-          <artifactId>jmh-core</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -131,27 +115,21 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework.data</groupId>
-      <artifactId>spring-data-jpa</artifactId>
-      <version>3.5.5</version>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <version>${spring.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <version>${spring.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.jooq</groupId>
       <artifactId>jooq</artifactId>
       <version>3.19.27</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.mybatis</groupId>
-      <artifactId>mybatis</artifactId>
-      <version>3.5.19</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.liquibase</groupId>
-      <artifactId>liquibase-core</artifactId>
-      <version>4.31.1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -163,7 +141,7 @@
         <configuration>
           <additionalOptions combine.children="append">
             <!-- Not exported. -->
-            <additionalOption>-Xdoclint/package:-io.ashlar.sharding.cluster,-io.ashlar.sharding.jdbc,-io.ashlar.sharding.move,-io.ashlar.sharding.routing,-io.ashlar.sharding.plan,-io.ashlar.sharding.sql</additionalOption>
+            <additionalOption>-Xdoclint/package:-io.ashlar.sharding.cluster,-io.ashlar.sharding.jdbc,-io.ashlar.sharding.move,-io.ashlar.sharding.schema,-io.ashlar.sharding.sql</additionalOption>
           </additionalOptions>
         </configuration>
       </plugin>

@@ -1,13 +1,11 @@
 /**
- * Sharding, read-write splitting and transactions over several PostgreSQL databases.
+ * Sharding, read-write splitting and sagas for PostgreSQL databases.
  *
- * <p>Start with {@link io.ashlar.sharding.ShardedDataSource}.
+ * <p>Start with {@link io.ashlar.sharding.ShardedDatabase}.
  */
 module io.ashlar.sharding {
   requires transitive io.ashlar.resilience;
   requires transitive java.sql;
-  requires io.ashlar.loadbalancer;
-  requires net.sf.jsqlparser;
   requires org.slf4j;
   requires static micrometer.core;
   requires static org.jspecify;

@@ -1,10 +1,9 @@
 package example;
 
-// snippet: complete program
 import com.zaxxer.hikari.HikariDataSource;
-import io.ashlar.sharding.ShardedDataSource;
+import io.ashlar.sharding.ShardedDatabase;
+// snippet: complete program
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
@@ -14,22 +13,19 @@ class Shop {
         HikariDataSource s1 = new HikariDataSource()) {
       s0.setJdbcUrl(urls[0]);
       s1.setJdbcUrl(urls[1]);
-      var shards = ShardedDataSource.builder().shard("s0", s0).shard("s1", s1);
-      try (ShardedDataSource shop = shards.table("orders", "user_id").build();
-          Connection connection = shop.getConnection();
-          Statement sql = connection.createStatement()) {
-        sql.execute("CREATE TABLE IF NOT EXISTS orders (user_id int, cents int)");
-        for (int user = 1; user <= 3; user++) {
-          try (Connection bound = shop.forKey(user).getConnection(); // one real connection
-              var insert = bound.prepareStatement("INSERT INTO orders VALUES (?, ?)")) {
-            insert.setInt(1, user);
-            insert.setInt(2, 300 + 200 * user);
-            insert.execute();
+      var shards = ShardedDatabase.builder().shard("s0", s0).shard("s1", s1);
+      try (ShardedDatabase shop = shards.table("orders", "user_id").build()) {
+        shop.migrate(shard -> {
+          try (Connection connection = shard.getConnection();
+              Statement sql = connection.createStatement()) {
+            sql.execute("CREATE TABLE IF NOT EXISTS orders (user_id int, cents int)");
           }
+        });
+        for (int user = 1; user <= 3; user++) {
+          shop.insert("INSERT INTO orders (user_id, cents) VALUES (?, ?)", user, 300 + 200 * user);
         }
-        ResultSet average = sql.executeQuery("SELECT avg(cents) FROM orders");
-        average.next();
-        System.out.println(average.getDouble(1)); // 700.0
+        var average = shop.query("SELECT avg(cents) FROM orders", row -> row.getDouble(1));
+        System.out.println(average.get(0)); // 700.0
       }
     }
   }

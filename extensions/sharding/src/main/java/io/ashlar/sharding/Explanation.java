@@ -3,9 +3,9 @@ package io.ashlar.sharding;
 import java.util.List;
 
 /**
- * Describes how a statement would be executed, as returned by {@link ShardedDataSource#explain}.
+ * Describes how a query would run, as returned by {@link ShardedDatabase#explain}.
  *
- * @param shards the names of the shards that would receive the statement
+ * @param shards the names of the shards that would receive the query
  * @param statement the SQL that each of these shards would run
  * @param merge the query with which the first shard would merge the partial results, or an empty
  *     string if no merge is needed

@@ -2,9 +2,8 @@ package io.ashlar.sharding;
 
 import static java.util.Objects.requireNonNull;
 
-import io.ashlar.sharding.cluster.ChangeRecovery;
 import io.ashlar.sharding.cluster.Cluster;
-import io.ashlar.sharding.cluster.Fence;
+import io.ashlar.sharding.cluster.ClusterLock;
 import io.ashlar.sharding.cluster.ShardMap;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
@@ -13,10 +12,10 @@ import io.ashlar.sharding.move.MoveRecovery;
 import io.ashlar.sharding.move.MoveSettings;
 import io.ashlar.sharding.move.SchemaDigest;
 import io.ashlar.sharding.move.TargetShard;
-import io.ashlar.sharding.plan.Catalog;
-import io.ashlar.sharding.plan.Rule;
-import java.sql.Connection;
+import io.ashlar.sharding.schema.Catalog;
+import io.ashlar.sharding.schema.Partitioning;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -32,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves buckets between shards while the application reads and writes. Thread-safe; an advisory
- * lock on the home shard admits one call in the whole cluster at a time.
+ * Moves buckets between shards while the application reads and writes. Thread-safe. Only one call
+ * or migration runs in the whole cluster at a time; another call fails immediately.
  *
  * <p>Buckets move in groups. The rebalancer announces each group in the shard map, copies its rows
  * by logical replication, and compares checksums. It then pauses the group's writes until the
@@ -42,8 +41,9 @@ import org.slf4j.LoggerFactory;
  * committed, and completes it otherwise.
  *
  * <p>It needs PostgreSQL 15 or newer, {@code wal_level = logical}, the privileges that {@code
- * docs/operations.md} lists, and three connections from each pool. Every instance of the
- * application must know the target shard first.
+ * docs/operations.md} lists, and four connections from each pool. It refuses to run if a table is
+ * not declared, or the schemas of the shards differ. Every instance of the application must know
+ * the target shard first.
  */
 public final class Rebalancer {
   private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
@@ -59,18 +59,18 @@ public final class Rebalancer {
   /**
    * {@return a builder}
    *
-   * @param dataSource a data source that is configured with all shards, including new ones
+   * @param database a sharded database that is configured with all shards, including new ones
    * @param connectionInfo maps a shard's name to the connection string with which the other servers
    *     reach it, such as {@code host=db1 dbname=shop user=postgres}
    */
   public static RebalancerBuilder builder(
-      ShardedDataSource dataSource, UnaryOperator<String> connectionInfo) {
-    return new RebalancerBuilder(dataSource.cluster(), requireNonNull(connectionInfo));
+      ShardedDatabase database, UnaryOperator<String> connectionInfo) {
+    return new RebalancerBuilder(database.cluster(), requireNonNull(connectionInfo));
   }
 
   /**
-   * Gives each shard of the data source the same number of buckets, and moves as few as possible. A
-   * new shard needs the schema of the others, and gets the rows of the reference tables.
+   * Gives each configured shard the same number of buckets, and moves as few as possible. A new
+   * shard needs the schema of the others, which {@link ShardedDatabase#migrate} gives it.
    *
    * @return a summary of the moves
    * @throws SQLException if a group fails; that group is undone, and earlier ones stay
@@ -83,20 +83,19 @@ public final class Rebalancer {
    * Moves all buckets of a shard to the others, and removes it from the map. Afterwards, drain its
    * outbox and remove it from the builder of each instance.
    *
-   * @param shard any shard but the home shard
+   * @param shard a shard of the map, but not its only one
    * @return a summary of the moves
    * @throws SQLException if a group fails; that group is undone, and earlier ones stay
    */
   public MoveReport remove(String shard) throws SQLException {
     return exclusively(job -> {
       List<String> rest = new ArrayList<>(cluster.map().shards());
-      if (rest.indexOf(shard) <= 0) {
+      if (!rest.remove(shard) || rest.isEmpty()) {
         throw Errors.invalid(
-            "Cannot remove %s: choose one of %s other than the first, which is the home shard."
-                .formatted(shard, rest),
+            "Cannot remove %s: it must be one of %s, and not the only one."
+                .formatted(shard, cluster.map().shards()),
             "22023");
       }
-      rest.remove(shard);
       MoveReport report =
           cluster.map().bucketsOf(shard).isEmpty() ? MoveReport.NONE : distribute(job, rest);
       ShardMap next = new ShardMap(cluster.map().version() + 1, rest, cluster.map().owners(), null);
@@ -112,7 +111,8 @@ public final class Rebalancer {
     fullestFirst.sort(
         Comparator.comparingInt(shard -> -cluster.map().bucketsOf(shard).cardinality()));
     for (int i = 0; i < shards.size(); i++) {
-      quotas.put(fullestFirst.get(i), (Rule.BUCKETS + shards.size() - 1 - i) / shards.size());
+      quotas.put(
+          fullestFirst.get(i), (Partitioning.BUCKETS + shards.size() - 1 - i) / shards.size());
     }
     Deque<Integer> surplus = new ArrayDeque<>();
     for (String shard : cluster.map().shards()) {
@@ -142,7 +142,7 @@ public final class Rebalancer {
   public MoveReport move(Set<Integer> buckets, String target) throws SQLException {
     BitSet wanted = new BitSet();
     for (int bucket : buckets) {
-      wanted.set(Objects.checkIndex(bucket, Rule.BUCKETS));
+      wanted.set(Objects.checkIndex(bucket, Partitioning.BUCKETS));
     }
     return exclusively(job -> move(job, wanted, target));
   }
@@ -164,23 +164,19 @@ public final class Rebalancer {
     MoveReport run(Job job) throws SQLException;
   }
 
+  @SuppressWarnings("try") // The lock is only closed.
   private MoveReport exclusively(Operation operation) throws SQLException {
-    try (Connection home = Jdbc.open(cluster.pool(cluster.map().home()))) {
-      if (!Jdbc.exists(home, "SELECT WHERE pg_try_advisory_lock(" + Cluster.MOVE_LOCK + ")")) {
-        throw Errors.unavailable(
-            "Another rebalancer or a migration is at work. Wait until it ends.", null);
+    try (ClusterLock lock = ClusterLock.acquire(cluster, Duration.ZERO)) {
+      for (String shard : cluster.map().shards()) {
+        cluster.requireAllDeclared(shard);
+        cluster.checkAndFence(shard);
       }
-      try {
-        ChangeRecovery.run(cluster);
-        SchemaDigest schema = SchemaDigest.read(cluster.map().home(), home);
-        Catalog catalog = cluster.refreshPlanner(home).catalog();
-        MoveRecovery recovery = new MoveRecovery(cluster, catalog, settings.maxWait());
-        recovery.settle();
-        return operation.run(new Job(catalog, schema, recovery));
-      } finally {
-        Jdbc.closeQuietly(
-            () -> Jdbc.update(home, "SELECT pg_advisory_unlock(" + Cluster.MOVE_LOCK + ")"));
-      }
+      String first = cluster.map().shards().get(0);
+      SchemaDigest schema = Jdbc.with(cluster.pool(first), c -> SchemaDigest.read(first, c));
+      Catalog catalog = cluster.catalogOf(first);
+      MoveRecovery recovery = new MoveRecovery(cluster, catalog, settings.maxWait());
+      recovery.settle();
+      return operation.run(new Job(catalog, schema, recovery));
     }
   }
 
@@ -193,9 +189,6 @@ public final class Rebalancer {
     TargetShard owner = new TargetShard(cluster, job.catalog(), target);
     owner.check(sources, job.schema());
     owner.join(job.recovery());
-    for (String shard : cluster.map().shards()) {
-      Jdbc.with(cluster.pool(shard), connection -> Jdbc.update(connection, Fence.INSTALL));
-    }
     MoveReport report = MoveReport.NONE;
     for (String source : sources) {
       BitSet left = cluster.map().bucketsOf(source);

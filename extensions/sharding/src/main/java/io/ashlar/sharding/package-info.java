@@ -1,4 +1,4 @@
-/** One data source over many PostgreSQL databases: {@link io.ashlar.sharding.ShardedDataSource}. */
+/** Rows that are spread over PostgreSQL databases: {@link io.ashlar.sharding.ShardedDatabase}. */
 @NullMarked
 package io.ashlar.sharding;
 

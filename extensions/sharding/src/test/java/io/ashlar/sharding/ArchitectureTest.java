@@ -8,9 +8,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.sharding",
         "javax.sql",
         "org.slf4j..",
-        "io.ashlar.loadbalancer..",
         "io.ashlar.resilience..",
-        "io.micrometer.core..",
-        "net.sf.jsqlparser..");
+        "io.micrometer.core..");
   }
 }

@@ -1,45 +1,52 @@
 package io.ashlar.sharding;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
 import java.io.BufferedReader;
-import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.util.List;
 
 /** The program behind {@code extensions/sharding/compare}. */
 final class Compare {
   private Compare() {}
 
   public static void main(String[] arguments) throws Exception {
-    try (Twins twins = new Twins(400)) {
-      run(
-          twins,
-          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
-          System.out);
+    try (Twins twins = new Twins(Twins.Layout.MODULO)) {
+      RandomStatements random = new RandomStatements(twins.layout, 1);
+      for (int i = 0; i < 400; i++) {
+        RandomStatements.Drawn insert = random.insert();
+        twins.insert(twins.sharded, insert.sql(), insert.parameters());
+      }
+      System.out.println(twins.sharded.describe() + "\n" + twins.schema);
+      System.out.print("One query on each line; Ctrl-D ends.\nsql> ");
+      var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+      for (String sql = input.readLine(); sql != null; sql = input.readLine()) {
+        System.out.print(compare(twins, sql) + "\nsql> ");
+      }
     }
     System.exit(0);
   }
 
-  static void run(Twins twins, BufferedReader input, PrintStream output) throws IOException {
-    output.println(twins.sharded.describe());
-    Twins.SCHEMA.forEach(output::println);
-    output.print("One statement on each line; Ctrl-D ends.\nsql> ");
-    for (String sql = input.readLine(); sql != null; sql = input.readLine()) {
-      try {
-        output.println(twins.sharded.explain(sql));
-      } catch (SQLException reportedBelow) {
-        output.println("no plan");
-      }
-      Twins.Comparison result = twins.compare(sql);
-      result.sharded().stream().limit(21).forEach(output::println);
-      output.println("=> " + result.verdict());
-      if (result.verdict() == Twins.Verdict.DIFFERENT) {
-        output.println(
-            "One database says the following. LIMIT and ties without a unique ORDER BY may differ.");
-        result.whole().stream().limit(21).forEach(output::println);
-      }
-      output.print("sql> ");
+  private static String compare(Twins twins, String sql) {
+    Explanation plan;
+    try {
+      plan = twins.sharded.explain(sql);
+    } catch (SQLException e) {
+      return "=> rejected: " + e.getMessage();
     }
+    List<String> sharded = twins.onShards(twins.sharded, sql, List.of()).lines();
+    List<String> whole = twins.onWhole(sql, List.of()).lines();
+    String verdict =
+        sharded.equals(whole)
+            ? "equal to one database"
+            : "one database says the following; without a unique ORDER BY, the order is undefined\n"
+                + firstRows(whole);
+    return plan + "\n" + firstRows(sharded) + "\n=> " + verdict;
+  }
+
+  private static String firstRows(List<String> lines) {
+    return lines.stream().limit(20).collect(joining("\n"));
   }
 }

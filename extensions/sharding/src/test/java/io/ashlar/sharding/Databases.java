@@ -3,16 +3,10 @@ package io.ashlar.sharding;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.testkit.postgres.PostgresServer;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.awaitility.Awaitility;
@@ -43,11 +37,6 @@ public final class Databases implements AutoCloseable {
     return pool(server().createDatabase());
   }
 
-  /** Returns a pool for a new database on a server with PostgreSQL's default settings. */
-  public HikariDataSource createWithoutPreparedTransactions() {
-    return pool(PostgresServer.shared().createDatabase());
-  }
-
   public HikariDataSource pool(String url) {
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(url);
@@ -62,8 +51,8 @@ public final class Databases implements AutoCloseable {
   }
 
   /** Returns a builder with the shards s0, s1 and so on. */
-  public static ShardedDataSourceBuilder shards(List<? extends DataSource> pools) {
-    ShardedDataSourceBuilder builder = ShardedDataSource.builder().withoutRecovery();
+  public static ShardedDatabaseBuilder shards(List<? extends DataSource> pools) {
+    ShardedDatabaseBuilder builder = ShardedDatabase.builder();
     for (int i = 0; i < pools.size(); i++) {
       builder.shard("s" + i, pools.get(i));
     }
@@ -75,6 +64,13 @@ public final class Databases implements AutoCloseable {
     return pool.getJdbcUrl().substring("jdbc:".length());
   }
 
+  /** Returns a rebalancer for the shards s0, s1 and so on, which moves all buckets as one group. */
+  public static RebalancerBuilder rebalancer(
+      ShardedDatabase database, List<HikariDataSource> pools) {
+    return Rebalancer.builder(database, shard -> connectionInfo(pools.get(shard.charAt(1) - '0')))
+        .bucketsPerGroup(1_024);
+  }
+
   public static int update(DataSource source, String sql, Object... values) throws SQLException {
     return Jdbc.with(source, connection -> Jdbc.update(connection, sql, values));
   }
@@ -83,34 +79,10 @@ public final class Databases implements AutoCloseable {
     return Jdbc.with(source, connection -> Jdbc.string(connection, sql, values));
   }
 
-  /** Returns a line with the names and types of the columns, and then one for each row. */
-  public static List<String> table(DataSource source, String sql, Object... values)
+  /** Returns the first value of a query of the grammar. */
+  public static String value(ShardedDatabase database, String sql, Object... values)
       throws SQLException {
-    try (Connection connection = source.getConnection();
-        PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < values.length; i++) {
-        statement.setObject(i + 1, values[i]);
-      }
-      if (!statement.execute()) {
-        return List.of(statement.getUpdateCount() + " rows changed");
-      }
-      ResultSet rows = statement.getResultSet();
-      ResultSetMetaData columns = rows.getMetaData();
-      StringJoiner header = new StringJoiner(" | ");
-      for (int i = 1; i <= columns.getColumnCount(); i++) {
-        header.add(columns.getColumnLabel(i) + ":" + columns.getColumnTypeName(i));
-      }
-      List<String> lines = new ArrayList<>(List.of(header.toString()));
-      while (rows.next()) {
-        StringJoiner line = new StringJoiner(" | ");
-        for (int i = 1; i <= columns.getColumnCount(); i++) {
-          Object cell = rows.getObject(i);
-          line.add(cell instanceof byte[] bytes ? Arrays.toString(bytes) : String.valueOf(cell));
-        }
-        lines.add(line.toString());
-      }
-      return lines;
-    }
+    return database.query(sql, row -> row.getString(1), values).get(0);
   }
 
   /** Waits for an assertion about other threads or servers. */

@@ -12,8 +12,8 @@ class MeterLifeCycleTest extends MeterBinderContract {
 
   @Override
   protected AutoCloseable bindNew(MeterRegistry registry) throws Exception {
-    ShardedDataSource source =
-        ShardedDataSource.builder().shard("s0", shard).table("orders", "id").build();
+    ShardedDatabase source =
+        ShardedDatabase.builder().shard("s0", shard).table("orders", "id").build();
     ShardingMetrics.of(source).bindTo(registry);
     return source;
   }

@@ -5,27 +5,19 @@ import static io.ashlar.sharding.Databases.update;
 import static io.ashlar.sharding.Databases.value;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.schema.Schema;
 import io.ashlar.sharding.jdbc.Jdbc;
-import io.ashlar.sharding.replica.ReplicatedDataSource;
 import io.ashlar.sharding.transaction.Saga;
 import io.ashlar.sharding.transaction.SagaState;
-import io.ashlar.sharding.transaction.TwoPhaseCommit;
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,7 +33,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,7 +40,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.slf4j.LoggerFactory;
 
 /**
  * Account 2 moves from s0 to s1 while something else happens. The shards are separate servers, and
@@ -68,7 +58,7 @@ class MoveTroubleTest {
   private final Databases databases = new Databases();
   private final Deque<AutoCloseable> owned = new ArrayDeque<>();
   private final List<HikariDataSource> pools = new ArrayList<>();
-  private ShardedDataSource db;
+  private ShardedDatabase db;
 
   @BeforeAll
   static void startServers() throws SQLException {
@@ -76,7 +66,6 @@ class MoveTroubleTest {
       SERVERS.add(
           PostgresServer.start(
               "wal_level=logical",
-              "max_prepared_transactions=9",
               "fsync=off",
               "hot_standby_feedback=on",
               "wal_receiver_status_interval=1",
@@ -98,12 +87,11 @@ class MoveTroubleTest {
       pools.add(pool(server));
     }
     connect();
-    update(
-        db,
+    migrate(
         "create table account(id int primary key, cents int check (cents >= 0)) partition by range (id);"
             + " create table any_account partition of account default");
     for (int id = 0; id < 4; id++) {
-      update(db, "insert into account values (?, 100)", id);
+      db.insert("insert into account (id, cents) values (?, 100)", id);
     }
   }
 
@@ -137,29 +125,30 @@ class MoveTroubleTest {
   }
 
   private void connect() throws SQLException {
-    db = own(Databases.shards(pools).tableByModulo("account", "id", 4).build());
+    db = own(Databases.shards(pools).byModulo(4).table("account", "id").build());
   }
 
   private RebalancerBuilder rebalancer() {
-    return Rebalancer.builder(
-            db, shard -> Databases.connectionInfo(pools.get(shard.charAt(1) - '0')))
-        .maxPause(Duration.ofSeconds(1))
-        .bucketsPerGroup(1_024);
+    return Databases.rebalancer(db, pools).maxPause(Duration.ofSeconds(1));
+  }
+
+  private void migrate(String sql) throws SQLException {
+    db.migrate(shard -> update(shard, sql));
   }
 
   private static MoveReport move(RebalancerBuilder rebalancer) throws SQLException {
     return rebalancer.build().move(Set.of(2), "s1");
   }
 
-  private static void add(Connection connection, int id, int cents) throws SQLException {
-    Jdbc.update(connection, "update account set cents = cents + ? where id = ?", cents, id);
+  private static int add(Connection connection, int id, int cents) throws SQLException {
+    return Jdbc.update(connection, "update account set cents = cents + ? where id = ?", cents, id);
   }
 
   private void assertBalances(String expected) throws SQLException {
     List<String> balances =
-        Jdbc.with(db, c -> Jdbc.strings(c, "select cents from account order by id"));
+        db.query("select cents from account order by id", row -> row.getString(1));
     assertThat(balances).containsExactly(expected.split(" "));
-    assertThatThrownBy(() -> update(db.forKey(2), "update account set cents = -1 where id = 2"))
+    assertThatThrownBy(() -> db.transaction(2, c -> add(c, 2, -1_000)))
         .hasMessageContaining("check constraint");
   }
 
@@ -175,50 +164,22 @@ class MoveTroubleTest {
   }
 
   @Test
-  void ddlIsRejectedDuringAMoveAndBlocksTheSwitchIfItBypassesTheRouter() throws SQLException {
+  void migrationWaitsForAMoveAndBlocksTheSwitchIfItBypassesTheLock() throws SQLException {
     List<Throwable> outcomes = new CopyOnWriteArrayList<>();
     String ddl = "create table if not exists late(id int)";
+    ShardedDatabase impatient = own(Databases.shards(pools).maxWait(Duration.ofMillis(1)).build());
     RebalancerBuilder withDdl =
         rebalancer()
             .maxPause(Duration.ofMinutes(1))
             .beforeSwitch(source -> {
-              outcomes.add(catchThrowable(() -> update(db, ddl)));
+              outcomes.add(catchThrowable(() -> impatient.migrate(shard -> update(shard, ddl))));
               return catchThrowable(() -> update(pools.get(0), ddl)) == null;
             });
 
     assertThatThrownBy(() -> move(withDdl)).hasMessageContainingAll("schema of shard s0", "late");
 
-    assertThat(outcomes.get(0)).hasMessageContaining("while buckets move");
-    assertThat(db.shardOf("account", 2)).isEqualTo("s0");
-    assertBalances("100 100 100 100");
-  }
-
-  /** The later groups used to switch without the rows of a table that was created in between. */
-  @Test
-  void ddlIsRejectedBetweenTwoGroupsOfAMove() throws SQLException {
-    List<Throwable> outcomes = new CopyOnWriteArrayList<>();
-    // The log line after each group is the only point at which a caller's code runs in between.
-    AppenderBase<ILoggingEvent> afterEachGroup =
-        new AppenderBase<>() {
-          @Override
-          protected void append(ILoggingEvent event) {
-            outcomes.add(catchThrowable(() -> update(db, "create table late(id int)")));
-          }
-        };
-    afterEachGroup.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(Rebalancer.class);
-    logger.setLevel(Level.INFO);
-    logger.addAppender(afterEachGroup);
-    try {
-      rebalancer().bucketsPerGroup(1).build().move(Set.of(0, 2), "s1");
-    } finally {
-      logger.detachAppender(afterEachGroup);
-      logger.setLevel(null);
-    }
-
-    assertThat(outcomes)
-        .hasSize(2)
-        .allSatisfy(outcome -> assertThat(outcome).hasMessageContaining("while buckets move"));
+    assertThat(outcomes.get(0)).hasMessageContaining("Another rebalancer");
+    assertThat(db.shardOf(2)).isEqualTo("s0");
     assertBalances("100 100 100 100");
   }
 
@@ -228,19 +189,19 @@ class MoveTroubleTest {
     List<HikariDataSource> clerkPools = new ArrayList<>();
     for (PostgresServer server : SERVERS) {
       administer(server, "create role clerk login password 'secret'");
-      clerkPools.add(pool(server, "clerk"));
+      HikariDataSource pool = pool(server, "clerk");
+      pool.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
+      clerkPools.add(pool);
     }
-    update(db, "grant select, update on account to clerk");
+    migrate("grant select, update on account to clerk");
 
     move(rebalancer());
 
-    ShardedDataSource asClerk =
-        own(Databases.shards(clerkPools).tableByModulo("account", "id", 4).build());
-    try (Connection connection = asClerk.getConnection()) {
-      connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-      add(connection, 0, 1);
-      add(connection, 2, 2);
-    }
+    ShardedDatabase asClerk =
+        own(Databases.shards(clerkPools).byModulo(4).table("account", "id").build());
+    asClerk.transaction(0, connection -> add(connection, 0, 1));
+    asClerk.transaction(2, connection -> add(connection, 2, 2));
+
     assertBalances("101 100 102 100");
   }
 
@@ -252,13 +213,11 @@ class MoveTroubleTest {
                 .withoutRecovery()
                 .stepTimeout(Duration.ofMinutes(2))
                 .step(
-                    "debit",
-                    call -> db.forKey(2),
-                    (c, call) -> add(c, 2, -30),
-                    (c, call) -> add(c, 2, 30))
+                    "debit", db, call -> 2, (c, call) -> add(c, 2, -30), (c, call) -> add(c, 2, 30))
                 .reservation(
                     "credit",
-                    call -> db.forKey(1),
+                    db,
+                    call -> 1,
                     (c, call) -> {},
                     (c, call) -> add(c, 1, 30),
                     (c, call) -> {})
@@ -275,45 +234,65 @@ class MoveTroubleTest {
                 .build());
 
     assertThat(saga.start("fails", "").state()).isEqualTo(SagaState.COMPENSATED);
-    assertThat(db.shardOf("account", 2)).isEqualTo("s1");
+    assertThat(db.shardOf(2)).isEqualTo("s1");
     assertBalances("100 100 100 100");
     assertThat(saga.start("succeeds", "").state()).isEqualTo(SagaState.COMPLETED);
 
     pools.remove(1).close();
     connect();
     assertBalances("100 130 70 100");
-    assertThatThrownBy(() -> rebalancer().build().remove("s0")).hasMessageContaining("home shard");
+    assertThatThrownBy(() -> rebalancer().build().remove("s0"))
+        .hasMessageContaining("not the only one");
     assertThatThrownBy(
             Saga.builder(pools.get(0), "on a pool")
                     .step("debit", pools.get(0), (c, call) -> {}, (c, call) -> {})
                 ::build)
-        .hasMessageContaining("forKey");
+        .hasMessageContaining("Name a key");
   }
 
   @Test
-  void switchWaitsForATwoPhaseTransactionThatHasOnlyNamedItsKey() throws Exception {
-    TwoPhaseCommit coordinator =
-        own(TwoPhaseCommit.builder(pools.get(0)).shards(db).timeout(Duration.ofMinutes(2)).build());
-    Connection stale = own(db.forKey(2).getConnection());
+  void switchWaitsForATransactionThatHasOnlyNamedItsKey() throws Exception {
     FutureTask<MoveReport> move = new FutureTask<>(() -> move(rebalancer()));
     String pauses = "select count(*) from pg_locks where locktype = 'advisory' and not granted";
 
-    coordinator.run(branches -> {
-      Connection payer = branches.forKey("account", 2);
-      new Thread(move).start();
-      eventually(() -> assertThat(value(pools.get(0), pauses)).isEqualTo("1"));
-      eventually(() -> assertThat(value(pools.get(0), pauses)).as("gives way").isEqualTo("0"));
-      add(payer, 2, -30);
-      add(branches.forKey("account", 1), 1, 30);
-    });
+    db.transaction(
+        2,
+        connection -> {
+          new Thread(move).start();
+          eventually(() -> assertThat(value(pools.get(0), pauses)).isEqualTo("1"));
+          eventually(() -> assertThat(value(pools.get(0), pauses)).as("gives way").isEqualTo("0"));
+          return add(connection, 2, -30);
+        });
     move.get();
 
-    assertThatThrownBy(() -> add(stale, 2, 1)).isInstanceOf(SQLTransactionRollbackException.class);
-    try (Connection serializable = db.forKey(2).getConnection()) {
-      serializable.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
-      add(serializable, 2, 1);
-    }
-    assertBalances("100 130 71 100");
+    assertThat(db.shardOf(2)).isEqualTo("s1");
+    assertBalances("100 100 70 100");
+  }
+
+  /** The target has all rows, but the move can still be undone, which would delete the write. */
+  @Test
+  void targetRejectsWritesUntilTheSourceHasSwitched() throws SQLException {
+    Outage observer = new Outage();
+    ShardedDatabase operator =
+        own(
+            Databases.shards(pools.stream().map(observer::wrap).toList())
+                .byModulo(4)
+                .table("account", "id")
+                .build());
+    List<Throwable> outcomes = new ArrayList<>();
+    observer.at(event -> {
+      if (event.startsWith("after UPDATE ashlar_sharding.shard SET ready")) {
+        outcomes.add(catchThrowable(() -> db.transaction(1, c -> add(c, 2, 1))));
+      }
+      return false;
+    });
+
+    move(Databases.rebalancer(operator, pools).maxPause(Duration.ofSeconds(5)));
+
+    assertThat(outcomes)
+        .isNotEmpty()
+        .allSatisfy(e -> assertThat(e).hasMessageContaining("belongs to shard s0"));
+    assertBalances("100 100 100 100");
   }
 
   @Test
@@ -337,11 +316,11 @@ class MoveTroubleTest {
     AtomicInteger messages = new AtomicInteger();
     Callable<UUID> send =
         () ->
-            Jdbc.transaction(
-                db.forKey(2),
+            db.transaction(
+                2,
                 c ->
                     outboxes
-                        .get(db.shardOf(c))
+                        .get(db.shardOf(2))
                         .send(c, "accounts", "2", "" + messages.incrementAndGet()));
     send.call();
     CountDownLatch draining = new CountDownLatch(1);
@@ -357,7 +336,7 @@ class MoveTroubleTest {
     new Thread(move).start();
     draining.await();
     send.call(); // Continues when the hook has timed out.
-    assertThat(db.shardOf("account", 2)).isEqualTo("s0");
+    assertThat(db.shardOf(2)).isEqualTo("s0");
     brokerIsBack.complete(null);
     move.get();
 
@@ -384,36 +363,15 @@ class MoveTroubleTest {
   }
 
   @Test
-  void moveIsUndoneAfterAFailoverOfItsSourceAndAReplicaReadNoticesASwitch() throws Exception {
+  void moveIsUndoneAfterAFailoverOfItsSource() throws Exception {
     PostgresServer replica = own(SERVERS.get(0).startReplica());
-    ReplicatedDataSource replicated =
-        own(
-            ReplicatedDataSource.builder()
-                .node("a", pools.get(0))
-                .node("b", pool(replica))
-                .build());
-    eventually(() -> assertThat(replicated.stats().healthyReplicas()).isOne());
+    eventually(() ->
+        assertThat(value(pools.get(0), "select count(*) from pg_stat_replication")).isEqualTo("1"));
     assertThatThrownBy(() -> move(rebalancer())).hasMessageContaining("minReplicas");
-    ShardedDataSource withReplica =
-        own(Databases.shards(List.of(replicated, pools.get(1))).build());
-    eventually(() ->
-        assertThat(value(pools.get(0), "select count(backend_xmin) from pg_stat_replication"))
-            .as("the feedback that keeps a reader from stalling the replay")
-            .isEqualTo("1"));
-    AtomicReference<Connection> onReplica = new AtomicReference<>();
-    eventually(() -> {
-      Connection next = own(withReplica.forKey(2).getConnection());
-      Jdbc.closeQuietly(onReplica.getAndSet(next));
-      next.setReadOnly(true);
-      next.setAutoCommit(false);
-      assertThat(Jdbc.string(next, "select pg_is_in_recovery()")).isEqualTo("t");
-    });
-    Connection reader = onReplica.get();
-    move(rebalancer().minReplicas(0));
-    eventually(() ->
-        assertThatThrownBy(() -> Jdbc.string(reader, "select cents from account where id = 2"))
-            .hasMessageContaining("has moved"));
-    reader.close();
+    try (Connection onReplica = pool(replica).getConnection()) {
+      onReplica.setAutoCommit(false);
+      assertThatThrownBy(() -> db.hold(onReplica, 2)).hasMessageContaining("a replica cannot hold");
+    }
 
     pools.get(0).setConnectionTimeout(250);
     Rebalancer dying =
@@ -432,7 +390,7 @@ class MoveTroubleTest {
     rebalancer().build().recover();
 
     assertBalances("100 100 100 100");
-    update(db, "alter table account add note text");
+    migrate("alter table account add note text");
   }
 
   @Test
@@ -440,12 +398,13 @@ class MoveTroubleTest {
     PostgresServer oldSource = backUp(0);
     PostgresServer oldTarget = backUp(1);
     move(rebalancer());
-    update(db, "update account set cents = 70 where id = 2");
+    db.transaction(2, c -> add(c, 2, -30));
 
     replace(1, oldTarget);
     assertThatThrownBy(() -> value(db, "select count(*) from account"))
         .hasMessageContaining("s1 is behind");
-    assertThatThrownBy(db.forKey(2)::getConnection).hasMessageContaining("s1 is behind");
+    assertThatThrownBy(() -> db.transaction(2, c -> true)).hasMessageContaining("s1 is behind");
+    assertThatThrownBy(() -> migrate("select 1")).hasMessageContaining("s1 is behind");
     assertThatThrownBy(rebalancer().build()::recover).hasMessageContaining("lacks 1 buckets");
 
     replace(1, SERVERS.get(1));
@@ -456,118 +415,23 @@ class MoveTroubleTest {
     assertBalances("100 100 70 100");
   }
 
-  @Test
-  void twoPhaseBranchMayChangeItsRoleButNotTheSchema() throws SQLException {
-    TwoPhaseCommit coordinator =
-        own(
-            TwoPhaseCommit.builder(pools.get(0))
-                .shards(db)
-                .timeout(Duration.ofMinutes(2))
-                .withoutRecovery()
-                .build());
-
-    coordinator.run(branches -> {
-      Connection payee = branches.forKey("account", 1);
-      add(payee, 1, 30);
-      assertThat(db.shardOf(payee)).isEqualTo("s1");
-      assertThatThrownBy(() -> Jdbc.update(payee, "alter table account add n int"))
-          .hasMessageContaining("forMigrations");
-      Jdbc.update(payee, "set local role pg_read_all_stats");
-    });
-
-    assertBalances("100 130 100 100");
-  }
-
-  /** The update used to skip the moved account and report success. */
-  @Test
-  void writeOfSeveralKeysFailsIfOneMovesWhileItsThreadIsPaused() throws SQLException {
-    Outage pause = new Outage();
-    ShardedDataSource slow =
-        own(Databases.shards(List.of(pause.wrap(pools.get(0)), pools.get(1))).build());
-    String raise = "update account set cents = cents + 1 where id in (0, 2)";
-    assertThat(update(slow, raise)).isEqualTo(2);
-    pause.at(event -> {
-      if (event.equals("before " + raise)) {
-        assertThatCode(() -> move(rebalancer())).doesNotThrowAnyException();
-      }
-      return false;
-    });
-
-    assertThatThrownBy(() -> update(slow, raise))
-        .isInstanceOf(SQLTransactionRollbackException.class);
-
-    assertBalances("101 100 101 100");
-  }
-
-  /** The query used to lock nothing, and reported that the account did not exist. */
-  @Test
-  void lockingQueryFailsIfItsKeyMovesWhileItsThreadIsPaused() throws SQLException {
-    Outage pause = new Outage();
-    ShardedDataSource slow =
-        own(Databases.shards(List.of(pause.wrap(pools.get(0)), pools.get(1))).build());
-    String lock = "select exists (select 1 from account where id = 2 for update)";
-    pause.at(event -> {
-      if (event.equals("before " + lock)) {
-        assertThatCode(() -> move(rebalancer())).doesNotThrowAnyException();
-      }
-      return false;
-    });
-
-    assertThatThrownBy(() -> value(slow, lock)).isInstanceOf(SQLTransactionRollbackException.class);
-
-    assertThat(value(slow, lock)).isEqualTo("t");
-  }
-
   /** PostgreSQL rejected every update on the source for as long as the move lasted. */
   @Test
   void moveIsRejectedIfThePrimaryKeyIsDeferrable() throws SQLException {
-    update(db, "drop table account; create table account(id int primary key deferrable)");
+    migrate("drop table account; create table account(id int primary key deferrable)");
 
     assertThatThrownBy(() -> move(rebalancer())).hasMessageContaining("deferrable");
   }
 
-  /** Starts over with one shard and a new database, and applies a migration to both. */
-  private void startWithOneShard(String migration) throws SQLException {
-    pools.clear();
-    for (PostgresServer server : SERVERS) {
-      administer(server, "create database " + database + "b owner app");
-      HikariDataSource pool =
-          databases.pool(pool(server).getJdbcUrl().replace(database, database + "b"));
-      update(
-          pool,
-          "create table account(id int primary key); create table plan(id int); " + migration);
-      pools.add(pool);
+  @Test
+  void misplacedRowsThatAPolicyHidesFromTheirOwnerAreNotOverlooked() throws SQLException {
+    migrate("create table plan(id int); create table unused(id int); insert into plan values (1)");
+    for (String table : List.of("plan", "unused")) {
+      migrate("alter table " + table + " enable row level security, force row level security");
     }
-    Databases.shards(pools.subList(0, 1)).tableByModulo("account", "id", 4).build().close();
-    connect();
-  }
 
-  /** The new shard used to repeat the numbers of the home shard. */
-  @Test
-  void newShardIssuesNoNumbersFromASequenceThatItsMigrationHasUsed() throws SQLException {
-    startWithOneShard("create sequence ids; select setval('ids', 1000)");
-
-    move(rebalancer());
-
-    assertThat(value(db.forKey(0), "select nextval('ids')")).isEqualTo("1001");
-    assertThatThrownBy(() -> value(db.forKey(2), "select nextval('ids')"))
-        .hasMessageContaining("maximum value");
-  }
-
-  /** The rows were overlooked by the check of a new rule, and left out of a new shard's copy. */
-  @Test
-  void rowsThatAPolicyHidesFromTheirOwnerAreNotOverlooked() throws SQLException {
-    startWithOneShard("insert into plan values (1)");
-    String hide = "alter table plan enable row level security, force row level security";
-    ShardedDataSourceBuilder withPlans = Databases.shards(pools).referenceTable("plan");
-    update(pools.get(0), hide);
-    assertThatThrownBy(withPlans::build).hasMessageContaining("row-level security");
-
-    update(pools.get(0), "alter table plan disable row level security");
-    db = own(withPlans.build());
-    update(pools.get(0), hide);
-    update(pools.get(1), hide);
-
-    assertThatThrownBy(() -> move(rebalancer())).hasMessageContaining("row-level security");
+    Databases.shards(pools).byModulo(4).table("unused", "id").build().close();
+    assertThatThrownBy(Databases.shards(pools).byModulo(4).table("plan", "id")::build)
+        .hasMessageContaining("row-level security");
   }
 }

@@ -1,8 +1,8 @@
 package io.ashlar.sharding;
 
-import io.ashlar.sharding.jdbc.Facade;
 import io.ashlar.sharding.jdbc.Jdbc;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -57,7 +57,12 @@ public final class Outage {
           if (isRoundTrip || name.equals("getConnection")) {
             pass(isRoundTrip, "before " + (text.isEmpty() ? name : text));
           }
-          Object result = Facade.forward(target, method, arguments);
+          Object result;
+          try {
+            result = method.invoke(target, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
           if (isRoundTrip) {
             pass(true, "after " + (text.isEmpty() ? name : text));
           }

@@ -7,12 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.ashlar.sharding.cluster.Cluster;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
@@ -24,10 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -38,46 +36,44 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
 @Tag("ci")
 class RebalancerTest {
-  private static final int ACCOUNTS = 400;
+  private static final int ACCOUNTS = 100;
   private static final String SCHEMA =
-      "create table country(code text primary key); create table account(id int primary key, cents int);"
+      "create table outbox(note text); create table account(id int primary key, cents int);"
           + "create table entry(account int references account, id uuid, primary key (account, id))";
   private static final Set<Integer> EVEN =
       IntStream.range(0, 512).mapToObj(b -> 2 * b).collect(Collectors.toSet());
 
   private final Databases databases = new Databases();
   private List<HikariDataSource> pools;
-  private ShardedDataSource db;
+  private ShardedDatabase db;
 
-  private static ShardedDataSourceBuilder builder(List<? extends DataSource> pools) {
+  private static ShardedDatabaseBuilder builder(List<? extends DataSource> pools) {
     return Databases.shards(pools)
         .table("account", "id")
         .table("entry", "account")
-        .referenceTable("country");
+        .localTable("outbox");
   }
 
   /** Fills some shards, and prepares one more. */
   private void start(int shards) throws SQLException {
     pools = databases.create(shards + 1);
-    try (ShardedDataSource first = builder(pools.subList(0, shards)).build()) {
-      update(first, SCHEMA);
-      update(first, "insert into country values ('de')");
+    try (ShardedDatabase first = builder(pools.subList(0, shards)).build()) {
+      first.migrate(shard -> update(shard, SCHEMA + "; insert into outbox values ('stays')"));
       for (int id = 0; id < ACCOUNTS; id++) {
-        update(first, "insert into account values (?, 0)", id);
+        first.insert("insert into account (id, cents) values (?, 0)", id);
       }
     }
     update(pools.get(shards), SCHEMA);
     db = builder(pools).build();
   }
 
-  private RebalancerBuilder rebalancer(ShardedDataSource source) {
-    return Rebalancer.builder(
-            source, shard -> Databases.connectionInfo(pools.get(shard.charAt(1) - '0')))
-        .bucketsPerGroup(512);
+  private RebalancerBuilder rebalancer(ShardedDatabase source) {
+    return Databases.rebalancer(source, pools);
   }
 
   @AfterEach
@@ -101,7 +97,7 @@ class RebalancerTest {
 
   @Test
   void newShardJoinsUnderLoadWithoutAFailedRequest() throws Exception {
-    int shards = Tier.select(1, 4, 4);
+    int shards = Tier.select(1, 2, 4);
     start(shards);
     AtomicBoolean moving = new AtomicBoolean(true);
     AtomicInteger deposits = new AtomicInteger();
@@ -115,10 +111,9 @@ class RebalancerTest {
               deposit(style, i * 7 % ACCOUNTS);
               int known = deposits.incrementAndGet();
               if (style == 0) {
-                assertThat(
-                        value(
-                            db, "select count(*) || ' ' || (sum(cents) >= ?) from account", known))
-                    .isEqualTo(ACCOUNTS + " true");
+                RowMapper<String> check = row -> row.getInt(1) + " " + (row.getInt(2) >= known);
+                assertThat(db.query("select count(*), sum(cents) from account", check))
+                    .containsExactly(ACCOUNTS + " true");
               }
               LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5)); // Paces the load.
             }
@@ -127,7 +122,7 @@ class RebalancerTest {
     }
 
     MoveReport report;
-    try (ShardedDataSource operator = builder(pools).build()) {
+    try (ShardedDatabase operator = builder(pools).build()) {
       report = rebalancer(operator).maxPause(Duration.ofSeconds(5)).build().rebalance();
     } finally {
       moving.set(false);
@@ -140,65 +135,103 @@ class RebalancerTest {
     assertThat(report.buckets()).isEqualTo(1_024 / (shards + 1));
     assertThat(report.rows()).isPositive();
     assertThat(value(db, "select sum(cents) from account")).isEqualTo(deposits.toString());
-    assertThat(value(pools.get(shards), "select code from country")).isEqualTo("de");
+    assertThat(value(db, "select count(*) from entry")).isEqualTo(deposits.toString());
+    assertThat(value(pools.get(shards), "select count(*) from outbox")).isEqualTo("0");
     assertSettled();
     assertThat(rebalancer(db).build().rebalance().buckets()).isZero();
   }
 
+  /** Styles 0 and 1 use a callback. The others hold the key themselves, as a framework does. */
   private void deposit(int style, int id) throws SQLException {
-    String deposit = "update account set cents = cents + 1 where id = ?";
-    try (Connection connection = (style == 3 ? db.forKey(id) : db).getConnection();
-        PreparedStatement batch = connection.prepareStatement(deposit)) {
-      connection.setAutoCommit(style != 1);
-      if (style == 2) {
-        batch.setInt(1, id);
-        batch.addBatch();
-        assertThat(batch.executeBatch()).containsExactly(1);
-      } else {
-        assertThat(Jdbc.update(connection, deposit, id)).isOne();
-      }
-      if (style == 1) {
-        Jdbc.update(connection, "insert into entry values (?, ?)", id, UUID.randomUUID());
+    TransactionWork<Integer, SQLException> work =
+        connection -> {
+          assertThat(
+                  Jdbc.update(connection, "update account set cents = cents + 1 where id = ?", id))
+              .isOne();
+          return Jdbc.update(connection, "insert into entry values (?, ?)", id, UUID.randomUUID());
+        };
+    if (style < 2) {
+      db.transaction(id, work);
+      return;
+    }
+    while (true) {
+      try (Connection connection = db.poolOf(id).getConnection()) {
+        connection.setTransactionIsolation(
+            style == 2
+                ? Connection.TRANSACTION_READ_COMMITTED
+                : Connection.TRANSACTION_REPEATABLE_READ);
+        connection.setAutoCommit(false);
+        db.hold(connection, id);
+        work.run(connection);
         connection.commit();
+        return;
+      } catch (SQLException e) {
+        assertThat(e.getSQLState()).as("%s", e).isEqualTo("40001");
       }
     }
   }
 
   @Test
-  void instanceWithAnOldMapCannotWriteToTheOldShard() throws Exception {
+  void instancesWithAnOldMapFindTheNewShard() throws Exception {
     start(1);
-    int id =
-        IntStream.range(0, ACCOUNTS)
-            .filter(key ->
-                db.cluster().planner().catalog().tables().get("account").bucket(key) % 2 == 0)
-            .findFirst()
-            .orElseThrow();
-    String insert = "insert into entry values (" + id + ", gen_random_uuid())";
-    AtomicLong nanos = new AtomicLong();
-    try (ShardedDataSource frozen = builder(pools).ticker(() -> 0).build();
-        ShardedDataSource idle = builder(pools).ticker(nanos::get).build();
-        ShardedDataSource uninformed = builder(pools.subList(0, 1)).build();
-        Connection snapshot = db.getConnection()) {
-      update(db, "alter table entry drop constraint entry_account_fkey");
-      update(pools.get(1), "alter table entry drop constraint entry_account_fkey");
-      value(frozen, "select count(*) from account");
-      value(idle, "select count(*) from account");
+    int id = 0;
+    while (db.bucketOf(id) % 2 != 0) {
+      id++;
+    }
+    int moved = id;
+    String insert = "insert into entry (account, id) values (" + id + ", '" + new UUID(0, 0) + "')";
+    try (ShardedDatabase reader = builder(pools).build();
+        ShardedDatabase writer = builder(pools).build();
+        ShardedDatabase framework = builder(pools).build();
+        ShardedDatabase uninformed = builder(pools.subList(0, 1)).build();
+        Connection snapshot = framework.poolOf(id).getConnection()) {
       snapshot.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
       snapshot.setAutoCommit(false);
       Jdbc.string(snapshot, "select 1");
 
       rebalancer(db).build().move(EVEN, "s1");
 
-      nanos.addAndGet(Cluster.LEASE.toNanos());
-      assertThat(value(idle, "select cents from account where id = ?", id)).isEqualTo("0");
-      assertThatThrownBy(() -> update(pools.get(0), insert))
-          .hasMessageContaining("belongs to shard s1, not to s0");
-      assertThat(update(frozen, insert)).isOne();
+      assertThat(value(reader, "select cents from account where id = ?", id)).isEqualTo("0");
+      writer.insert(insert);
       assertThat(value(pools.get(1), "select count(*) from entry")).isEqualTo("1");
+      assertThatThrownBy(() -> update(pools.get(0), "insert into account values (?)", moved))
+          .hasMessageContaining("belongs to shard s1, not to s0");
       assertThatThrownBy(() -> value(uninformed, "select count(*) from account"))
           .hasMessageContaining("Add it to the builder");
-      assertThatThrownBy(() -> Jdbc.string(snapshot, "select count(*) from account"))
+      assertThatThrownBy(() -> framework.hold(snapshot, moved))
           .isInstanceOf(SQLTransactionRollbackException.class);
+      assertThat(framework.poolOf(id)).isSameAs(pools.get(1));
+    }
+  }
+
+  /** One shard is read before a whole move, and the other one afterwards. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void bucketThatMovesBetweenTwoSnapshotsIsCountedOnce(int lateShard) throws Exception {
+    start(2);
+    Outage early = new Outage();
+    Outage late = new Outage();
+    List<DataSource> observed = new ArrayList<>(pools);
+    observed.set(lateShard, late.wrap(pools.get(lateShard)));
+    observed.set(1 - lateShard, early.wrap(pools.get(1 - lateShard)));
+    CompletableFuture<Boolean> hasRead = new CompletableFuture<>();
+    FutureTask<MoveReport> move =
+        new FutureTask<>(() -> hasRead.join() ? rebalancer(db).build().move(EVEN, "s1") : null);
+    try (ShardedDatabase reader = builder(observed).build()) {
+      early.at(event -> {
+        if (event.startsWith("after")) {
+          hasRead.complete(true);
+        }
+        return false;
+      });
+      late.at(event -> {
+        move.run(); // Only the first call has an effect.
+        return false;
+      });
+
+      assertThat(value(reader, "select count(*) from account")).isEqualTo("" + ACCOUNTS);
+
+      assertThat(move.get().rows()).isPositive();
     }
   }
 
@@ -213,16 +246,15 @@ class RebalancerTest {
   void interruptedMoveIsCompletedOrUndone(String event, int moved) throws Exception {
     start(1);
     Outage outage = new Outage();
-    try (ShardedDataSource dying = builder(pools.stream().map(outage::wrap).toList()).build()) {
+    try (ShardedDatabase dying = builder(pools.stream().map(outage::wrap).toList()).build()) {
       outage.at(happening -> happening.startsWith(event));
       assertThatThrownBy(rebalancer(dying).build()::rebalance).isInstanceOf(SQLException.class);
       assertThat(outage.hasHappened()).isTrue();
     }
 
-    assertThat(Databases.table(db, "select id from account")).hasSize(ACCOUNTS + 1);
+    assertThat(db.query("select id from account", row -> true)).hasSize(ACCOUNTS);
     assertThat(db.describe()).contains("are being");
-    assertThatThrownBy(() -> update(db, "truncate entry"))
-        .hasMessageContaining("while buckets move");
+    assertThatThrownBy(() -> db.migrate(shard -> {})).hasMessageContaining("recover()");
     Databases.eventually(
         () -> assertThat(catchThrowable(rebalancer(db).build()::recover)).isNull());
 
@@ -245,8 +277,7 @@ class RebalancerTest {
                         + " insert into account select generate_series(-9, -1)"))
                 != null);
 
-    try (ShardedDataSource observed =
-        builder(pools.stream().map(observer::wrap).toList()).build()) {
+    try (ShardedDatabase observed = builder(pools.stream().map(observer::wrap).toList()).build()) {
       assertThatThrownBy(() ->
               rebalancer(observed)
                   .bucketsPerGroup(1_024)
@@ -268,24 +299,24 @@ class RebalancerTest {
     update(pools.get(1), "delete from account; alter table account add extra int");
     assertThatThrownBy(rebalancer::rebalance).hasMessageContaining("extra integer");
     update(pools.get(1), "alter table account drop extra");
-    update(db, "alter table account add constraint only_once unique (id, cents)");
+    update(pools.get(0), "alter table account add constraint only_once unique (id, cents)");
     assertThatThrownBy(rebalancer::rebalance).hasMessageContaining("only_once");
-    update(db, "alter table account drop constraint only_once");
-    update(db, "alter table entry replica identity nothing");
+    update(pools.get(0), "alter table account drop constraint only_once");
+    update(pools.get(0), "alter table entry replica identity nothing");
     assertThatThrownBy(rebalancer::rebalance).hasMessageContaining("replica identity");
-    update(db, "alter table entry replica identity full");
+    update(pools.get(0), "alter table entry replica identity full; create table forgotten(id int)");
+    assertThatThrownBy(rebalancer::rebalance).hasMessageContaining("forgotten is not declared");
+    update(pools.get(0), "drop table forgotten");
     update(pools.get(0), "grant select on account to pg_monitor");
     assertThatThrownBy(rebalancer::rebalance)
         .hasMessageContaining("grant SELECT on account to pg_monitor");
     value(pools.get(0), "select lo_create(0)");
     assertThatThrownBy(rebalancer::rebalance).hasMessageContaining("lo_unlink");
 
-    try (ShardedDataSource physical =
-        builder(List.of(databases.pool(PostgresServer.shared().createDatabase()))).build()) {
-      try (ShardedDataSource grown =
-          builder(List.of(physical.cluster().pool("s0"), pools.get(1))).build()) {
-        assertThatThrownBy(rebalancer(grown).build()::rebalance).hasMessageContaining("wal_level");
-      }
+    DataSource physical = databases.pool(PostgresServer.shared().createDatabase());
+    builder(List.of(physical)).build().close();
+    try (ShardedDatabase grown = builder(List.of(physical, pools.get(1))).build()) {
+      assertThatThrownBy(rebalancer(grown).build()::rebalance).hasMessageContaining("wal_level");
     }
     assertThatThrownBy(() -> rebalancer(db).minReplicas(-1)).hasMessageContaining("minReplicas");
     assertThatThrownBy(() -> rebalancer(db).bucketsPerGroup(0))
@@ -317,22 +348,22 @@ class RebalancerTest {
   }
 
   @Test
-  void newShardInheritsGrantsAndRejectsConnectionsWithOlderSessionState() throws SQLException {
+  void newShardInheritsGrantsAndTheFirstShardCanLeave() throws SQLException {
     start(1);
-    update(pools.get(0), "grant update on ashlar_sharding.change to pg_monitor");
+    update(pools.get(0), "grant update on ashlar_sharding.barrier to pg_monitor");
+    Rebalancer rebalancer = rebalancer(db).build();
+    assertThatThrownBy(() -> rebalancer.remove("s0")).hasMessageContaining("not the only one");
 
-    try (Connection configured = db.getConnection()) {
-      Jdbc.update(configured, "set work_mem = '8MB'");
-      rebalancer(db).build().move(Set.of(0), "s1");
+    rebalancer.move(Set.of(0), "s1");
+    rebalancer.remove("s0");
 
-      assertThatThrownBy(() -> Jdbc.string(configured, "select count(*) from account"))
-          .hasMessageContaining("since this connection ran SET");
+    String mayUpdate =
+        "select has_table_privilege('pg_monitor', 'ashlar_sharding.barrier', 'update')";
+    assertThat(value(pools.get(1), mayUpdate)).isEqualTo("t");
+    assertSettled();
+    try (ShardedDatabase rest =
+        ShardedDatabase.builder().shard("s1", pools.get(1)).table("account", "id").build()) {
+      assertThat(value(rest, "select count(*) from account")).isEqualTo("" + ACCOUNTS);
     }
-
-    assertThat(
-            value(
-                pools.get(1),
-                "select has_table_privilege('pg_monitor', 'ashlar_sharding.change', 'update')::text"))
-        .isEqualTo("true");
   }
 }

@@ -5,102 +5,94 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.testkit.postgres.PostgresServer;
-import java.sql.Connection;
-import java.sql.ResultSet;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
-import org.junit.jupiter.api.AfterAll;
+import java.util.List;
+import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
-/** The common uses of a sharded data source: three orders of three users on two shards. */
+/** The four operations of a sharded database: three orders of three users on two shards. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ShardingExampleTest {
   @AutoClose private final HikariDataSource s0 = new HikariDataSource();
   @AutoClose private final HikariDataSource s1 = new HikariDataSource();
-  private final ShardedDataSource shop;
+  @AutoClose private ShardedDatabase shop;
 
-  ShardingExampleTest() throws SQLException {
+  @BeforeAll
+  void createOrders(@TempDir Path scripts) throws Exception {
     s0.setJdbcUrl(PostgresServer.shared().createDatabase());
     s1.setJdbcUrl(PostgresServer.shared().createDatabase());
     shop =
-        ShardedDataSource.builder()
+        ShardedDatabase.builder()
             .shard("s0", s0)
             .shard("s1", s1)
             .table("orders", "user_id")
-            .referenceTable("country")
             .build();
-  }
 
-  @BeforeAll
-  void createTables() throws SQLException {
-    try (Connection connection = shop.getConnection();
-        Statement sql = connection.createStatement()) {
-      sql.execute("CREATE TABLE orders (user_id int, country text, cents int)");
-      sql.execute("CREATE TABLE country (code text PRIMARY KEY, name text)");
-      sql.execute("INSERT INTO orders VALUES (1, 'no', 500)");
-      sql.execute("INSERT INTO orders VALUES (2, 'no', 700)");
-      sql.execute("INSERT INTO orders VALUES (3, 'fr', 900)");
-      sql.execute("INSERT INTO country VALUES ('no', 'Norway'), ('fr', 'France')");
-    }
-  }
+    Files.writeString(
+        scripts.resolve("V1__orders.sql"),
+        "CREATE TABLE orders (user_id int, city text, cents int)");
+    String location = "filesystem:" + scripts;
+    // snippet: migrate
+    shop.migrate(
+        shard -> Flyway.configure().dataSource(shard).locations(location).load().migrate());
+    // end
 
-  @AfterAll
-  void close() {
-    shop.close();
+    String insert = "INSERT INTO orders (user_id, city, cents) VALUES (?, ?, ?)";
+    shop.insert(insert, 1, "Oslo", 500);
+    shop.insert(insert, 2, "Oslo", 700);
+    shop.insert(insert, 3, "Paris", 900);
   }
 
   @Test
   void queryWithTheShardKeyRunsOnOneShard() throws SQLException {
-    String query = "SELECT cents FROM orders WHERE user_id = 2";
+    String query = "SELECT cents FROM orders WHERE user_id = ?";
 
-    assertThat(number(query)).isEqualTo(700);
-    assertThat(shop.explain(query).shards()).containsExactly(shop.shardOf("orders", 2));
+    assertThat(shop.query(query, row -> row.getInt(1), 2)).containsExactly(700);
+    assertThat(shop.explain(query, 2).shards()).containsExactly(shop.shardOf(2));
   }
 
   @Test
-  void aggregateIsMergedFromAllShards() throws SQLException {
-    String query = "SELECT sum(cents) FROM orders";
+  void groupsAreMergedFromAllShards() throws SQLException {
+    String query = "SELECT city, avg(cents) FROM orders GROUP BY city ORDER BY city";
 
-    assertThat(number(query)).isEqualTo(2_100);
-    assertThat(shop.explain(query).shards()).containsExactlyInAnyOrder("s0", "s1");
+    List<String> averages = shop.query(query, row -> row.getString(1) + " " + row.getInt(2));
+
+    assertThat(averages).containsExactly("Oslo 600", "Paris 900");
+    assertThat(shop.explain(query).shards()).containsExactly("s0", "s1");
   }
 
   @Test
-  void referenceTableIsJoinedOnEachShard() throws SQLException {
-    String query =
-        "SELECT sum(o.cents) FROM orders o JOIN country c ON c.code = o.country"
-            + " WHERE c.name = 'Norway'";
+  void transactionRunsAnySqlOnTheRowsOfOneUser() throws SQLException {
+    int userId = 3;
 
-    assertThat(number(query)).isEqualTo(1_200);
+    // snippet: transaction
+    int changed =
+        shop.transaction(
+            userId,
+            connection -> {
+              try (PreparedStatement update =
+                  connection.prepareStatement(
+                      "UPDATE orders SET city = initcap(city) WHERE user_id = ?")) {
+                update.setInt(1, userId);
+                return update.executeUpdate();
+              }
+            });
+    // end
+
+    assertThat(changed).isOne();
   }
 
   @Test
-  void transactionOfOneUserRollsBack() throws SQLException {
-    try (Connection connection = shop.forKey(1).getConnection();
-        Statement sql = connection.createStatement()) {
-      connection.setAutoCommit(false);
-      assertThat(sql.executeUpdate("UPDATE orders SET cents = 0 WHERE user_id = 1")).isOne();
-      connection.rollback();
-    }
-
-    assertThat(number("SELECT cents FROM orders WHERE user_id = 1")).isEqualTo(500);
-  }
-
-  @Test
-  void queryThatCannotBeMergedIsRejected() {
-    assertThatThrownBy(() -> number("SELECT rank() OVER (ORDER BY cents) FROM orders"))
-        .hasMessageStartingWith("A window function (OVER) is not supported across shards.");
-  }
-
-  private long number(String query) throws SQLException {
-    try (Connection connection = shop.getConnection();
-        Statement sql = connection.createStatement();
-        ResultSet rows = sql.executeQuery(query)) {
-      rows.next();
-      return rows.getLong(1);
-    }
+  void queryOutsideTheGrammarIsRejected() {
+    assertThatThrownBy(() -> shop.query("SELECT city FROM orders JOIN users", row -> true))
+        .hasMessageStartingWith("At position 25: expected the end of the statement")
+        .hasMessageContaining("transaction(key, ...)");
   }
 }

@@ -1,115 +1,150 @@
 package io.ashlar.sharding;
 
+import static io.ashlar.sharding.Databases.update;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.zaxxer.hikari.HikariDataSource;
-import java.math.BigDecimal;
+import io.ashlar.sharding.jdbc.Jdbc;
+import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
-import java.sql.Timestamp;
-import java.sql.Types;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
+import java.util.StringJoiner;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
-/** Four shards and one unsharded database with the same rows: nulls, ties and umlauts. */
+/** Three shards and one unsharded database, which get the same statements. */
 final class Twins implements AutoCloseable {
-  static final List<String> SCHEMA =
-      List.of(
-          "create table t_status(code text collate \"und-x-icu\" primary key, weight int)",
-          "create table t_order(id bigint primary key, user_id int, amount numeric(10,2), status text collate \"und-x-icu\", note text, at timestamp)",
-          "create table t_item(order_id int references t_order, line int, quantity int, code char(3), primary key (order_id, line))");
-  static final List<String> STATUSES = List.of("new", "paid", "Sent", "änd", "_x");
+  /** The strategies and key types. The two ranges leave the third shard empty. */
+  enum Layout {
+    HASHED_INTEGER("bigint", builder -> builder),
+    HASHED_TEXT("varchar(60)", builder -> builder),
+    HASHED_UUID("uuid", builder -> builder),
+    MODULO("int", builder -> builder.byModulo(7)),
+    RANGE("smallint", builder -> builder.byRange(3));
 
-  enum Verdict {
-    EQUAL,
-    REJECTED,
-    BOTH_FAIL,
-    DIFFERENT
+    final String keyType;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
+    final UnaryOperator<ShardedDatabaseBuilder> strategy;
+
+    Layout(String keyType, UnaryOperator<ShardedDatabaseBuilder> strategy) {
+      this.keyType = keyType;
+      this.strategy = strategy;
+    }
+
+    Object key(int number) {
+      return switch (this) {
+        case HASHED_INTEGER -> number * 0x1_0000_0001L;
+        case HASHED_TEXT -> "ä€😀".repeat(number & 1) + "k".repeat(number + 10);
+        case HASHED_UUID -> UUID.nameUUIDFromBytes(new byte[] {(byte) number});
+        case MODULO, RANGE -> number;
+      };
+    }
   }
 
-  record Comparison(Verdict verdict, List<String> sharded, List<String> whole) {}
+  /** An array parameter. Ashlar gets the list, and the single database gets the driver's array. */
+  record Elements(String type, List<?> values) {}
+
+  /** The outcome of a query: its rows, or the SQLSTATE of its failure. */
+  record Outcome(String state, List<String> lines) {}
+
+  private interface Query {
+    List<String> run() throws SQLException;
+  }
 
   final Databases databases = new Databases();
-  final List<HikariDataSource> pools = databases.create(4);
+  final List<HikariDataSource> pools = databases.create(3);
   final DataSource whole = databases.create();
-  final ShardedDataSource sharded;
+  final Layout layout;
+  final String schema;
+  final ShardedDatabase sharded;
 
-  Twins(int orders) throws SQLException {
-    sharded = builder().build();
-    for (DataSource source : List.of(whole, sharded)) {
-      Databases.update(source, String.join(";", SCHEMA));
-      Databases.update(
-          source, "insert into t_status values ('new', 1), ('paid', 2), ('änd', 2), ('Öd', null)");
-    }
-    fill(whole, orders);
-    fill(sharded.forMigrations(), orders);
+  Twins(Layout layout) throws SQLException {
+    this.layout = layout;
+    schema =
+        """
+        CREATE TABLE item (owner %s, id int, flag boolean, tiny smallint, small int, big bigint,
+          price numeric(8, 2), ratio numeric, note text, "Word" varchar(9) COLLATE "und-x-icu",
+          token uuid, day date, local timestamp, moment timestamptz, bytes bytea, doc jsonb, tags text[],
+          PRIMARY KEY (owner, id))
+        """
+            .formatted(layout.keyType);
+    sharded = connect(pools);
+    sharded.migrate(shard -> update(shard, schema));
+    update(whole, schema);
   }
 
-  ShardedDataSourceBuilder builder() {
-    return Databases.shards(pools)
-        .table("t_order", "id")
-        .table("t_item", "order_id")
-        .referenceTable("t_status");
+  /** Returns another instance of the application, with its own copy of the shard map. */
+  ShardedDatabase connect(List<? extends DataSource> shards) throws SQLException {
+    return layout.strategy.apply(Databases.shards(shards)).table("item", "owner").build();
   }
 
-  private static void fill(DataSource source, int orders) throws SQLException {
-    try (Connection connection = source.getConnection();
-        PreparedStatement order =
-            connection.prepareStatement("insert into t_order values (?, ?, ?, ?, ?, ?)");
-        PreparedStatement item =
-            connection.prepareStatement("insert into t_item values (?, ?, ?, ?)")) {
-      for (int id = 0; id < orders; id++) {
-        order.setLong(1, id);
-        order.setInt(2, id * id % 41 % 40);
-        order.setBigDecimal(3, id % 5 == 0 ? null : BigDecimal.valueOf(id * 37 % 61 * 35, 2));
-        order.setString(4, STATUSES.get(id * id / 7 % 5));
-        order.setString(
-            5,
-            id % 3 == 0
-                ? null
-                : List.of("Äb", "ab", "Zü", "", "a\"{,}\\", "NULL", "ß").get(id % 7));
-        order.setTimestamp(
-            6, Timestamp.valueOf("2026-01-%02d 12:00:00.%d".formatted(1 + id * 7 % 28, id % 4)));
-        order.addBatch();
-        for (int line = 0; line < id % 3; line++) {
-          item.setInt(1, id);
-          item.setInt(2, line);
-          item.setObject(3, id % 11 == 0 ? null : id % 4, Types.INTEGER);
-          item.setString(4, id % 2 == 0 ? "a" : "Öb");
-          item.addBatch();
+  /** Inserts a row into both, and asserts that both accept it or fail in the same way. */
+  boolean insert(ShardedDatabase instance, String sql, List<Object> parameters) {
+    Outcome expected = onWhole(sql, parameters);
+    Outcome actual =
+        outcome(() -> {
+          instance.insert(sql, forAshlar(parameters));
+          return List.of();
+        });
+    assertThat(actual.state()).as("%s %s: %s", sql, parameters, actual).isEqualTo(expected.state());
+    return actual.state().isEmpty();
+  }
+
+  Outcome onShards(ShardedDatabase instance, String sql, List<Object> parameters) {
+    return outcome(() -> instance.query(sql, Twins::line, forAshlar(parameters)));
+  }
+
+  Outcome onWhole(String sql, List<Object> parameters) {
+    return outcome(() -> {
+      try (Connection connection = whole.getConnection();
+          PreparedStatement statement = connection.prepareStatement(sql)) {
+        for (int i = 0; i < parameters.size(); i++) {
+          Object value = parameters.get(i);
+          statement.setObject(
+              i + 1,
+              value instanceof Elements array
+                  ? connection.createArrayOf(array.type(), array.values().toArray())
+                  : value);
         }
+        return statement.execute() ? Jdbc.rows(statement, Twins::line) : List.of();
       }
-      order.executeBatch();
-      item.executeBatch();
+    });
+  }
+
+  static Object[] forAshlar(List<Object> parameters) {
+    return parameters.stream()
+        .map(value -> value instanceof Elements array ? array.values() : value)
+        .toArray();
+  }
+
+  private static Outcome outcome(Query query) {
+    try {
+      return new Outcome("", query.run());
+    } catch (SQLException e) {
+      return new Outcome(String.valueOf(e.getSQLState()), List.of(e.getMessage()));
     }
   }
 
-  /** Runs a statement on both. Rows must have the same order if it has an {@code order by}. */
-  Comparison compare(String sql, Object... values) {
-    List<String> actual;
-    boolean failed = false;
-    try {
-      actual = Databases.table(sharded, sql, values);
-    } catch (SQLFeatureNotSupportedException e) {
-      return new Comparison(Verdict.REJECTED, List.of(e.getMessage()), List.of());
-    } catch (SQLException e) {
-      actual = List.of(e.toString());
-      failed = true;
+  /** Returns each value with its label and type. */
+  private static String line(ResultSet row) throws SQLException {
+    ResultSetMetaData columns = row.getMetaData();
+    StringJoiner line = new StringJoiner(" | ");
+    for (int i = 1; i <= columns.getColumnCount(); i++) {
+      Object value = row.getObject(i);
+      if (value instanceof Array array) {
+        value = array.getArray();
+      }
+      String text = Arrays.deepToString(new Object[] {value});
+      line.add(columns.getColumnLabel(i) + ":" + columns.getColumnTypeName(i) + text);
     }
-    try {
-      List<String> expected = Databases.table(whole, sql, values);
-      boolean ordered = sql.toLowerCase(Locale.ROOT).contains("order by");
-      boolean equal = ordered ? actual.equals(expected) : sorted(actual).equals(sorted(expected));
-      return new Comparison(equal ? Verdict.EQUAL : Verdict.DIFFERENT, actual, expected);
-    } catch (SQLException e) {
-      return new Comparison(
-          failed ? Verdict.BOTH_FAIL : Verdict.DIFFERENT, actual, List.of(e.toString()));
-    }
-  }
-
-  private static List<String> sorted(List<String> rows) {
-    return rows.stream().sorted().toList();
+    return line.toString();
   }
 
   @Override

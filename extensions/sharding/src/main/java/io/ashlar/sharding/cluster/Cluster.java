@@ -5,295 +5,324 @@ import static java.util.Objects.requireNonNull;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
-import io.ashlar.sharding.plan.Catalog;
-import io.ashlar.sharding.plan.Planner;
+import io.ashlar.sharding.schema.Catalog;
+import io.ashlar.sharding.schema.SchemaCheck;
+import io.ashlar.sharding.schema.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The state that the connections of one data source share: pools, shard map and plans. Thread-safe.
+ * What one process knows about the shards: their pools, the shard map and the tables. Thread-safe.
  *
- * <h2>How an instance learns that its map is old</h2>
+ * <h2>How a process learns that its map is outdated</h2>
  *
- * Nothing notifies it. It asks the shard that it is using, on the connection that it is using, and
- * the response is a <em>lease</em>: for {@link #LEASE} after the question was sent, that shard
- * neither gains nor loses rows, because a rebalancer announces a move and then waits longer. A read
- * is validated <em>after</em> it has run, so a pause of the JVM cannot outlast the check. During a
- * move, its two shards grant no leases. A busy instance therefore pays four round trips a second
- * for each shard, and depends on no shard that it does not use.
+ * Nothing notifies it, and nothing depends on time. Every transaction and query compares the
+ * version that it expects with the one that its shard stores, as part of the work (see {@link
+ * Fence}). If they differ, {@link #reconcile} reads the shard's map. A newer map is adopted,
+ * together with the shard's tables, because a migration also raises the version. An older map is
+ * normal while a new version is being published, or after that was interrupted. The shard then
+ * stays in use if both maps give it the same buckets.
  */
 public final class Cluster {
-  public static final Duration LEASE = Duration.ofMillis(250);
-
-  /** The advisory lock on the home shard that keeps schema changes and moves apart. */
-  public static final long MOVE_LOCK = Jdbc.INSTALL_LOCK + 3;
-
-  private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
-  private static final long SCHEMA_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final String VERSION =
-      "SELECT version, pg_is_in_recovery(), current_setting('transaction_isolation') = 'read committed' FROM ashlar_sharding.shard";
+  /** Limits the attempts of one operation. Each further attempt needs a change of the map. */
+  public static final int MAX_ATTEMPTS = 20;
 
   public final String name;
-  public final long maxMergeBytes;
-  public final Duration maxWait;
   public final ExecutorService workers;
   public final LongAdder routed = new LongAdder();
   public final LongAdder scattered = new LongAdder();
   public final LongAdder rejected = new LongAdder();
 
-  private final Map<String, Shard> shards = new LinkedHashMap<>();
-  private final List<String> functions;
-  private final LongSupplier ticker;
+  private final Map<String, DataSource> pools;
+  private final Catalog.Declarations declarations;
   private final AtomicReference<ShardMap> map;
-  private volatile Planner planner;
+  private final AtomicReference<@Nullable Schema> schema = new AtomicReference<>();
+  private final Map<String, Lag> lags = new ConcurrentHashMap<>();
 
-  /** Counts the hints that the schema has changed, and those that {@link #planner} reflects. */
-  private final AtomicLong schemaHints = new AtomicLong();
+  /**
+   * How to read a shard, so that it returns exactly the buckets that a map gives it.
+   *
+   * @param version the version that the shard must store
+   * @param copies the buckets whose rows it may have without owning them
+   */
+  public record View(long version, BitSet copies) {}
 
-  private volatile long checkedHints;
-  private volatile long plannerCheckedNanos;
+  /** The view of a shard that has not received some version of the map yet. */
+  private record Lag(long missingVersion, View view) {}
 
-  private record Lease(long version, long askedNanos) {}
+  /** A catalog that was read while the map had at least some version. */
+  private record Schema(long version, Catalog catalog) {}
 
-  private record Observation(long version, boolean replica, boolean fresh) {}
+  private Cluster(
+      String name, Map<String, DataSource> pools, Catalog.Declarations declarations, ShardMap map) {
+    this.name = name;
+    this.pools = new LinkedHashMap<>(pools);
+    this.declarations = declarations;
+    this.map = new AtomicReference<>(map);
+    workers = Executors.newCachedThreadPool(Threads.daemonFactory("ashlar-sharding-" + name));
+  }
 
-  private static final class Shard {
-    final DataSource pool;
-    volatile Lease lease = new Lease(-1, 0);
-    volatile String fingerprint = "";
-    volatile String fencedFingerprint = "never";
-    volatile @Nullable Boolean canPrepare;
-    volatile long schemaCheckedNanos;
+  /** Sets up new shards, and checks the known ones and their tables. */
+  public static Cluster open(
+      String name, Map<String, DataSource> pools, Catalog.Declarations declarations)
+      throws SQLException {
+    Cluster cluster = new Cluster(name, pools, declarations, Installation.open(pools));
+    for (String shard : cluster.map().shards()) {
+      cluster.checkAndFence(shard);
+    }
+    cluster.reloadCatalog();
+    return cluster;
+  }
 
-    Shard(DataSource pool, long now) {
-      this.pool = pool;
-      schemaCheckedNanos = now;
+  /** Returns the configured shards, including those that are not in the map. */
+  public Set<String> configured() {
+    return pools.keySet();
+  }
+
+  public DataSource pool(String shard) throws SQLException {
+    DataSource pool = pools.get(shard);
+    if (pool == null) {
+      throw Errors.invalid(
+          "Shard %s is not among those of %s: %s. Add it to the builder of every instance."
+              .formatted(shard, name, pools.keySet()),
+          "F0000");
+    }
+    return pool;
+  }
+
+  /** Borrows a connection in auto-commit mode. */
+  public Connection borrow(String shard) throws SQLException {
+    DataSource pool = pool(shard);
+    try {
+      return Jdbc.open(pool);
+    } catch (SQLException e) {
+      throw Errors.unavailable("Shard " + shard + ": " + e.getMessage(), e);
     }
   }
 
-  public Cluster(ClusterSettings settings) throws SQLException {
-    name = settings.name();
-    maxMergeBytes = settings.maxMergeBytes();
-    functions = List.copyOf(settings.functions());
-    maxWait = settings.maxWait();
-    ticker = settings.ticker();
-    plannerCheckedNanos = ticker.getAsLong();
-    settings
-        .pools()
-        .forEach((shard, pool) -> shards.put(shard, new Shard(pool, ticker.getAsLong())));
-    ShardMap first = Installation.open(settings);
-    map = new AtomicReference<>(first);
-    List<String> trusted = functions;
-    planner =
-        new Planner(
-            Jdbc.with(
-                requireNonNull(settings.pools().get(first.home())),
-                connection -> Catalog.load(connection, trusted)));
-    String threadName = "ashlar-sharding-" + name;
-    workers = Executors.newCachedThreadPool(Threads.daemonFactory(threadName));
+  /** Runs work in a transaction that holds a bucket on its owner. */
+  public <T extends @Nullable Object, X extends Exception> T transaction(
+      int bucket, Jdbc.Work<T, X> work) throws SQLException, X {
+    routed.increment();
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      ShardMap used = map();
+      String shard = used.owners().get(bucket);
+      Connection connection = borrow(shard);
+      try {
+        connection.setAutoCommit(false);
+        if (tryHold(connection, bucket, used)) {
+          T result = work.run(connection);
+          Fence.commit(connection, shard);
+          return result;
+        }
+      } finally {
+        Jdbc.release(connection);
+      }
+    }
+    throw keepsChanging();
+  }
+
+  /** Holds a bucket in a transaction that the caller controls. */
+  public void hold(Connection connection, int bucket) throws SQLException {
+    if (connection.getAutoCommit()) {
+      throw Errors.invalid("A key is held only in a transaction. Turn autoCommit off.", "25P01");
+    }
+    routed.increment();
+    if (!tryHold(connection, bucket, map())) {
+      throw Errors.conflict(
+          "The key is not on this connection's shard. Roll back, and retry with poolOf(key).");
+    }
+  }
+
+  private boolean tryHold(Connection connection, int bucket, ShardMap used) throws SQLException {
+    Fence.Hold hold;
+    try {
+      hold = Fence.hold(connection, bucket, used);
+    } catch (SQLException e) {
+      if (!Errors.state(e).equals("40001")) {
+        throw e;
+      }
+      // Above READ COMMITTED, the bucket has changed since the snapshot. A new one shows its map.
+      connection.rollback();
+      adopt(ShardMap.read(connection), connection);
+      return false;
+    }
+    if (hold.version() != viewOf(hold.shard(), used).version()) {
+      reconcile(hold.shard(), used, connection);
+    }
+    return hold.isHeld();
+  }
+
+  /** Returns the failure of an operation that has used up its {@link #MAX_ATTEMPTS}. */
+  public static SQLException keepsChanging() {
+    return Errors.conflict("The shard map keeps changing. Retry.");
   }
 
   public ShardMap map() {
     return requireNonNull(map.get());
   }
 
-  /** Adopts a map unless a newer one is known. */
+  /** Adopts a map unless a newer one is known. The caller knows that the catalog is current. */
   public void learn(ShardMap next) {
     map.accumulateAndGet(next, (old, given) -> given.version() > old.version() ? given : old);
   }
 
-  /** Returns the configured shards, including those that are not in the map yet. */
-  public Set<String> configured() {
-    return shards.keySet();
+  public View viewOf(String shard, ShardMap used) {
+    Lag lag = lags.get(shard);
+    return lag != null && lag.missingVersion() == used.version()
+        ? lag.view()
+        : new View(used.version(), used.copiesOn(shard));
   }
 
-  public DataSource pool(String shard) throws SQLException {
-    return shard(shard).pool;
-  }
-
-  private Shard shard(String shardName) throws SQLException {
-    Shard shard = shards.get(shardName);
-    if (shard == null) {
-      throw Errors.invalid(
-          "Shard %s is not among those of %s: %s. Add it to the builder of every instance."
-              .formatted(shardName, name, shards.keySet()),
-          "F0000");
+  /** Finds out why a shard does not store the version that was expected for a map. */
+  public void reconcile(String shard, ShardMap used, Connection connection) throws SQLException {
+    ShardMap stored = ShardMap.read(connection);
+    if (stored.version() >= used.version()) {
+      lags.remove(shard);
+      adopt(stored, connection);
+      return;
     }
-    return shard;
-  }
-
-  /** Returns whether a lease proves that a map describes a shard now. */
-  public boolean hasLease(ShardMap used, String shard) throws SQLException {
-    Lease lease = shard(shard).lease;
-    return lease.version() == used.version()
-        && ticker.getAsLong() - lease.askedNanos() < LEASE.toNanos();
-  }
-
-  /** Asks a shard whether a map still describes it. If not, the newer map is adopted. */
-  public boolean confirm(ShardMap used, String shardName, Connection connection)
-      throws SQLException {
-    Shard shard = shard(shardName);
-    long now = ticker.getAsLong();
-    Observation seen =
-        Jdbc.list(
-                connection,
-                VERSION,
-                row -> new Observation(row.getLong(1), row.getBoolean(2), row.getBoolean(3)))
-            .get(0);
-    if (seen.version() > used.version()) {
-      learn(ShardMap.read(connection));
-      shard.schemaCheckedNanos = now - 2 * SCHEMA_CHECK_NANOS; // The rules may have changed.
-      LOG.atDebug()
-          .addKeyValue("name", name)
-          .addKeyValue("version", map().version())
-          .log("{} uses version {} of the shard map", name, map().version());
-      return false;
+    ShardMap actual = used.actual(shard, stored, connection);
+    if (!used.agreesOn(shard, actual)) {
+      throw Errors.conflict(
+          "Shard %s is behind: it has version %s of the shard map, and buckets have moved by version %s."
+                  .formatted(shard, stored.version(), used.version())
+              + " After a restore or failover, call Rebalancer.recover().");
     }
-    if (seen.version() < used.version()) {
-      ShardMap actual = used.readActual(shardName, connection);
-      if (actual.version() > used.version()) {
-        learn(actual);
-        return false;
+    lags.put(shard, new Lag(used.version(), new View(stored.version(), actual.copiesOn(shard))));
+  }
+
+  /** Adopts the newest map of all shards, including shards that only a newer map lists. */
+  void refresh() throws SQLException {
+    ShardMap known;
+    do {
+      known = map();
+      for (String shard : known.shards()) {
+        try (Connection connection = borrow(shard)) {
+          adopt(ShardMap.read(connection), connection);
+        }
       }
-      if (!used.agreesOn(shardName, actual)) {
-        throw Errors.conflict(
-            "Shard %s is behind: it has version %s of the shard map, and buckets have moved by version %s."
-                    .formatted(shardName, seen.version(), used.version())
-                + " Retry if this is a replica or an old snapshot."
-                + " After a restore or failover, call Rebalancer.recover().");
-      }
-    }
-    if (seen.fresh() && !seen.replica() && !used.isMoving(shardName)) {
-      shard.lease = new Lease(used.version(), now);
-    }
-    if (now - shard.schemaCheckedNanos > SCHEMA_CHECK_NANOS) {
-      shard.schemaCheckedNanos = now;
-      String fingerprint = Catalog.fingerprint(connection);
-      if (!fingerprint.equals(shard.fingerprint)) {
-        shard.fingerprint = fingerprint;
-        suspectSchema();
-        return false;
-      }
-    }
-    return true;
+    } while (map().version() > known.version());
   }
 
-  /**
-   * Fences each shard and notes its schema, so that only later changes send a statement to the home
-   * shard.
-   */
-  public void noteSchemas() throws SQLException {
+  /** The catalog comes first, so that a thread that sees the new map also sees the new tables. */
+  private void adopt(ShardMap stored, Connection connection) throws SQLException {
+    if (stored.version() > map().version()) {
+      loadCatalog(stored.version(), connection);
+      learn(stored);
+    }
+  }
+
+  public Catalog catalog() {
+    return requireNonNull(schema.get()).catalog();
+  }
+
+  /** Reads the tables again, from the first shard that responds. */
+  public Catalog reloadCatalog() throws SQLException {
+    SQLException failure = null;
     for (String shard : map().shards()) {
-      try (Connection connection = Jdbc.open(pool(shard))) {
-        Jdbc.update(connection, Fence.INSTALL);
-        shard(shard).fingerprint = Catalog.fingerprint(connection);
-        shard(shard).fencedFingerprint = shard(shard).fingerprint;
-        canPrepare(shard, connection);
-      }
-    }
-  }
-
-  public void suspectSchema() {
-    schemaHints.incrementAndGet();
-  }
-
-  public boolean isSchemaSuspect() {
-    return schemaHints.get() != checkedHints;
-  }
-
-  /** Returns whether the planner was last compared with the home shard more than a second ago. */
-  public boolean isPlannerOld() {
-    return ticker.getAsLong() - plannerCheckedNanos > SCHEMA_CHECK_NANOS;
-  }
-
-  public Planner planner() {
-    return planner;
-  }
-
-  /** Returns the planner for the schema that the home shard has now. */
-  public Planner refreshPlanner(Connection home) throws SQLException {
-    long hints = schemaHints.get();
-    long now = ticker.getAsLong();
-    Planner current = planner;
-    if (!Catalog.fingerprint(home).equals(current.catalog().fingerprint())) {
-      current = newPlanner(home);
-      planner = current;
-      // A shard that returns to the schema that was noted last must still count as changed.
-      shards.values().forEach(shard -> shard.fingerprint = "");
-    }
-    checkedHints = hints;
-    plannerCheckedNanos = now;
-    return current;
-  }
-
-  public Planner newPlanner(Connection connection) throws SQLException {
-    return new Planner(Catalog.load(connection, functions));
-  }
-
-  /**
-   * Fences the tables that were created on a shard without this data source, if there may be any.
-   */
-  public void updateFences(String shardName) throws SQLException {
-    Shard shard = shard(shardName);
-    String fingerprint = shard.fingerprint;
-    if (!fingerprint.equals(shard.fencedFingerprint)) {
-      Jdbc.with(shard.pool, connection -> Jdbc.update(connection, Fence.INSTALL));
-      shard.fencedFingerprint = fingerprint;
-    }
-  }
-
-  /** Returns whether a shard's server allows two-phase commit. */
-  public boolean canPrepare(String shardName, Connection connection) throws SQLException {
-    Shard shard = shard(shardName);
-    Boolean known = shard.canPrepare;
-    if (known == null) {
-      known = !Jdbc.string(connection, "SHOW max_prepared_transactions").equals("0");
-      shard.canPrepare = known;
-    }
-    return known;
-  }
-
-  /** Returns the bucket of a key in a table, or in all sharded tables if the table is null. */
-  public int bucketOf(@Nullable String table, Object key) throws SQLException {
-    if (!isSchemaSuspect()) {
       try {
-        return planner.catalog().bucketOf(table, key);
+        return catalogOf(shard);
       } catch (SQLException e) {
-        // Another process may have just created or repaired the table.
+        failure = e;
       }
     }
-    return Jdbc.with(pool(map().home()), this::refreshPlanner).catalog().bucketOf(table, key);
+    throw requireNonNull(failure);
   }
 
-  /**
-   * Keeps rebalancers away until the transaction on the home shard ends, and returns the current
-   * map.
-   */
-  public static ShardMap excludeMoves(Connection home) throws SQLException {
-    boolean isLocked =
-        Jdbc.exists(home, "SELECT WHERE pg_try_advisory_xact_lock_shared(?)", MOVE_LOCK);
-    ShardMap current = ShardMap.read(home);
-    if (!isLocked || current.move() != null) {
-      throw Errors.rejected(
-          "DDL, backfills and new table rules are not possible while buckets move",
-          "Wait for the rebalancer, or call Rebalancer.recover() if it was interrupted");
+  /** Reads the tables again, from one shard. */
+  public Catalog catalogOf(String shard) throws SQLException {
+    long version = map().version();
+    try (Connection connection = borrow(shard)) {
+      return loadCatalog(version, connection);
     }
-    return current;
+  }
+
+  private Catalog loadCatalog(long version, Connection connection) throws SQLException {
+    Schema loaded = new Schema(version, Catalog.load(connection, declarations));
+    schema.updateAndGet(old -> old == null || old.version() <= version ? loaded : old);
+    return loaded.catalog();
+  }
+
+  public int bucketOf(Object key) throws SQLException {
+    requireNonNull(key, "key");
+    Table table = catalog().anyFenced();
+    if (table == null) {
+      table = reloadCatalog().anyFenced(); // Another process may have created the tables.
+    }
+    if (table == null) {
+      throw Errors.invalid(
+          "None of the sharded tables %s exists with the declared key. Create them with migrate(...)."
+              .formatted(declarations.keys().keySet()),
+          "42P01");
+    }
+    int bucket = table.bucketOf(key);
+    if (bucket < 0) {
+      throw Errors.invalid(
+          "The %s %s is not a shard key of type %s."
+              .formatted(key.getClass().getSimpleName(), key, table.keyType()),
+          "22023");
+    }
+    return bucket;
+  }
+
+  /** Checks the declared tables of a shard, and if it is in the map, fences those that are new. */
+  public void checkAndFence(String shard) throws SQLException {
+    Jdbc.transaction(
+        pool(shard),
+        connection -> {
+          Jdbc.update(
+              connection,
+              "SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SELECT pg_advisory_xact_lock(?); SET LOCAL lock_timeout = '5s'",
+              Jdbc.INSTALL_LOCK);
+          for (Table table : new SchemaCheck(shard, connection, declarations).checkedTables()) {
+            if (!table.isFenced() && map().shards().contains(shard)) {
+              Fence.install(table, shard, connection);
+            }
+          }
+          return true;
+        });
+  }
+
+  /** Rejects a shard with a table whose rows a move would leave behind. */
+  public void requireAllDeclared(String shard) throws SQLException {
+    try (Connection connection = borrow(shard)) {
+      new SchemaCheck(shard, connection, declarations).requireAllDeclared();
+    }
+  }
+
+  /** Rejects a migration unless each row is on its owner and nowhere else. Needs the lock. */
+  public void requireSettled() throws SQLException {
+    ShardMap current = map();
+    if (current.move() != null) {
+      throw Errors.rejected(
+          "A migration is not possible, because a move was interrupted",
+          "Call Rebalancer.recover()");
+    }
+    for (String shard : current.shards()) {
+      try (Connection connection = borrow(shard)) {
+        reconcile(shard, current, connection);
+      }
+    }
+  }
+
+  /** Raises the map's version, so that every process reads the tables again. Needs the lock. */
+  public void announceSchema() throws SQLException {
+    ShardMap next = map().with(null);
+    for (String shard : next.shards()) {
+      Jdbc.transaction(pool(shard), next::write);
+    }
+    refresh();
   }
 }

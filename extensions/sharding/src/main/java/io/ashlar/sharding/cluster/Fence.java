@@ -2,6 +2,7 @@ package io.ashlar.sharding.cluster;
 
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.schema.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.BitSet;
@@ -10,58 +11,87 @@ import java.util.BitSet;
  * The checks with which a shard protects itself, whatever map its client has. {@code shard-1.sql}
  * contains them.
  *
- * <p>A bound transaction holds a shared lock on its bucket, and checks the ownership under that
- * lock. For all other writers, a trigger does the same for each row. A switch takes these locks
- * exclusively, so no transaction sees the owner change.
+ * <p>A transaction holds a shared lock on its bucket, and checks the ownership under that lock. For
+ * the rows of all other buckets, a trigger does the same. A switch takes these locks exclusively,
+ * so no transaction sees the owner change. A query takes no lock. Instead, it checks the version of
+ * the shard's map in its own snapshot.
  */
 public final class Fence {
-  /** Fences the tables that are new. */
-  public static final String INSTALL = "SELECT ashlar_sharding.install_fences()";
+  /** A condition that fails the query unless the shard's map has the version in its parameter. */
+  public static final String VERSION_GUARD = "(SELECT ashlar_sharding.require_version(?))";
 
-  /** Admits the current transaction to reference tables, and to a shard with a pending change. */
-  public static final String MAINTENANCE = "SET LOCAL ashlar.maintenance = on";
+  private static final String TRIGGER =
+      """
+      CREATE OR REPLACE FUNCTION ashlar_sharding.%1$s() RETURNS trigger LANGUAGE plpgsql AS $fence$
+      BEGIN
+        IF TG_OP <> 'INSERT' THEN PERFORM ashlar_sharding.require_bucket(%2$s); END IF;
+        IF TG_OP <> 'DELETE' THEN PERFORM ashlar_sharding.require_bucket(%3$s); END IF;
+        RETURN NULL;
+      END $fence$;
+      CREATE TRIGGER ashlar_fence AFTER INSERT OR UPDATE OR DELETE ON %4$s
+      FOR EACH ROW EXECUTE FUNCTION ashlar_sharding.%1$s()
+      """;
 
-  /** Makes writers wait for a pending change, instead of failing, until this transaction ends. */
-  public static final String DELAY_WRITERS =
-      "SET LOCAL lock_timeout = '10s'; SELECT pg_advisory_xact_lock(1634953324, -2)";
+  /** Makes a query fail rather than overlook rows that a policy hides. An empty table has none. */
+  private static final String SEE_ALL_ROWS =
+      """
+      SELECT set_config('row_security', (sum(pg_relation_size(relid)) = 0)::text, true)
+      FROM (SELECT relid FROM pg_partition_tree(?::regclass) UNION SELECT ?::regclass) parts
+      """;
 
-  /** The outcomes of {@link #hold}. */
-  public enum Hold {
-    HELD,
-    /** The rows are here now, but no lock keeps a replica from replaying their deletion. */
-    ON_REPLICA,
-    MOVED
-  }
+  /** The response to a request for a bucket, with the shard's name and the version of its map. */
+  record Hold(boolean isHeld, String shard, long version) {}
 
   private Fence() {}
 
-  /** Binds the connection's transaction to a bucket that a map assigns to this shard. */
-  public static Hold hold(Connection connection, int bucket, ShardMap map) throws SQLException {
-    return Hold.valueOf(
-        Jdbc.string(connection, "SELECT ashlar_sharding.hold(?, ?)", bucket, map.version()));
-  }
-
-  /** Waits for the end of a pause, and prevents the next until the transaction ends. */
-  public static void enter(Connection connection) throws SQLException {
-    Jdbc.update(connection, "SELECT ashlar_sharding.share(-1)");
+  /** Holds a bucket until the connection's transaction ends, if the shard owns it. */
+  static Hold hold(Connection connection, int bucket, ShardMap map) throws SQLException {
+    return Jdbc.list(
+            connection,
+            "SELECT * FROM ashlar_sharding.hold(?, ?)",
+            row -> new Hold(row.getBoolean(1), row.getString(2), row.getLong(3)),
+            bucket,
+            map.version())
+        .get(0);
   }
 
   /**
-   * Waits for the transactions on some buckets, and blocks new ones until this transaction ends.
+   * Commits a transaction that holds a bucket. The check travels with the commit, because the
+   * driver's {@code commit()} reports success for a transaction that an error has aborted.
    */
+  static void commit(Connection connection, String shard) throws SQLException {
+    try {
+      Jdbc.update(connection, "SELECT ashlar_sharding.require_hold(); COMMIT");
+    } catch (SQLException e) {
+      throw Errors.ofCommit("shard " + shard, e);
+    }
+  }
+
+  /** Waits for the transactions on some buckets, and blocks new ones until this one ends. */
   public static void pause(Connection connection, BitSet buckets) throws SQLException {
     Jdbc.update(connection, "SELECT ashlar_sharding.pause(?::text::int[])", buckets.toString());
   }
 
-  /** Durably closes a shard to writers until it has a change, or the recovery has abandoned it. */
-  public static void markPending(Connection autoCommitting, long change) throws SQLException {
-    Jdbc.update(
-        autoCommitting,
-        "UPDATE ashlar_sharding.pending SET number = greatest(number, ?);" + Jdbc.DURABLE,
-        change);
+  /** Returns whether a query has failed its {@link #VERSION_GUARD}. */
+  public static boolean hasOtherVersion(SQLException failure) {
+    return Errors.state(failure).equals("AS002");
   }
 
-  public static boolean hasRejected(SQLException failure) {
-    return Errors.state(failure).equals("AS001");
+  /** Adds the trigger to a table in the caller's transaction, unless its rows are misplaced. */
+  static void install(Table table, String shard, Connection connection) throws SQLException {
+    String name = table.qualifiedName();
+    // This waits for open writers, whose rows the check below could not see.
+    Jdbc.execute(
+        connection,
+        TRIGGER.formatted(
+            table.expectedFence(), table.bucketSql("OLD."), table.bucketSql("NEW."), name));
+    Jdbc.update(connection, SEE_ALL_ROWS, name, name);
+    String owned = table.inBuckets(ShardMap.read(connection).bucketsOf(shard));
+    if (Jdbc.exists(
+        connection, "SELECT FROM %s WHERE (%s) IS NOT TRUE LIMIT 1".formatted(name, owned))) {
+      throw Errors.rejected(
+          "On shard %s, table %s has rows that belong elsewhere".formatted(shard, table.name()),
+          "Delete them there, and add them with insert(...) or transaction(key, ...)");
+    }
   }
 }

@@ -3,12 +3,11 @@ package io.ashlar.sharding.cluster;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.sharding.jdbc.Jdbc;
-import io.ashlar.sharding.plan.Rule;
+import io.ashlar.sharding.schema.Partitioning;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -18,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which shard owns each bucket. Immutable; every shard stores a copy.
  *
- * @param version grows with each change; 0 while the first map is being written
- * @param shards the first is the home shard
+ * @param version grows with each change, and with each migration; 0 while the first map is being
+ *     written
+ * @param shards the shards that own buckets, or are about to
  * @param owners by bucket
  * @param move null unless some buckets have rows on two shards
  */
@@ -56,7 +56,9 @@ public record ShardMap(
     return new ShardMap(
         0,
         shards,
-        IntStream.range(0, Rule.BUCKETS).mapToObj(b -> shards.get(b % shards.size())).toList(),
+        IntStream.range(0, Partitioning.BUCKETS)
+            .mapToObj(b -> shards.get(b % shards.size()))
+            .toList(),
         null);
   }
 
@@ -106,47 +108,23 @@ public record ShardMap(
     return new ShardMap(version + 1, shards, next, new Move(done.buckets(), mover(), false));
   }
 
-  public String home() {
-    return shards.get(0);
-  }
-
-  public List<String> homeLast(List<String> some) {
-    return some.size() == 1
-        ? some
-        : some.stream().sorted(Comparator.comparing(home()::equals)).toList();
-  }
-
   /** Returns the owner of the buckets that move. */
   public String mover() {
     return owners.get(requireNonNull(move).buckets().nextSetBit(0));
   }
 
-  /** Returns whether a shard takes part in the move. */
-  boolean isMoving(String shard) {
-    return move != null && (shard.equals(move.copy()) || shard.equals(mover()));
-  }
-
   public BitSet bucketsOf(String shard) {
     BitSet buckets = new BitSet();
-    IntStream.range(0, Rule.BUCKETS).filter(b -> owners.get(b).equals(shard)).forEach(buckets::set);
+    IntStream.range(0, owners.size())
+        .filter(b -> owners.get(b).equals(shard))
+        .forEach(buckets::set);
     return buckets;
   }
 
-  /** Returns the owners of some buckets in the order of the shards; for none, the home shard. */
-  public List<String> ownersOf(@Nullable BitSet buckets) {
-    if (buckets == null) {
-      return shards;
-    }
-    if (buckets.cardinality() <= 1) {
-      return List.of(buckets.isEmpty() ? home() : owners.get(buckets.nextSetBit(0)));
-    }
+  /** Returns the owners of some buckets, in the order of the shards. */
+  public List<String> ownersOf(BitSet buckets) {
     Set<String> found = buckets.stream().mapToObj(owners::get).collect(Collectors.toSet());
     return shards.stream().filter(found::contains).toList();
-  }
-
-  /** Returns whether a bucket is being copied, so that its owner is about to change. */
-  public boolean isAboutToMove(int bucket) {
-    return move != null && move.incoming() && move.buckets().get(bucket);
   }
 
   /** Returns the buckets whose rows a shard may hold without owning them. */
@@ -159,7 +137,10 @@ public record ShardMap(
    * switch that has happened according to this map.
    */
   public ShardMap readActual(String shard, Connection connection) throws SQLException {
-    ShardMap stored = read(connection);
+    return actual(shard, read(connection), connection);
+  }
+
+  ShardMap actual(String shard, ShardMap stored, Connection connection) throws SQLException {
     Move pending = stored.move;
     String ready = "SELECT FROM ashlar_sharding.shard WHERE ready > ?";
     boolean hasSwitched =
@@ -173,7 +154,7 @@ public record ShardMap(
   }
 
   /** Returns whether a shard with an older map has exactly the rows that this map expects. */
-  public boolean agreesOn(String shard, ShardMap older) {
+  boolean agreesOn(String shard, ShardMap older) {
     BitSet copies = older.copiesOn(shard);
     return older.bucketsOf(shard).equals(bucketsOf(shard))
         && (copies.isEmpty() || copies.equals(copiesOn(shard)));

@@ -1,4 +1,4 @@
-/** The shard map, the objects that each shard stores, and their recovery. Internal. */
+/** The shard map, and the fence with which each shard enforces it. Internal. */
 @NullMarked
 package io.ashlar.sharding.cluster;
 

@@ -18,28 +18,19 @@ import org.jspecify.annotations.Nullable;
  * frameworks translate them. Their cause tells a retry or a circuit breaker what they mean.
  */
 public final class Errors {
-  /** The remedy that most rejections suggest. */
-  public static final String BIND =
-      "Bind the connection to a shard key with dataSource.forKey(key).getConnection()";
-
   private static final String UNKNOWN_OUTCOME = "08007";
 
   private Errors() {}
 
-  /** Returns the rejection of a statement that could differ from one database. */
+  /** Returns the rejection of a statement, schema or move that is outside the contract. */
   public static SQLException rejected(String reason, String wayOut) {
     String message = reason + ". " + wayOut + ".";
     return new SQLFeatureNotSupportedException(
         message, "0A000", new Classified(message, FailureKind.REJECTED, null));
   }
 
-  /** Returns the rejection of something that works on a bound connection. */
-  public static SQLException needsKey(String reason) {
-    return rejected(reason, BIND);
-  }
-
   /** Returns whether a connection was lost. */
-  public static boolean isConnectionLost(SQLException failure) {
+  private static boolean isConnectionLost(SQLException failure) {
     String state = state(failure);
     return (state.startsWith("08") || state.startsWith("57P")) && !state.equals(UNKNOWN_OUTCOME);
   }

@@ -22,18 +22,13 @@ public final class Jdbc {
   private Jdbc() {}
 
   /** Converts the current row. */
-  public interface RowMapper<T> {
+  public interface RowMapper<T extends @Nullable Object> {
     T map(ResultSet row) throws SQLException;
   }
 
   /** Work on a connection. */
-  public interface Work<T, X extends Exception> {
+  public interface Work<T extends @Nullable Object, X extends Exception> {
     T run(Connection connection) throws SQLException, X;
-  }
-
-  /** Changes a JDBC object. */
-  public interface Setter<T> {
-    void applyTo(T target) throws SQLException;
   }
 
   /** Runs SQL that has no parameters, and in which a question mark is an ordinary character. */
@@ -41,11 +36,6 @@ public final class Jdbc {
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }
-  }
-
-  /** Returns a prepared statement with its parameters as literals, as the driver prints it. */
-  public static String render(Statement statement) throws SQLException {
-    return statement.unwrap(Statement.class).toString();
   }
 
   /** Runs statements, and returns the update count of the first. */
@@ -63,7 +53,14 @@ public final class Jdbc {
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       bind(statement, values).execute();
-      ResultSet rows = statement.getResultSet();
+      return rows(statement, mapper);
+    }
+  }
+
+  /** Returns the converted rows of a statement that has been executed. */
+  public static <T extends @Nullable Object> List<T> rows(Statement executed, RowMapper<T> mapper)
+      throws SQLException {
+    try (ResultSet rows = executed.getResultSet()) {
       List<T> result = new ArrayList<>();
       while (rows.next()) {
         result.add(mapper.map(rows));
@@ -177,72 +174,14 @@ public final class Jdbc {
     }
   }
 
-  /**
-   * Commits or rolls back a prepared transaction, unless it does not exist or is already finished.
-   */
-  public static void finishPrepared(Connection connection, String verb, String branch)
-      throws SQLException {
-    String finish = verb + " PREPARED " + literal(branch);
-    try {
-      execute(connection, finish);
-    } catch (SQLException e) {
-      if (Errors.state(e).equals("42501")) { // Only the role that prepared it may finish it.
-        List<String> owner =
-            strings(
-                connection,
-                "SELECT owner FROM pg_prepared_xacts WHERE gid = ? AND NOT pg_has_role(session_user, owner, 'MEMBER')",
-                branch);
-        if (!owner.isEmpty()) {
-          throw Errors.invalid(
-              "Cannot finish the prepared transaction %s. Call recover() as its owner %s, as a member of that role, or as a superuser."
-                  .formatted(branch, owner.get(0)),
-              "42501");
-        }
-        String role = string(connection, "SHOW role");
-        update(
-            connection,
-            "SELECT set_config('role', owner, false) FROM pg_prepared_xacts WHERE gid = ?",
-            branch);
-        try {
-          execute(connection, finish);
-        } finally {
-          update(connection, "SELECT set_config('role', ?, false)", role);
-        }
-      } else if (!Errors.state(e).equals("42704")) {
-        throw e;
-      }
-    }
-  }
-
   /** Returns a quoted identifier. */
   public static String identifier(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';
   }
 
-  /** Returns a string literal. */
+  /** Returns a string literal that does not depend on {@code standard_conforming_strings}. */
   public static String literal(String value) {
-    return "'" + value.replace("'", "''") + "'";
-  }
-
-  /** Runs several statements in one round trip, and returns the last row that they produce. */
-  public static List<String> lastRow(Connection connection, String sql, @Nullable Object... values)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      bind(statement, values).execute();
-      return lastRow(statement);
-    }
-  }
-
-  static List<String> lastRow(Statement executed) throws SQLException {
-    List<String> last = new ArrayList<>();
-    do {
-      for (ResultSet rows = executed.getResultSet(); rows != null && rows.next(); ) {
-        last.clear();
-        for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
-          last.add(rows.getString(i));
-        }
-      }
-    } while (executed.getMoreResults() || executed.getUpdateCount() >= 0);
-    return last;
+    String quoted = "'" + value.replace("'", "''") + "'";
+    return value.contains("\\") ? "E" + quoted.replace("\\", "\\\\") : quoted;
   }
 }

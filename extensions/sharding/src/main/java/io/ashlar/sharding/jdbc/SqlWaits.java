@@ -43,6 +43,11 @@ public final class SqlWaits {
     return value;
   }
 
+  /** Returns the time until a deadline as a query timeout, which is at least a second. */
+  public static int secondsLeft(Deadline deadline) {
+    return (int) ((millisLeft(deadline) + 999) / 1_000);
+  }
+
   /** Returns the time until a deadline as a value for one of PostgreSQL's timeouts. */
   public static long millisLeft(Deadline deadline) {
     return Math.max(

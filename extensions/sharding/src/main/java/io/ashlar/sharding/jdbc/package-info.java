@@ -1,4 +1,4 @@
-/** JDBC objects that choose their physical connection at each execution. Not exported. */
+/** Runs SQL, and creates the exceptions of this module. Internal. */
 @NullMarked
 package io.ashlar.sharding.jdbc;
 

@@ -1,8 +1,8 @@
 package io.ashlar.sharding.metrics;
 
 import io.ashlar.resilience.meter.MeterSet;
-import io.ashlar.sharding.ShardedDataSource;
-import io.ashlar.sharding.replica.ReplicatedDataSource;
+import io.ashlar.sharding.ShardedDatabase;
+import io.ashlar.sharding.replica.ReplicatedDatabase;
 import io.ashlar.sharding.transaction.Saga;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Publishes the statistics of a data source or a saga to Micrometer. Each meter has the tag {@code
+ * Publishes the statistics of a database or a saga to Micrometer. Each meter has the tag {@code
  * name}. {@code docs/metrics.md} lists them. Closing the measured object removes them.
  */
 public final class ShardingMetrics implements MeterBinder {
@@ -38,36 +38,36 @@ public final class ShardingMetrics implements MeterBinder {
   }
 
   /**
-   * {@return the meters of a sharded data source}
+   * {@return the meters of a sharded database}
    *
-   * @param source the data source
+   * @param database the database
    */
-  public static ShardingMetrics of(ShardedDataSource source) {
+  public static ShardingMetrics of(ShardedDatabase database) {
     return new ShardingMetrics(
-        Tags.of("name", source.name()),
-        source::onClose,
+        Tags.of("name", database.name()),
+        database::onClose,
         Map.of(
-            "statements.routed", () -> source.stats().routed(),
-            "statements.scattered", () -> source.stats().scattered(),
-            "statements.rejected", () -> source.stats().rejected()),
-        Map.of("map.version", () -> source.stats().mapVersion()));
+            "statements.routed", () -> database.stats().routed(),
+            "statements.scattered", () -> database.stats().scattered(),
+            "statements.rejected", () -> database.stats().rejected()),
+        Map.of("map.version", () -> database.stats().mapVersion()));
   }
 
   /**
-   * {@return the meters of a replicated data source}
+   * {@return the meters of a replicated database}
    *
-   * @param source the data source
+   * @param database the database
    */
-  public static ShardingMetrics of(ReplicatedDataSource source) {
+  public static ShardingMetrics of(ReplicatedDatabase database) {
     return new ShardingMetrics(
-        Tags.of("name", source.name()),
-        source::onClose,
+        Tags.of("name", database.name()),
+        database::onClose,
         Map.of(
-            "reads.replica", () -> source.stats().replicaReads(),
-            "reads.primary", () -> source.stats().primaryReads(),
-            "failovers", () -> source.stats().failovers(),
-            "commits.lost", () -> source.stats().lostCommits()),
-        Map.of("replicas.healthy", () -> source.stats().healthyReplicas()));
+            "reads.replica", () -> database.stats().replicaReads(),
+            "reads.primary", () -> database.stats().primaryReads(),
+            "failovers", () -> database.stats().failovers(),
+            "commits.lost", () -> database.stats().lostCommits()),
+        Map.of("replicas.healthy", () -> database.stats().healthyReplicas()));
   }
 
   /**

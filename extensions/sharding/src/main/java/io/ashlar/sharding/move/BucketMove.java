@@ -11,7 +11,7 @@ import io.ashlar.sharding.cluster.ShardMap;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.jdbc.SqlWaits;
-import io.ashlar.sharding.plan.Table;
+import io.ashlar.sharding.schema.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -30,7 +30,7 @@ import java.util.concurrent.TimeoutException;
  * The move of one group of buckets from a source to a target.
  *
  * <ol>
- *   <li>Announce the move in the map, and wait until all leases have expired.
+ *   <li>Announce the move in the map, so that queries ignore the copies on the target.
  *   <li>Copy the rows, and follow their changes by logical replication.
  *   <li>Pause the buckets just long enough for a snapshot on both sides, and compare the checksums
  *       afterwards.
@@ -97,8 +97,6 @@ public final class BucketMove {
     try {
       ShardMap copying = cluster.map().with(new ShardMap.Move(buckets, target, true));
       recovery.publish(copying);
-      SqlWaits.sleep(
-          Cluster.LEASE.plus(Cluster.LEASE.dividedBy(5))); // Clocks differ in their rates.
       replicate(
           requireNonNull(settings.connectionInfo().apply(source), "connectionInfo of " + source));
       rows = compare(replicas);
@@ -188,15 +186,11 @@ public final class BucketMove {
           "CREATE PUBLICATION ashlar_move FOR TABLE ashlar_sharding.marker"
               + tables.stream()
                   .map(table ->
-                      ", %s WHERE (%s)"
-                          .formatted(table.qualifiedName(), table.inBuckets("", buckets)))
+                      ", %s WHERE (%s)".formatted(table.qualifiedName(), table.inBuckets(buckets)))
                   .collect(joining())
-              + " WITH (publish_via_partition_root = true)");
+              + " WITH (publish = 'insert, update, delete', publish_via_partition_root = true)");
       // This waits for all transactions that wrote before the fence knew of the move.
-      createSlot.setQueryTimeout(
-          (int)
-              Math.min(
-                  86_400, Math.max(0, TimeUnit.NANOSECONDS.toSeconds(deadline.leftNanos())) + 1));
+      createSlot.setQueryTimeout(SqlWaits.secondsLeft(deadline));
       createSlot.execute("SELECT pg_create_logical_replication_slot('" + slot + "', 'pgoutput')");
     }
     try (Connection to = Jdbc.open(cluster.pool(target))) {
@@ -228,7 +222,7 @@ public final class BucketMove {
         paused(replicas, (pausing, other, end) -> snapshot(from) && snapshot(to));
         long rows = 0;
         for (Table table : tables) {
-          String query = table.checksumSql(table.inBuckets("", buckets));
+          String query = table.checksumSql(buckets);
           String expected = Jdbc.string(from, query);
           String actual = Jdbc.string(to, query);
           if (!actual.equals(expected)) {

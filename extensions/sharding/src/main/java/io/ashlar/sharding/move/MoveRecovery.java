@@ -7,15 +7,16 @@ import io.ashlar.sharding.cluster.ShardMap;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.jdbc.SqlWaits;
-import io.ashlar.sharding.plan.Catalog;
-import io.ashlar.sharding.plan.KeyType;
-import io.ashlar.sharding.plan.Rule;
-import io.ashlar.sharding.plan.Table;
+import io.ashlar.sharding.schema.Catalog;
+import io.ashlar.sharding.schema.KeyType;
+import io.ashlar.sharding.schema.Partitioning;
+import io.ashlar.sharding.schema.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -28,10 +29,14 @@ public final class MoveRecovery {
       new Table(
           "barrier",
           "ashlar_sharding.barrier",
-          List.of("branch", "state", "bucket"),
-          new Rule(Rule.Strategy.MODULO, "bucket", List.of((long) Rule.BUCKETS)),
+          Map.of(
+              "branch", new Table.Column("branch", "text", null),
+              "state", new Table.Column("state", "text", null),
+              "bucket", new Table.Column("bucket", "int4", null)),
+          new Partitioning.Modulo(Partitioning.BUCKETS),
+          "bucket",
           KeyType.INTEGER,
-          Integer.MAX_VALUE);
+          null);
 
   /** Slots are named for the whole server, which may hold several shards. */
   static final String SLOT =
@@ -52,10 +57,7 @@ public final class MoveRecovery {
   public MoveRecovery(Cluster cluster, Catalog catalog, Duration maxWait) {
     this.cluster = cluster;
     this.maxWait = maxWait;
-    tables =
-        Stream.concat(
-                catalog.tables().values().stream().filter(Table::isSharded), Stream.of(BARRIER))
-            .toList();
+    tables = Stream.concat(catalog.tables().stream(), Stream.of(BARRIER)).toList();
   }
 
   public void settle() throws SQLException {
@@ -127,7 +129,7 @@ public final class MoveRecovery {
             for (Table table : tables) {
               Jdbc.update(
                   connection,
-                  "DELETE FROM " + table.qualifiedName() + " WHERE " + table.inBuckets("", stray));
+                  "DELETE FROM " + table.qualifiedName() + " WHERE " + table.inBuckets(stray));
             }
           }
           return map.write(connection);

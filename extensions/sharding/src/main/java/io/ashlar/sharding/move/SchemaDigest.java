@@ -58,7 +58,7 @@ public record SchemaDigest(String shard, Set<String> lines) {
       throw Errors.rejected(
           "The schema of shard %s differs from the one that %s had when the move began. It lacks %s, and has in addition %s"
               .formatted(otherShard, shard, without(other), other.without(this)),
-          "Run the missing migrations through the shard's own pool, and try again");
+          "Run the missing migrations with migrate(...), and try again");
     }
   }
 

@@ -5,12 +5,11 @@ import io.ashlar.sharding.cluster.Installation;
 import io.ashlar.sharding.cluster.ShardMap;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
-import io.ashlar.sharding.plan.Catalog;
-import io.ashlar.sharding.plan.Table;
+import io.ashlar.sharding.schema.Catalog;
+import io.ashlar.sharding.schema.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
@@ -25,29 +24,26 @@ public final class TargetShard {
           AND (c.relreplident = 'd' AND i.indisprimary OR c.relreplident = 'i' AND i.indisreplident))))\
       """;
 
-  private static final String OWN_GRANTS =
+  private static final String BARRIER_GRANTS =
       """
       SELECT format('GRANT %s ON %s TO %s', privilege_type, oid::regclass,
         coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC'))
       FROM pg_class, aclexplode(relacl)
-      WHERE relnamespace = 'ashlar_sharding'::regnamespace AND relname IN ('change', 'pending', 'barrier') AND grantee <> relowner
+      WHERE relnamespace = 'ashlar_sharding'::regnamespace AND relname = 'barrier' AND grantee <> relowner
       """;
 
   private final Cluster cluster;
-  private final Catalog catalog;
   private final String target;
   private final List<Table> tables;
 
   public TargetShard(Cluster cluster, Catalog catalog, String target) {
     this.cluster = cluster;
-    this.catalog = catalog;
     this.target = target;
-    this.tables = catalog.tables().values().stream().filter(table -> table.rule() != null).toList();
+    this.tables = catalog.tables();
   }
 
   /** Rejects a move that would fail or do harm, before anything is changed. */
   public void check(List<String> sources, SchemaDigest schema) throws SQLException {
-    catalog.requireNoProblemsExcept(Map.of());
     for (String source : sources) {
       try (Connection from = Jdbc.open(cluster.pool(source));
           Connection to = Jdbc.open(cluster.pool(target))) {
@@ -73,12 +69,12 @@ public final class TargetShard {
   private void check(Table table, Connection from, Connection to) throws SQLException {
     String name = table.qualifiedName();
     // With such a row filter in a publication, PostgreSQL rejects every UPDATE and DELETE.
-    if (table.isSharded() && Jdbc.exists(from, UNMOVABLE_PARTS, table.key(), name)) {
+    if (Jdbc.exists(from, UNMOVABLE_PARTS, table.key(), name)) {
       throw Errors.rejected(
           "The shard key of " + name + " is outside its replica identity, or the table is unlogged",
           "Give a logged table a primary key that is not deferrable, or REPLICA IDENTITY FULL");
     }
-    if (table.isSharded() && isNew() && Jdbc.exists(to, "SELECT FROM " + name + " LIMIT 1")) {
+    if (isNew() && Jdbc.exists(to, "SELECT FROM " + name + " LIMIT 1")) {
       throw Errors.rejected("The new shard " + target + " has rows in " + name, "Empty the table");
     }
   }
@@ -87,55 +83,22 @@ public final class TargetShard {
     return !cluster.map().shards().contains(target);
   }
 
-  /**
-   * Copies the reference tables while their writers wait, and publishes a map with the new shard.
-   */
+  /** Adds the target to the map unless it is there, and fences its tables. */
   public void join(MoveRecovery recovery) throws SQLException {
-    if (!isNew()) {
-      return;
+    if (isNew()) {
+      ShardMap old = cluster.map();
+      DataSource member = cluster.pool(old.shards().get(0));
+      Installation.enroll(target, cluster.pool(target), member);
+      List<String> grants = Jdbc.with(member, from -> Jdbc.strings(from, BARRIER_GRANTS));
+      Jdbc.transaction(
+          cluster.pool(target),
+          to -> {
+            Jdbc.execute(to, String.join(";", grants));
+            return old.write(to);
+          });
+      List<String> shards = Stream.concat(old.shards().stream(), Stream.of(target)).toList();
+      recovery.publish(new ShardMap(old.version() + 1, shards, old.owners(), null));
     }
-    ShardMap old = cluster.map();
-    List<String> shards = Stream.concat(old.shards().stream(), Stream.of(target)).toList();
-    ShardMap next = new ShardMap(old.version() + 1, shards, old.owners(), null);
-    DataSource home = cluster.pool(old.home());
-    Installation.enroll(target, cluster.pool(target), home);
-    List<Table> references = tables.stream().filter(Table::isReference).toList();
-    Jdbc.transaction(
-        home,
-        from -> {
-          // The copy fails rather than omit the rows that a policy hides.
-          Jdbc.update(from, "SET LOCAL lock_timeout = '5s'; SET LOCAL row_security = off");
-          String changes =
-              Jdbc.string(from, "SELECT number FROM ashlar_sharding.change FOR UPDATE");
-          Jdbc.transaction(
-              cluster.pool(target),
-              to -> {
-                Jdbc.update(to, "SET LOCAL session_replication_role = replica");
-                Installation.store(to, catalog.rules());
-                Jdbc.execute(to, String.join(";", Jdbc.strings(from, OWN_GRANTS)));
-                for (Table table : references) {
-                  copy(table, from, to);
-                }
-                Jdbc.update(to, "UPDATE ashlar_sharding.change SET number = ?::bigint", changes);
-                return old.write(to);
-              });
-          return next.write(from);
-        });
-    recovery.publish(next);
-  }
-
-  private static void copy(Table table, Connection from, Connection to) throws SQLException {
-    String name = table.qualifiedName();
-    String columns =
-        Jdbc.string(
-            from,
-            "SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = ''",
-            name);
-    Jdbc.update(to, "DELETE FROM " + name);
-    Jdbc.update(
-        to,
-        "INSERT INTO %1$s (%2$s) SELECT %2$s FROM unnest(?::text[]::%1$s[])"
-            .formatted(name, columns),
-        Jdbc.strings(from, "SELECT ROW(t.*)::text FROM " + name + " t"));
+    cluster.checkAndFence(target);
   }
 }

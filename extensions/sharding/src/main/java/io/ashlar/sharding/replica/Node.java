@@ -1,13 +1,6 @@
 package io.ashlar.sharding.replica;
 
-import io.ashlar.sharding.jdbc.Jdbc;
-import java.sql.Connection;
-import java.util.Collections;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.WeakHashMap;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -15,15 +8,6 @@ import org.jspecify.annotations.Nullable;
 final class Node {
   final String name;
   final DataSource pool;
-
-  /** The physical connections that callers hold. */
-  final Set<Connection> lent = ConcurrentHashMap.newKeySet();
-
-  /**
-   * What each of the driver's connections last reported. A server cannot be demoted or lose
-   * replayed WAL without a restart, which ends its connections.
-   */
-  final Map<Connection, Status> verified = Collections.synchronizedMap(new WeakHashMap<>());
 
   /** Null while it is unreachable. */
   volatile @Nullable Status status;
@@ -42,13 +26,6 @@ final class Node {
   Node(String name, DataSource pool) {
     this.name = name;
     this.pool = pool;
-  }
-
-  /** Ends the connections that callers hold, including statements in progress. */
-  void dropConnections() {
-    for (Connection connection : lent) {
-      Jdbc.closeQuietly(() -> connection.abort(Runnable::run));
-    }
   }
 
   @Override

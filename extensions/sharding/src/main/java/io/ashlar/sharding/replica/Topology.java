@@ -4,7 +4,6 @@ import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.jdbc.SqlWaits;
-import io.ashlar.sharding.sql.StoredCode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -20,7 +19,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +33,8 @@ import org.slf4j.LoggerFactory;
  * timeline cannot be told apart, and get no writes.
  */
 final class Topology {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicatedDataSource.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicatedDatabase.class);
   private static final int CHECK_TIMEOUT_MILLIS = 3_000;
-  private static final Pattern ADVISORY_LOCK = Pattern.compile("(?i)pg_(try_)?advisory_");
 
   /**
    * The newest primary.
@@ -59,12 +56,10 @@ final class Topology {
   private final CountDownLatch checked;
   private volatile @Nullable Sample latest;
   private volatile boolean closed;
-  private volatile String codeFingerprint = "";
-  private volatile Predicate<String> locksIndirectly = sql -> false;
 
   final LongAdder failovers = new LongAdder();
 
-  Topology(ReplicatedDataSourceBuilder options) {
+  Topology(ReplicatedDatabaseBuilder options) {
     name = options.name;
     nodes = options.pools.entrySet().stream().map(e -> new Node(e.getKey(), e.getValue())).toList();
     checkInterval = options.checkInterval;
@@ -118,7 +113,6 @@ final class Topology {
         }
         node.lastFailure = e;
         node.status = null;
-        node.verified.clear();
         Jdbc.closeQuietly(connection);
         connection = null;
       }
@@ -149,9 +143,6 @@ final class Topology {
           new Primary(
               node, status.server(), status.timeline(), forks(connection, status.timeline())));
     }
-    if (status.primary() && status.timeline() == timeline()) {
-      findLockingFunctions(connection);
-    }
     node.timeline = status.timeline() == 0 ? node.timeline : status.timeline();
     node.status = status;
     if (status.primary()) {
@@ -174,19 +165,6 @@ final class Topology {
       }
     }
     return goal != null && goal.timeline() == timeline() ? goal : newest;
-  }
-
-  private void findLockingFunctions(Connection connection) throws SQLException {
-    String fingerprint = StoredCode.fingerprint(connection);
-    if (!fingerprint.equals(codeFingerprint)) {
-      locksIndirectly = StoredCode.usersOf(ADVISORY_LOCK.asPredicate(), connection);
-      codeFingerprint = fingerprint;
-    }
-  }
-
-  /** Returns whether a statement uses an advisory lock, itself or through a function or a view. */
-  boolean usesAdvisoryLock(String sql) {
-    return ADVISORY_LOCK.matcher(sql).find() || locksIndirectly.test(sql);
   }
 
   /** Returns nothing if the history cannot be read; older positions then count as lost. */
@@ -225,8 +203,6 @@ final class Topology {
           .addKeyValue("node", next.node().name)
           .addKeyValue("timeline", next.timeline())
           .log("{} now writes to {} on timeline {}", name, next.node().name, next.timeline());
-      old.node().dropConnections();
-      nodes.forEach(node -> node.verified.clear());
     }
   }
 

@@ -36,10 +36,6 @@ public record WalPosition(long system, int timeline, long lsn) implements Compar
         Long.parseLong(parts.group(3), 16));
   }
 
-  WalPosition orLater(WalPosition other) {
-    return compareTo(other) >= 0 ? this : other;
-  }
-
   /**
    * Compares by timeline, and then by offset.
    *

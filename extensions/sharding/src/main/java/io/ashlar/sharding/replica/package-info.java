@@ -1,4 +1,4 @@
-/** Read-write splitting with read-your-writes consistency and failover detection. */
+/** Read replicas and failover: {@link io.ashlar.sharding.replica.ReplicatedDatabase}. */
 @NullMarked
 package io.ashlar.sharding.replica;
 

@@ -1,253 +1,229 @@
 package io.ashlar.sharding.sql;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.sharding.sql.Select.Item;
+import io.ashlar.sharding.sql.Select.Operator;
+import io.ashlar.sharding.sql.Select.Order;
+import io.ashlar.sharding.sql.Select.Test;
 import io.ashlar.sharding.sql.Token.Kind;
+import java.math.BigInteger;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import net.sf.jsqlparser.expression.Alias;
-import net.sf.jsqlparser.parser.CCJSqlParserUtil;
-import net.sf.jsqlparser.parser.ParseException;
-import net.sf.jsqlparser.schema.Table;
-import net.sf.jsqlparser.statement.Statement;
-import net.sf.jsqlparser.statement.delete.Delete;
-import net.sf.jsqlparser.statement.select.FromItem;
-import net.sf.jsqlparser.statement.select.Join;
-import net.sf.jsqlparser.statement.select.OrderByElement;
-import net.sf.jsqlparser.statement.select.ParenthesedFromItem;
-import net.sf.jsqlparser.statement.select.PlainSelect;
-import net.sf.jsqlparser.statement.select.Select;
-import net.sf.jsqlparser.statement.select.SelectItem;
-import net.sf.jsqlparser.statement.select.SetOperationList;
-import net.sf.jsqlparser.statement.update.Update;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the clauses of one level of a statement with JSqlParser.
- *
- * <p>The parser gets placeholders instead of strings and subqueries, which keeps it fast and away
- * from PostgreSQL's lexical rules. Each clause that it returns must occur token by token in the
- * statement. So a construct that it misreads is rejected, not rewritten.
+ * A recursive-descent parser for the grammar in the documentation of {@code ShardedDatabase}, with
+ * one method for each rule. It needs no database. Not thread-safe.
  */
-public final class Parser {
-  /** The parser's second mode takes exponential time in the depth of parentheses. */
-  private static final int MAX_COMPLEX_DEPTH = 6;
+final class Parser {
+  private static final Set<String> AGGREGATES = Set.of("count", "sum", "min", "max", "avg");
 
-  private static final String OPERATOR = "ashlar_operator_";
-  private static final String COLLATION = "ashlar_collation_";
+  private static final Map<String, Operator> COMPARISONS =
+      Map.of(
+          "=", Operator.EQUAL,
+          "<>", Operator.NOT_EQUAL,
+          "<", Operator.LESS,
+          "<=", Operator.AT_MOST,
+          ">", Operator.GREATER,
+          ">=", Operator.AT_LEAST,
+          "@>", Operator.CONTAINS);
 
-  private final Sql sql;
-  private final List<Block> blocks = new ArrayList<>();
+  /** Words that PostgreSQL would read as a clause or a value, even if a column has that name. */
+  private static final Pattern RESERVED =
+      Pattern.compile(
+          "select|all|distinct|from|only|where|and|not|group|order|limit|true|false|null|user"
+              + "|(current|session|system)_user|current_(role|catalog|schema|date|time|timestamp)"
+              + "|localtime|localtimestamp");
 
-  private Parser(Sql sql) {
-    this.sql = sql;
+  private final List<Token> tokens;
+  private final List<@Nullable Object> parameters;
+  private int next;
+  private int placeholders;
+
+  private interface Rule<T> {
+    T parse() throws SQLException;
   }
 
-  /** Returns the block of a statement, or one for each operand of {@code UNION} and the like. */
-  public static List<Block> parse(Sql sql) throws SQLException {
-    Parser parser = new Parser(sql);
-    parser.statement(parser.tree());
-    long selects = sql.tokens().stream().filter(token -> token.is("select")).count();
-    if (selects != parser.blocks.stream().filter(block -> block.clauses() != null).count()) {
-      throw unparsed("a SELECT is in an unexpected place");
-    }
-    return parser.blocks;
+  Parser(String sql, List<@Nullable Object> parameters) {
+    tokens = Token.split(sql);
+    this.parameters = parameters;
   }
 
-  private Statement tree() throws SQLException {
-    List<Token> masked = new ArrayList<>();
-    for (int i = 0; i < sql.size(); i++) {
-      masked.add(
-          switch (sql.at(i).kind()) {
-            case STRING -> Token.of(Kind.STRING, "'" + i + "'");
-            case PARAMETER -> Token.of(Kind.STRING, "?" + i);
-            case SUBQUERY -> Token.of(Kind.STRING, "(SELECT " + i + ")");
-            default -> mask(i);
-          });
+  Select select() throws SQLException {
+    expect("select");
+    List<Item> items = list(this::item, ",");
+    expect("from");
+    Token table = name();
+    List<Test> tests = accept("where") ? list(this::test, "and") : List.of();
+    List<Token> groups = accept("group", "by") ? list(this::name, ",") : List.of();
+    List<Order> order = accept("order", "by") ? list(this::order, ",") : List.of();
+    Value limit = accept("limit") ? value() : null;
+    end();
+    Select select = new Select(items, table, tests, groups, order, limit);
+    if (select.isAggregated()) {
+      checkGroups(select);
     }
-    String text = new Sql(masked).toString();
-    try {
-      try {
-        return CCJSqlParserUtil.newParser(text).withAllowComplexParsing(false).Statement();
-      } catch (ParseException e) {
-        if (CCJSqlParserUtil.getNestingDepth(text) > MAX_COMPLEX_DEPTH) {
-          throw e;
-        }
-        return CCJSqlParserUtil.newParser(text).withAllowComplexParsing(true).Statement();
-      }
-    } catch (ParseException | RuntimeException | StackOverflowError e) {
-      throw unparsed(String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
-    }
+    return select;
   }
 
-  /** The parser knows neither quoted collations nor the driver's escape for the operator "?". */
-  private Token mask(int index) {
-    Token token = sql.at(index);
-    if (token.text().startsWith("??")) {
-      return Token.of(Kind.STRING, "|| " + OPERATOR + index + " ||");
+  Insert insert() throws SQLException {
+    expect("insert");
+    expect("into");
+    Token table = name();
+    expect("(");
+    List<Token> columns = list(this::name, ",");
+    expect(")");
+    expect("values");
+    expect("(");
+    List<Value> values = list(this::value, ",");
+    if (values.size() != columns.size() && peek().is(")")) {
+      throw peek().reject("%s columns have %s values".formatted(columns.size(), values.size()));
     }
-    return sql.at(index - 1).is("collate") ? Token.of(Kind.WORD, COLLATION + index) : token;
+    expect(")");
+    end();
+    return new Insert(table, columns, values);
   }
 
-  private void statement(Statement statement) throws SQLException {
-    List<Block.Source> sources = new ArrayList<>();
-    if (statement instanceof PlainSelect select) {
-      addSources(sources, select.getFromItem(), select.getJoins());
-      blocks.add(new Block(sources, part(select.getWhere()), clauses(select)));
-    } else if (statement instanceof SetOperationList operation) {
-      for (Select operand : operation.getSelects()) {
-        statement(operand);
-      }
-    } else if (statement instanceof Update update) {
-      addSources(sources, update.getTable(), update.getStartJoins());
-      addSources(sources, update.getFromItem(), update.getJoins());
-      blocks.add(new Block(sources, part(update.getWhere()), null));
-    } else if (statement instanceof Delete delete) {
-      addSources(sources, delete.getTable(), null);
-      for (Table table : orEmpty(delete.getUsingList())) {
-        addSources(sources, table, null);
-      }
-      addSources(sources, null, delete.getJoins());
-      blocks.add(new Block(sources, part(delete.getWhere()), null));
-    } else if (!(statement instanceof Select)) { // VALUES and (SELECT) read only in subqueries.
-      throw unparsed("only SELECT, INSERT, UPDATE and DELETE are routed");
+  private Item item() throws SQLException {
+    Token name = name();
+    if (!accept("(")) {
+      return new Item(null, name);
     }
+    if (!AGGREGATES.contains(name.text())) {
+      throw name.reject("the only functions are count, sum, min, max and avg");
+    }
+    Token column = name.is("count") && accept("*") ? null : name();
+    expect(")");
+    return new Item(name.text(), column);
   }
 
-  private void addSources(
-      List<Block.Source> sources, @Nullable FromItem first, @Nullable List<Join> joins)
-      throws SQLException {
-    if (first != null) {
-      sources.add(source(first, Block.Join.FIRST, Sql.EMPTY, List.of()));
+  private Test test() throws SQLException {
+    if (accept("not")) {
+      return new Test(name(), Operator.FALSE, null);
     }
-    for (Join join : orEmpty(joins)) {
-      boolean needsCondition = !join.isSimple() && !join.isCross() && !join.isNatural();
-      int conditions = join.getOnExpressions().size() + Math.min(1, join.getUsingColumns().size());
-      if (conditions != (needsCondition ? 1 : 0)) {
-        throw nestedJoin();
-      }
-      Block.Join kind = join.isLeft() ? Block.Join.LEFT : Block.Join.INNER;
-      if (join.isSimple()) {
-        kind = Block.Join.FIRST;
-      } else if (join.isRight() || join.isFull()) {
-        kind = Block.Join.OUTER;
-      }
-      List<String> using = new ArrayList<>();
-      for (Object column : join.getUsingColumns()) {
-        using.add(lastName(column.toString()));
-      }
-      Sql on = part(join.getOnExpressions().stream().findFirst().orElse(null));
-      sources.add(source(join.getFromItem(), kind, on, using));
+    Token column = name();
+    if (accept("is", "null")) {
+      return new Test(column, Operator.IS_NULL, null);
+    } else if (accept("is", "not", "null")) {
+      return new Test(column, Operator.IS_NOT_NULL, null);
+    } else if (accept("like")) {
+      return new Test(column, Operator.LIKE, value());
+    } else if (accept("not", "like")) {
+      return new Test(column, Operator.NOT_LIKE, value());
+    } else if (accept("=", "any", "(")) {
+      expect("?");
+      expect(")");
+      return new Test(column, Operator.ANY, parameter());
     }
-  }
-
-  private Block.Source source(FromItem item, Block.Join join, Sql on, List<String> using)
-      throws SQLException {
-    Sql text = part(item);
-    if (item instanceof ParenthesedFromItem && !text.at(1).is("values")) {
-      throw nestedJoin();
-    }
-    String table = item instanceof Table named ? lastName(named.getName()) : "";
-    Alias alias = item.getAlias();
-    return new Block.Source(
-        table,
-        alias == null ? table : lastName(alias.getName()),
-        alias != null && alias.getAliasColumns() != null,
-        join,
-        on,
-        using,
-        text);
-  }
-
-  private Block.Clauses clauses(PlainSelect select) throws SQLException {
-    List<Block.Item> items = new ArrayList<>();
-    for (SelectItem<?> item : select.getSelectItems()) {
-      String alias = item.getAlias() == null ? "" : lastName(item.getAlias().getName());
-      items.add(new Block.Item(part(item.getExpression()), alias));
-    }
-    StringBuilder from = new StringBuilder(Objects.toString(select.getFromItem(), ""));
-    for (Join join : orEmpty(select.getJoins())) {
-      from.append(join.isSimple() ? ", " : " ").append(join);
-    }
-    List<Block.Order> orderBy = new ArrayList<>();
-    for (OrderByElement order : orEmpty(select.getOrderByElements())) {
-      String nulls = Objects.toString(order.getNullOrdering(), "").replace('_', ' ');
-      String direction = (order.isAsc() ? "ASC " : "DESC ") + nulls;
-      orderBy.add(new Block.Order(part(order.getExpression()).bare(), direction.strip()));
-    }
-    Sql limit = part(select.getLimit() == null ? null : select.getLimit().getRowCount());
-    if (select.getFetch() != null) {
-      Sql count = part(select.getFetch().getExpression());
-      limit = count.isEmpty() ? Sql.of(1) : count;
-    }
-    Sql groupBy = part(select.getGroupBy()).from(2);
-    return new Block.Clauses(
-        select.getDistinct() != null,
-        items,
-        part(from),
-        groupBy.split(","),
-        part(select.getHaving()),
-        orderBy,
-        limit.at(0).is("all") ? Sql.EMPTY : limit,
-        part(select.getOffset() == null ? null : select.getOffset().getOffset()));
-  }
-
-  /** Returns the tokens of the statement that a node of the tree stands for. */
-  private Sql part(@Nullable Object node) throws SQLException {
-    Sql printed = Lexer.lex(Objects.toString(node, ""));
-    List<Token> tokens = new ArrayList<>();
-    int next = 0;
-    while (next < printed.size()) {
-      Token token = printed.at(next++);
-      if (token.is("||") && printed.at(next).name().startsWith(OPERATOR)) {
-        tokens.add(original(printed.at(next).name().substring(OPERATOR.length())));
-        next += 2;
-        continue;
-      }
-      tokens.add(
-          switch (token.kind()) {
-            case STRING -> original(token.text().replace("'", ""));
-            case PARAMETER -> original(printed.at(next++).text());
-            case SUBQUERY -> original(new Sql(token.inner()).at(1).text());
-            default ->
-                token.name().startsWith(COLLATION)
-                    ? original(token.name().substring(COLLATION.length()))
-                    : token;
-          });
-    }
-    Sql part = new Sql(tokens);
-    for (int i = 0; i + part.size() <= sql.size(); i++) {
-      if (sql.hasAt(i, part)) {
-        return sql.slice(i, i + part.size());
+    for (Map.Entry<String, Operator> comparison : COMPARISONS.entrySet()) {
+      if (accept(comparison.getKey())) {
+        return new Test(column, comparison.getValue(), value());
       }
     }
-    throw unparsed("the parser misreads " + part);
+    return new Test(column, Operator.TRUE, null);
   }
 
-  private Token original(String index) throws SQLException {
-    if (!index.matches("\\d+")) {
-      throw unparsed("the parser misreads a literal");
+  private Order order() throws SQLException {
+    Token column = name();
+    return new Order(column, !accept("asc") && accept("desc"));
+  }
+
+  private Value value() throws SQLException {
+    if (accept("?")) {
+      return parameter();
     }
-    return sql.at(Integer.parseInt(index));
+    return switch (peek().kind()) {
+      case INTEGER -> new Value(new BigInteger(tokens.get(next++).text()), true);
+      case TEXT -> new Value(tokens.get(next++).text(), true);
+      default -> throw expected("?, an integer or 'text'");
+    };
   }
 
-  private static String lastName(String name) throws SQLException {
-    Sql tokens = Lexer.lex(name);
-    return tokens.at(tokens.size() - 1).name();
+  /** A missing parameter is reported at the end, after any violation of the grammar. */
+  private Value parameter() {
+    int index = placeholders++;
+    return new Value(index < parameters.size() ? parameters.get(index) : null, false);
   }
 
-  private static <T> List<T> orEmpty(@Nullable List<T> list) {
-    return list == null ? List.of() : list;
+  private Token name() throws SQLException {
+    Token token = peek();
+    if (token.kind() != Kind.QUOTED
+        && (token.kind() != Kind.WORD || RESERVED.matcher(token.text()).matches())) {
+      throw expected("a name");
+    }
+    return tokens.get(next++);
   }
 
-  private static SQLException nestedJoin() {
-    return Errors.rejected("A nested JOIN is not analyzed", "Write the joins one after another");
+  private void end() throws SQLException {
+    if (peek().kind() != Kind.END) {
+      throw expected("the end of the statement");
+    }
+    if (placeholders != parameters.size()) {
+      throw Errors.invalid(
+          "The statement has %s placeholders, but %s parameters were given."
+              .formatted(placeholders, parameters.size()),
+          "22023");
+    }
   }
 
-  private static SQLException unparsed(String detail) {
-    return Errors.rejected(
-        "The statement cannot be parsed, so its shards are unknown: " + detail,
-        "Quote names that are keywords in other databases, simplify it, or use the pool of one shard");
+  private static void checkGroups(Select select) throws SQLException {
+    List<Token> plain = new ArrayList<>();
+    for (Order order : select.order()) {
+      // PostgreSQL labels an aggregate with its function, and prefers labels to columns here.
+      Token column = order.column();
+      if (select.items().stream().anyMatch(item -> column.text().equals(item.aggregate()))) {
+        throw column.reject("ORDER BY takes a column, not an aggregate");
+      }
+      plain.add(column);
+    }
+    select.items().stream()
+        .filter(item -> item.aggregate() == null)
+        .forEach(item -> plain.add(requireNonNull(item.column())));
+    for (Token column : plain) {
+      if (select.groups().stream().noneMatch(group -> group.text().equals(column.text()))) {
+        throw column.reject(column.text() + " is not in GROUP BY");
+      }
+    }
+  }
+
+  private <T> List<T> list(Rule<T> element, String separator) throws SQLException {
+    List<T> elements = new ArrayList<>();
+    do {
+      elements.add(element.parse());
+    } while (accept(separator));
+    return elements;
+  }
+
+  /** Consumes a sequence of keywords and symbols if all of them come next. */
+  private boolean accept(String... sequence) {
+    for (int i = 0; i < sequence.length; i++) {
+      if (!tokens.get(next + i).is(sequence[i])) {
+        return false;
+      }
+    }
+    next += sequence.length;
+    return true;
+  }
+
+  private void expect(String keyword) throws SQLException {
+    if (!accept(keyword)) {
+      throw expected(keyword.toUpperCase(Locale.ROOT));
+    }
+  }
+
+  private Token peek() {
+    return tokens.get(next);
+  }
+
+  private SQLException expected(String what) {
+    String found = peek().kind() == Kind.END ? "the end" : "'" + peek().text() + "'";
+    return peek().reject("expected " + what + ", but found " + found);
   }
 }

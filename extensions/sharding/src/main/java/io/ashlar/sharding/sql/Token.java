@@ -1,59 +1,82 @@
 package io.ashlar.sharding.sql;
 
+import io.ashlar.sharding.jdbc.Errors;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * A token of PostgreSQL's SQL. A subquery in parentheses is one token, so that a scan of a clause
- * sees only its own level.
+ * A word, value or symbol of a statement.
  *
- * @param text as written
- * @param name of a word, in lower case; of a quoted identifier, without quotes; else the text
- * @param index of a parameter, counted from 1; else 0
- * @param inner the tokens of a subquery, without its parentheses
+ * @param text without quotes; a word is folded to lower case
+ * @param position counts characters from 1, as PostgreSQL does in its errors
  */
-public record Token(Kind kind, String text, String name, int index, List<Token> inner) {
-  /** The lexical classes. */
-  public enum Kind {
+record Token(Kind kind, String text, int position) {
+  /** The kinds of tokens. Each but the last is also a named group of the pattern. */
+  enum Kind {
     WORD,
     QUOTED,
-    STRING,
-    NUMBER,
-    PARAMETER,
+    INTEGER,
+    TEXT,
     SYMBOL,
-    SUBQUERY
+    END
   }
 
-  /** Returns a token that is its own name. */
-  public static Token of(Kind kind, String text) {
-    return new Token(kind, text, text, 0, List.of());
+  /** Any other character is a symbol, so that the parser can say what it expected instead. */
+  private static final Pattern PATTERN =
+      Pattern.compile(
+          """
+          (?<WORD>[\\p{L}_][\\p{L}\\d_$]*+)
+          | "(?<QUOTED>(?:[^"]++|"")++)"
+          | (?<INTEGER>-?\\d++)(?![\\p{L}_.])
+          | '(?<TEXT>(?:[^']++|'')*+)'
+          | (?<SYMBOL><>|<=|>=|@>|\\S)
+          """,
+          Pattern.COMMENTS);
+
+  /** Splits a statement. The last token is {@link Kind#END}. */
+  static List<Token> split(String sql) {
+    List<Token> tokens = new ArrayList<>();
+    for (Matcher match = PATTERN.matcher(sql); match.find(); ) {
+      for (Kind kind : Kind.values()) {
+        String source = match.group(kind.name());
+        if (source != null) {
+          tokens.add(new Token(kind, textOf(kind, source), match.start() + 1));
+          break;
+        }
+      }
+    }
+    tokens.add(new Token(Kind.END, "", sql.length() + 1));
+    return tokens;
   }
 
-  /** Returns whether this is a keyword, given in lower case, or a symbol. */
-  public boolean is(String word) {
-    return (kind == Kind.WORD || kind == Kind.SYMBOL) && name.equals(word);
+  private static String textOf(Kind kind, String source) {
+    return switch (kind) {
+      case WORD -> fold(source);
+      case QUOTED -> source.replace("\"\"", "\"");
+      case TEXT -> source.replace("''", "'");
+      default -> source;
+    };
   }
 
-  /** Returns whether this is one of some keywords or symbols. */
-  public boolean isAny(Set<String> words) {
-    return (kind == Kind.WORD || kind == Kind.SYMBOL) && words.contains(name);
+  /** PostgreSQL folds only the letters of ASCII. */
+  private static String fold(String word) {
+    StringBuilder folded = new StringBuilder();
+    word.chars().forEach(c -> folded.append((char) (c < 128 ? Character.toLowerCase(c) : c)));
+    return folded.toString();
   }
 
-  /** Returns whether this can be an identifier. */
-  public boolean isName() {
-    return kind == Kind.WORD || kind == Kind.QUOTED;
+  /** Returns whether this is a certain keyword, given in lower case, or symbol. */
+  boolean is(String expected) {
+    return (kind == Kind.WORD || kind == Kind.SYMBOL) && text.equals(expected);
   }
 
-  /** Returns whether this is a certain identifier. */
-  public boolean names(String identifier) {
-    return isName() && name.equals(identifier);
-  }
-
-  /** Returns whether PostgreSQL reads both tokens alike. */
-  boolean matches(Token other) {
-    return kind == other.kind
-        && name.equals(other.name)
-        && index == other.index
-        && inner.equals(other.inner);
+  /** Returns the rejection of the statement because of this token. */
+  SQLException reject(String problem) {
+    return Errors.rejected(
+        "At position " + position + ": " + problem,
+        "Use transaction(key, ...) for SQL outside the grammar of ShardedDatabase");
   }
 }

@@ -1,4 +1,4 @@
-/** SQL as PostgreSQL's tokens, and the clauses of a statement. Not exported. */
+/** Parses the statements of the grammar, and runs them on the shards. Internal. */
 @NullMarked
 package io.ashlar.sharding.sql;
 

@@ -18,7 +18,8 @@ import javax.sql.DataSource;
  * that row. For the step of a saga, the action is the try and the compensation is the cancel.
  *
  * <p>A {@link Saga} does this for its local steps. A remote service calls these methods itself. If
- * its database is sharded, it must use a bound connection, so that the row moves with the key.
+ * its database is sharded, it must use a transaction on the key, so that the row moves with the
+ * key.
  */
 public final class Barrier {
   private static final String INSERT =

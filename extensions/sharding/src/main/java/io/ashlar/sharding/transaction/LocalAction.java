@@ -8,7 +8,8 @@ public interface LocalAction {
   /**
    * Does the work. Any exception rolls it back.
    *
-   * @param connection in a transaction that the saga commits
+   * @param connection the pool's own connection, in a transaction that the saga commits. Do not
+   *     commit it, roll it back or close it
    * @param call the arguments
    * @throws Exception if the work fails
    */

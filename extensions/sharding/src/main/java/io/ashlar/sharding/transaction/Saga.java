@@ -7,8 +7,6 @@ import io.ashlar.resilience.timeout.TimeLimiter;
 import io.ashlar.sharding.cluster.Installation;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
-import io.ashlar.sharding.jdbc.RecoveryLoop;
-import io.ashlar.sharding.jdbc.ThreadSessions;
 import io.ashlar.sharding.transaction.SagaLog.Change;
 import io.ashlar.sharding.transaction.SagaLog.Row;
 import java.sql.Connection;
@@ -24,7 +22,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -54,7 +51,7 @@ public final class Saga implements AutoCloseable {
 
   private final String name;
   private final List<Step> steps;
-  private final Map<String, Function<SagaCall, DataSource>> locations;
+  private final Map<String, Step.Location> locations;
   private final TimeLimiter stepLimit;
   private final Duration overdueAfter;
   private final SagaLog log;
@@ -88,7 +85,7 @@ public final class Saga implements AutoCloseable {
     onStuck = options.onStuck;
     for (DataSource database : options.databases) {
       Installation.requireUnsharded(
-          database, "Name a key instead: step(name, call -> shards.forKey(key), ...)");
+          database, "Name a key instead: step(name, shards, call -> key, ...)");
       Barrier.install(database);
     }
   }
@@ -272,10 +269,10 @@ public final class Saga implements AutoCloseable {
     }
     String delete = "DELETE FROM ashlar_sharding.barrier WHERE branch = ?";
     for (Row row : old) {
-      for (Map.Entry<String, Function<SagaCall, DataSource>> step : locations.entrySet()) {
+      for (Map.Entry<String, Step.Location> step : locations.entrySet()) {
         SagaCall call = callOf(row, step.getKey());
         try {
-          Jdbc.with(step.getValue().apply(call), c -> Jdbc.update(c, delete, call.branch()));
+          step.getValue().transact(call, c -> Jdbc.update(c, delete, call.branch()));
         } catch (RuntimeException | SQLNonTransientException e) {
           LOG.debug(
               "Step {} of saga {} has no valid key, and so no row", step.getKey(), call.id(), e);
@@ -319,9 +316,8 @@ public final class Saga implements AutoCloseable {
     SagaCall call = callOf(row, step.branch());
     WaitingAction action =
         row.backward() ? Step.immediate(requireNonNull(step.compensation())) : step.action();
-    ThreadSessions sessions = ThreadSessions.current();
     try {
-      if (!stepLimit.call(() -> sessions.call(() -> action.run(call)))) {
+      if (!stepLimit.call(() -> action.run(call))) {
         return new Change(
             SagaState.RUNNING, row.step(), false, 0, row.status().failure(), step.interval());
       }

@@ -7,6 +7,7 @@ import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.timeout.TimeLimitExceededException;
+import io.ashlar.sharding.ShardedDatabase;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.SqlWaits;
 import java.io.IOException;
@@ -31,15 +32,14 @@ import org.jspecify.annotations.Nullable;
 /** Builds a {@link Saga}. The steps run in the order in which they are added. Not thread-safe. */
 public final class SagaBuilder {
   /** Lost connections, deadlocks, exhausted resources, lock timeouts, shutdowns, moved buckets. */
-  private static final Pattern TRANSIENT_STATE =
-      Pattern.compile("(08|40|53|57).*|55P03|25P03|AS001");
+  private static final Pattern TRANSIENT_STATE = Pattern.compile("(08|40|53|57).*|55P03|25P03");
 
   final DataSource log;
   final String name;
   final List<Step> steps = new ArrayList<>();
   final List<Step> confirms = new ArrayList<>();
   final Set<DataSource> databases = new LinkedHashSet<>();
-  final Map<String, Function<SagaCall, DataSource>> locations = new HashMap<>();
+  final Map<String, Step.Location> locations = new HashMap<>();
   Duration stepTimeout = Duration.ofSeconds(30);
   Duration overdueAfter = Duration.ofHours(1);
   int maxAttempts = 10;
@@ -60,15 +60,14 @@ public final class SagaBuilder {
    * exactly once if the action has committed and the saga fails.
    *
    * @param step a unique name
-   * @param database the pool of one database, not a sharded data source
+   * @param database the pool of one database that is not a shard
    * @param action the work
    * @param compensation undoes it
    * @return this builder
    */
   public SagaBuilder step(
       String step, DataSource database, LocalAction action, LocalAction compensation) {
-    databases.add(requireNonNull(database, "database"));
-    return step(step, call -> database, action, compensation);
+    return localStep(step, locationOf(database), action, compensation);
   }
 
   /**
@@ -76,22 +75,34 @@ public final class SagaBuilder {
    * moves with the key.
    *
    * @param step a name that is unique in this saga
-   * @param key returns the bound data source, such as {@code call -> shards.forKey(payerOf(call))};
-   *     must choose the same key for each call of one saga
+   * @param shards the sharded database
+   * @param key returns a valid shard key, and the same one for each call of one saga. Without one,
+   *     the compensation fails too, and the saga gets stuck
    * @param action the work
    * @param compensation undoes the work
    * @return this builder
    */
   public SagaBuilder step(
       String step,
-      Function<SagaCall, DataSource> key,
+      ShardedDatabase shards,
+      Function<SagaCall, ?> key,
       LocalAction action,
       LocalAction compensation) {
-    locations.putIfAbsent(step, requireNonNull(key, "key"));
+    return localStep(step, new Step.OnKey(shards, key), action, compensation);
+  }
+
+  private SagaBuilder localStep(
+      String step, Step.Location location, LocalAction action, LocalAction compensation) {
+    locations.putIfAbsent(step, location);
     return remoteStep(
         step,
-        Step.guarded(key, Barrier::shouldTry, action),
-        Step.guarded(key, Barrier::shouldCancel, compensation));
+        Step.guarded(location, Barrier::shouldTry, action),
+        Step.guarded(location, Barrier::shouldCancel, compensation));
+  }
+
+  private Step.Location locationOf(DataSource database) {
+    databases.add(requireNonNull(database, "database"));
+    return new Step.InDatabase(database);
   }
 
   /**
@@ -140,7 +151,7 @@ public final class SagaBuilder {
    * steps and tries have succeeded, and are then retried rather than cancelled.
    *
    * @param step a unique name
-   * @param database the pool of one database, not a sharded data source
+   * @param database the pool of one database that is not a shard
    * @param reserve the try: checks and reserves, so that the confirm cannot fail
    * @param confirm uses the reservation
    * @param cancel releases it
@@ -152,8 +163,7 @@ public final class SagaBuilder {
       LocalAction reserve,
       LocalAction confirm,
       LocalAction cancel) {
-    databases.add(requireNonNull(database, "database"));
-    return reservation(step, call -> database, reserve, confirm, cancel);
+    return localReservation(step, locationOf(database), reserve, confirm, cancel);
   }
 
   /**
@@ -161,8 +171,9 @@ public final class SagaBuilder {
    * and the step's bookkeeping moves with the key.
    *
    * @param step a name that is unique in this saga
-   * @param key returns the bound data source, such as {@code call -> shards.forKey(payerOf(call))};
-   *     must choose the same key for each call of one saga
+   * @param shards the sharded database
+   * @param key returns a valid shard key, and the same one for each call of one saga. Without one,
+   *     the compensation fails too, and the saga gets stuck
    * @param reserve sets the resource aside
    * @param confirm uses the reservation
    * @param cancel releases the reservation
@@ -170,12 +181,22 @@ public final class SagaBuilder {
    */
   public SagaBuilder reservation(
       String step,
-      Function<SagaCall, DataSource> key,
+      ShardedDatabase shards,
+      Function<SagaCall, ?> key,
       LocalAction reserve,
       LocalAction confirm,
       LocalAction cancel) {
-    step(step, key, reserve, cancel);
-    return confirm(step, Step.guarded(key, Barrier::shouldConfirm, confirm));
+    return localReservation(step, new Step.OnKey(shards, key), reserve, confirm, cancel);
+  }
+
+  private SagaBuilder localReservation(
+      String step,
+      Step.Location location,
+      LocalAction reserve,
+      LocalAction confirm,
+      LocalAction cancel) {
+    localStep(step, location, reserve, cancel);
+    return confirm(step, Step.guarded(location, Barrier::shouldConfirm, confirm));
   }
 
   /**

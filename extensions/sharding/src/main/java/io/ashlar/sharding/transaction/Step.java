@@ -3,7 +3,9 @@ package io.ashlar.sharding.transaction;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.resilience.Deadline;
+import io.ashlar.sharding.ShardedDatabase;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.SqlWaits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -24,6 +26,20 @@ record Step(
     WaitingAction action,
     @Nullable RemoteAction compensation,
     Duration interval) {
+  /**
+   * The timeouts free the locks of work that hangs. The cursor catches work that ends its own
+   * transaction: PostgreSQL evaluates it at a commit, which therefore fails, and a rollback
+   * destroys it.
+   */
+  private static final String BEFORE_WORK =
+      """
+      SELECT set_config('statement_timeout', ?, true), set_config('idle_in_transaction_session_timeout', ?, true);
+      DECLARE saga_step CURSOR WITH HOLD FOR SELECT ('a step must not commit ' || random())::int
+      """;
+
+  /** Fails if the work has ended the transaction, or has swallowed an error. */
+  private static final String AFTER_WORK = "CLOSE saga_step";
+
   /** Returns an action that is done when it returns. */
   static WaitingAction immediate(RemoteAction action) {
     requireNonNull(action, "action");
@@ -38,19 +54,48 @@ record Step(
     boolean ask(Connection connection, String branch) throws SQLException;
   }
 
+  /** Runs a transaction in the database of a local step. */
+  interface Location {
+    <X extends Exception> void transact(SagaCall call, Jdbc.Work<Integer, X> work)
+        throws SQLException, X;
+  }
+
+  /** A database that is not sharded. */
+  record InDatabase(DataSource database) implements Location {
+    @Override
+    public <X extends Exception> void transact(SagaCall call, Jdbc.Work<Integer, X> work)
+        throws SQLException, X {
+      Jdbc.transaction(database, work);
+    }
+  }
+
+  /** The shard that has a key at the time of each call. */
+  record OnKey(ShardedDatabase shards, Function<SagaCall, ?> key) implements Location {
+    OnKey {
+      requireNonNull(shards, "shards");
+      requireNonNull(key, "key");
+    }
+
+    @Override
+    public <X extends Exception> void transact(SagaCall call, Jdbc.Work<Integer, X> work)
+        throws SQLException, X {
+      shards.<Integer, X>transaction(key.apply(call), work::run);
+    }
+  }
+
   /** Returns work that commits together with its row in the barrier. */
-  static RemoteAction guarded(
-      Function<SagaCall, DataSource> database, Question question, LocalAction work) {
+  static RemoteAction guarded(Location location, Question question, LocalAction work) {
     requireNonNull(work, "action");
     return call ->
-        Jdbc.transaction(
-            database.apply(call),
+        location.transact(
+            call,
             connection -> {
               if (question.ask(connection, call.branch())) {
-                LentConnection lent =
-                    LentConnection.lend(connection, null, null, requireNonNull(Deadline.current()));
-                work.run(lent, call);
-                lent.reclaim();
+                String timeout =
+                    Long.toString(SqlWaits.millisLeft(requireNonNull(Deadline.current())));
+                Jdbc.update(connection, BEFORE_WORK, timeout, timeout);
+                work.run(connection, call);
+                Jdbc.update(connection, AFTER_WORK);
               }
               return Jdbc.update(connection, Jdbc.DURABLE); // The log is about to rely on it.
             });

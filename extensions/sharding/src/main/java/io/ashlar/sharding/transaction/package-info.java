@@ -1,4 +1,4 @@
-/** Transactions over several databases: sagas, try-confirm-cancel and two-phase commit. */
+/** Sagas and try-confirm-cancel: {@link io.ashlar.sharding.transaction.Saga}. */
 @NullMarked
 package io.ashlar.sharding.transaction;
 

@@ -8,15 +8,12 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.retry.Backoff;
-import io.ashlar.sharding.Databases;
-import io.ashlar.sharding.Outage;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.metrics.ShardingMetrics;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,14 +49,6 @@ class TransactionTroubleTest {
 
   private static SagaBuilder saga(String name) {
     return Saga.builder(BANK.west, name).backoff(Backoff.none()).maxAttempts(2).withoutRecovery();
-  }
-
-  private static TwoPhaseCommitBuilder twoPhases() {
-    return TwoPhaseCommit.builder(BANK.west)
-        .name("test")
-        .participant("east", BANK.east)
-        .participant("west", BANK.west)
-        .withoutRecovery();
   }
 
   @Test
@@ -264,66 +253,11 @@ class TransactionTroubleTest {
   }
 
   @Test
-  void branchThatSwallowsAnErrorRollsBackAll() throws SQLException {
-    try (TwoPhaseCommit coordinator = twoPhases().build()) {
-      assertThatThrownBy(() ->
-              coordinator.run(branches -> {
-                try (Connection east = branches.connection("east")) {
-                  add(east, -30, 0);
-                }
-                add(branches.connection("east"), -1, 0);
-                catchThrowable(() -> add(branches.connection("west"), 1_000, 0));
-              }))
-          .hasMessageContaining("aborted");
-      assertThatThrownBy(() -> coordinator.run(branches -> branches.connection("north")))
-          .hasMessageContaining("not among");
-    }
-    assertThat(BANK.balances()).isEqualTo("100 100");
-  }
-
-  @Test
-  void slowCoordinatorCannotContradictTheRecovery() throws SQLException {
-    try (TwoPhaseCommit slow = twoPhases().timeout(Duration.ofHours(1)).build();
-        TwoPhaseCommit other = twoPhases().build()) {
-      assertThatThrownBy(() ->
-              slow.run(branches -> {
-                add(branches.connection("east"), -30, 0);
-                Databases.update(
-                    BANK.west, "update ashlar_sharding.decision set expires = '-infinity'");
-                other.recover();
-                add(branches.connection("west"), 30, 0);
-              }))
-          .isInstanceOf(SQLTransactionRollbackException.class);
-      assertThat(other).hasToString("TwoPhaseCommit[test, [east, west]]");
-    }
-    assertThat(BANK.balances()).isEqualTo("100 100");
-  }
-
-  @Test
-  void recoveryLeavesALiveCoordinatorAlone() throws SQLException {
-    Outage observer = new Outage();
-    try (TwoPhaseCommit live =
-            TwoPhaseCommit.builder(BANK.west)
-                .participant("east", observer.wrap(BANK.east))
-                .timeout(Duration.ofHours(1))
-                .withoutRecovery()
-                .build();
-        TwoPhaseCommit other = twoPhases().build()) {
-      observer.at(event -> catchThrowable(other::recover) != null);
-
-      live.run(branches -> add(branches.connection("east"), -30, 0));
-    }
-    assertThat(BANK.balances()).isEqualTo("70 100");
-  }
-
-  @Test
   void optionsAreChecked() {
     assertThatThrownBy(saga("empty")::build).hasMessageContaining("no step");
     assertThatThrownBy(() -> saga("x").maxAttempts(0)).hasMessageContaining("maxAttempts=0");
     assertThatThrownBy(
             () -> saga("x").remoteStep("a", NOTHING, NOTHING).remoteStep("a", NOTHING, NOTHING))
-        .hasMessageContaining("twice");
-    assertThatThrownBy(() -> twoPhases().participant("east", BANK.east))
         .hasMessageContaining("twice");
   }
 }

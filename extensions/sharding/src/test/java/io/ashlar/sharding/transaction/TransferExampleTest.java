@@ -2,7 +2,6 @@ package io.ashlar.sharding.transaction;
 
 import static java.lang.Integer.parseInt;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.testkit.postgres.PostgresServer;
@@ -14,25 +13,22 @@ import java.sql.Statement;
 import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Transfers money between two databases with a saga, with try-confirm-cancel (TCC), and with
- * two-phase commit. Each database has one account, which holds at most 500 cents.
+ * Transfers money between two databases with a saga, and with try-confirm-cancel (TCC). Each
+ * database has one account, which holds at most 500 cents.
  */
 @Timeout(300)
 class TransferExampleTest {
-  @AutoClose private static PostgresServer server;
   private static HikariDataSource east;
   private static HikariDataSource west;
 
   @BeforeAll
   static void openBanks() throws SQLException {
-    server = PostgresServer.start("max_prepared_transactions=10"); // for two-phase commit
     east = openBank();
     west = openBank();
   }
@@ -89,19 +85,6 @@ class TransferExampleTest {
             (connection, call) -> add(connection, 0, -parseInt(call.payload())));
   }
 
-  static TwoPhaseCommitBuilder twoPhases(DataSource log, DataSource east, DataSource west) {
-    return TwoPhaseCommit.builder(log).participant("east", east).participant("west", west);
-  }
-
-  static void transfer(TwoPhaseCommit coordinator) throws SQLException {
-    // snippet: two-phase
-    coordinator.run(branches -> {
-      add(branches.connection("east"), -30, 0);
-      add(branches.connection("west"), 30, 0);
-    });
-    // end
-  }
-
   @Test
   void sagaCompensatesTheDebitIfTheCreditFails() throws SQLException {
     try (Saga transfer = saga(east, east, west).build()) {
@@ -127,21 +110,9 @@ class TransferExampleTest {
     }
   }
 
-  @Test
-  void twoPhaseCommitChangesBothOrNone() throws SQLException {
-    try (TwoPhaseCommit coordinator = twoPhases(east, east, west).build()) {
-      transfer(coordinator);
-      assertThat(balances()).containsExactly(70, 130);
-
-      setBalances(100, 490);
-      assertThatThrownBy(() -> transfer(coordinator)).hasMessageContaining("check constraint");
-      assertThat(balances()).containsExactly(100, 490);
-    }
-  }
-
   private static HikariDataSource openBank() throws SQLException {
     HikariDataSource bank = new HikariDataSource();
-    bank.setJdbcUrl(server.createDatabase());
+    bank.setJdbcUrl(PostgresServer.shared().createDatabase());
     execute(bank, "CREATE TABLE account (cents int CHECK (cents BETWEEN 0 AND 500), held int)");
     execute(bank, "INSERT INTO account VALUES (0, 0)");
     Barrier.install(bank);

@@ -2,15 +2,12 @@ package io.ashlar.sharding.transaction;
 
 import static io.ashlar.sharding.transaction.TransferExampleTest.saga;
 import static io.ashlar.sharding.transaction.TransferExampleTest.tcc;
-import static io.ashlar.sharding.transaction.TransferExampleTest.transfer;
-import static io.ashlar.sharding.transaction.TransferExampleTest.twoPhases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.sharding.Databases;
 import io.ashlar.sharding.Outage;
 import io.ashlar.testkit.Tier;
-import java.sql.SQLException;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.sql.DataSource;
@@ -20,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Kills the coordinator at each step of the three transfers of {@link TransferExampleTest}. */
+/** Kills the coordinator at each step of the transfers of the example tests. */
 @Timeout(300)
 @Tag("ci")
 class TransferRecoveryTest {
@@ -35,6 +32,11 @@ class TransferRecoveryTest {
     DataSource west = outage.wrap(BANK.west);
     String unchanged = "100 " + westCents;
     Map<String, Integer> outcomes = new TreeMap<>();
+    var dyingCoordinator = new TwoPhaseCommitExampleTest.Coordinator(east, east, west);
+    var nextCoordinator =
+        new TwoPhaseCommitExampleTest.Coordinator(BANK.east, BANK.east, BANK.west);
+    Databases.update(
+        BANK.east, "create table if not exists decision(id text primary key, verb text)");
     int stride = Tier.select(5, 1, 1);
     try (Saga dying =
             (protocol.equals("tcc") ? tcc(east, east, west) : saga(east, east, west))
@@ -45,10 +47,7 @@ class TransferRecoveryTest {
                     ? tcc(BANK.east, BANK.east, BANK.west)
                     : saga(BANK.east, BANK.east, BANK.west))
                 .withoutRecovery()
-                .build();
-        TwoPhaseCommit dyingCoordinator = twoPhases(east, east, west).withoutRecovery().build();
-        TwoPhaseCommit nextCoordinator =
-            twoPhases(BANK.east, BANK.east, BANK.west).withoutRecovery().build()) {
+                .build()) {
       boolean died = true;
       for (int step = 0; died; step += stride) {
         BANK.reset(100, westCents);
@@ -57,29 +56,28 @@ class TransferRecoveryTest {
         Throwable failure =
             catchThrowable(
                 protocol.equals("2pc")
-                    ? () -> transfer(dyingCoordinator)
+                    ? () -> dyingCoordinator.transfer(id)
                     : () -> dying.start(id, "30"));
         died = outage.hasHappened();
         outage.end();
 
-        Databases.update(
-            BANK.east,
-            "update ashlar_sharding.saga set due = now(); update ashlar_sharding.decision set expires = '-infinity'");
+        Databases.update(BANK.east, "update ashlar_sharding.saga set due = now()");
         successor.recover();
-        nextCoordinator.recover();
+        nextCoordinator.finish();
 
-        boolean started =
-            protocol.equals("2pc") ? failure == null : successor.status(id).isPresent();
-        boolean uncertain = failure instanceof SQLException e && e.getSQLState().equals("08007");
-        String expected = started && westCents == 100 ? "70 130" : unchanged;
+        String decided = "select count(*) from decision where id = ? and verb = 'COMMIT'";
+        boolean mustComplete =
+            protocol.equals("2pc")
+                ? Databases.value(BANK.east, decided, id).equals("1")
+                : successor.status(id).isPresent();
+        assertThat(mustComplete || failure != null)
+            .as("an acknowledged transfer is stored")
+            .isTrue();
         assertThat(BANK.balances())
             .as("step %s", step)
-            .isIn(expected, uncertain ? "70 130" : expected);
+            .isEqualTo(mustComplete && westCents == 100 ? "70 130" : unchanged);
         assertThat(successor.listUnfinished(1)).isEmpty();
-        assertThat(
-                Databases.value(
-                    BANK.east,
-                    "select (select count(*) from pg_prepared_xacts) + count(*) from ashlar_sharding.decision"))
+        assertThat(Databases.value(BANK.east, "select count(*) from pg_prepared_xacts"))
             .isEqualTo("0");
         outcomes.merge(BANK.balances(), died ? 1 : 0, Integer::sum);
       }

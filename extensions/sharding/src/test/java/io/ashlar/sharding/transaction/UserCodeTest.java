@@ -2,45 +2,33 @@ package io.ashlar.sharding.transaction;
 
 import static io.ashlar.sharding.Databases.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.ashlar.messaging.Envelope;
-import io.ashlar.messaging.inbox.Inbox;
-import io.ashlar.messaging.log.LogBus;
-import io.ashlar.messaging.schema.Schema;
 import io.ashlar.sharding.jdbc.Jdbc;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.postgresql.PGConnection;
 
-/** The limits on the user's code in sagas, two-phase commits and the inbox of {@code messaging}. */
+/** The limits on the user's code in the steps of a saga. */
 @Tag("ci")
 @Timeout(120)
 class UserCodeTest {
-  private static final List<Jdbc.Setter<Connection>> WAYS_TO_END_A_TRANSACTION =
+  private interface Ending {
+    void applyTo(Connection connection) throws SQLException;
+  }
+
+  private static final List<Ending> WAYS_TO_END_A_TRANSACTION =
       List.of(
           Connection::commit,
           Connection::rollback,
           c -> c.setAutoCommit(true),
           c -> Jdbc.update(c, "COMMIT"),
-          c -> Jdbc.execute(c, "select 1; /* ; */ end"),
-          c -> Jdbc.execute(c, "rollback and chain"),
-          c -> Jdbc.execute(c, "prepare transaction 'own'"),
-          c -> c.createStatement().addBatch("abort"),
-          c -> c.createStatement().getConnection().commit(),
-          c -> c.createStatement().executeQuery("select 1").getStatement().getConnection().commit(),
-          c -> c.getMetaData().getConnection().commit(),
-          c -> ((Connection) c.unwrap(PGConnection.class)).commit());
+          Connection::close);
 
   private final Bank bank = new Bank();
 
@@ -54,44 +42,24 @@ class UserCodeTest {
     Bank.add(connection, 1, 0);
     connection.setAutoCommit(connection.getAutoCommit());
     Jdbc.execute(connection, "savepoint s; select ';commit'; rollback to s");
-    connection.close();
     if (!way.equals("-1")) {
       WAYS_TO_END_A_TRANSACTION.get(Integer.parseInt(way)).applyTo(connection);
     }
   }
 
   @Test
-  void allConnectionGuardsKeepTheUserFromEndingTheTransaction(@TempDir Path directory)
-      throws SQLException {
-    Schema.install(bank.east);
-    int ways = WAYS_TO_END_A_TRANSACTION.size();
+  void stepThatEndsItsTransactionFailsWithoutAnEffect() throws SQLException {
     try (Saga saga =
-            Saga.builder(bank.east, "guarded")
-                .step("work", bank.east, (c, call) -> work(c, call.id()), (c, call) -> {})
-                .build();
-        TwoPhaseCommit coordinator =
-            TwoPhaseCommit.builder(bank.east).participant("east", bank.east).build();
-        LogBus bus = LogBus.open(directory);
-        Inbox inbox =
-            Inbox.builder(bank.east, bus, "ways", "guarded")
-                .maxAttempts(1)
-                .build(String.class, (c, message) -> work(c, message.key()))) {
-      for (int i = -1; i < ways; i++) {
-        String way = Integer.toString(i);
-        assertThat(saga.start(way, "").state())
-            .as(way)
-            .isEqualTo(i < 0 ? SagaState.COMPLETED : SagaState.COMPENSATED);
-        assertThat(
-                catchThrowable(
-                        () -> coordinator.run(branches -> work(branches.connection("east"), way)))
-                    == null)
-            .as(way)
-            .isEqualTo(i < 0);
-        bus.send("ways", List.of(new Envelope(way, Map.of(), new byte[0])));
+        Saga.builder(bank.east, "guarded")
+            .step("work", bank.east, (c, call) -> work(c, call.id()), (c, call) -> {})
+            .build()) {
+      for (int way = -1; way < WAYS_TO_END_A_TRANSACTION.size(); way++) {
+        assertThat(saga.start(Integer.toString(way), "").state())
+            .as("way %s", way)
+            .isEqualTo(way < 0 ? SagaState.COMPLETED : SagaState.COMPENSATED);
       }
-      eventually(() -> assertThat(inbox.backlog().dead()).isEqualTo(ways));
-      eventually(() -> assertThat(bank.balances()).isEqualTo("103 100"));
     }
+    assertThat(bank.balances()).isEqualTo("101 100");
   }
 
   @Test

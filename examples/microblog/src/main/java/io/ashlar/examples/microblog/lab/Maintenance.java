@@ -153,11 +153,7 @@ record Maintenance(Deployment deployment) {
   }
 
   private void emptySpareShard() throws SQLException {
-    if (deployment
-        .shards()
-        .dataSource()
-        .describe()
-        .contains("shard " + Deployment.SPARE_DATABASE)) {
+    if (deployment.shards().database().describe().contains("shard " + Deployment.SPARE_DATABASE)) {
       rebalancer(() -> {}).remove(Deployment.SPARE_DATABASE);
     }
   }
@@ -167,7 +163,7 @@ record Maintenance(Deployment deployment) {
     Duration pause = deployment.timeouts.step();
     // Without its prefix, a JDBC URL is a connection URI of PostgreSQL.
     return Rebalancer.builder(
-            shards.dataSource(), shard -> deployment.jdbcUrl(shard).substring("jdbc:".length()))
+            shards.database(), shard -> deployment.jdbcUrl(shard).substring("jdbc:".length()))
         .bucketsPerGroup(256)
         .maxPause(pause)
         .beforeSwitch(source -> {
@@ -187,15 +183,16 @@ record Maintenance(Deployment deployment) {
     for (String statement : MIGRATION) {
       Waits.retry(
           "all shards have run " + statement,
-          () -> {
-            try (Connection connection =
-                deployment.shards().dataSource().forMigrations().getConnection()) {
-              connection.setAutoCommit(false);
-              new Sql(connection).update(statement);
-              midway.run(); // The transaction holds its locks on all shards.
-              connection.commit();
-            }
-          });
+          () ->
+              deployment
+                  .shards()
+                  .database()
+                  .migrate(shard -> {
+                    try (Connection connection = shard.getConnection()) {
+                      new Sql(connection).update(statement);
+                    }
+                    midway.run(); // After the first shard, the others still have the old schema.
+                  }));
     }
     return "Added, filled and dropped a column";
   }

@@ -145,8 +145,8 @@ final class Population {
 
   /**
    * Inserts rows of two columns, of which the first is the shard key. A transaction for each of
-   * 100,000 users would take minutes, so the rows of a shard share one bound connection. This is
-   * safe for inserts, because the database rejects a row that belongs elsewhere.
+   * 100,000 users would take minutes, so the rows of a shard share one transaction. This is safe
+   * for inserts, because the database rejects a row that belongs elsewhere.
    */
   private <T> void insert(
       String table, List<T> rows, Function<T, String> first, Function<T, String> second) {

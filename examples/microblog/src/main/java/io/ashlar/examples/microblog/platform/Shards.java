@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.messaging.schema.Schema;
 import io.ashlar.resilience.breaker.CircuitBreaker;
-import io.ashlar.sharding.ShardedDataSource;
-import io.ashlar.sharding.ShardedDataSourceBuilder;
+import io.ashlar.sharding.ShardedDatabase;
+import io.ashlar.sharding.ShardedDatabaseBuilder;
 import io.ashlar.sharding.metrics.ShardingMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -18,8 +18,8 @@ import java.util.Map;
 import javax.sql.DataSource;
 
 /**
- * The databases. Queries go through a {@link ShardedDataSource}, and each transaction is bound to
- * its user. Thread-safe.
+ * The databases. Queries go through a {@link ShardedDatabase}, and each transaction is bound to its
+ * user. Thread-safe.
  */
 public final class Shards implements MeterBinder, AutoCloseable {
   /** A transaction that is bound to a user, on the shard that has the rows of that user. */
@@ -33,12 +33,12 @@ public final class Shards implements MeterBinder, AutoCloseable {
   }
 
   private final Map<String, GuardedPool> pools = new LinkedHashMap<>();
-  private final ShardedDataSource sharded;
+  private final ShardedDatabase sharded;
 
   /** Waits for the databases in {@code DATABASES}, and creates their tables. */
   public Shards(Settings settings) {
-    ShardedDataSourceBuilder builder =
-        ShardedDataSource.builder()
+    ShardedDatabaseBuilder builder =
+        ShardedDatabase.builder()
             .name("microblog")
             .table("users", "name")
             .table("posts", "author")
@@ -66,7 +66,7 @@ public final class Shards implements MeterBinder, AutoCloseable {
     }
   }
 
-  /** A new database gets its schema through its own pool, because it is not a shard yet. */
+  /** Uses the pool instead of a migration, so that an instance can start while buckets move. */
   private static boolean createTables(DataSource pool) throws SQLException {
     try (Connection connection = pool.getConnection()) {
       connection.setAutoCommit(false);
@@ -83,24 +83,18 @@ public final class Shards implements MeterBinder, AutoCloseable {
 
   /** Runs a query on the shards that its keys select, or on all of them. */
   public <T> List<T> query(String sql, Sql.Row<T> row, Object... parameters) throws SQLException {
-    try (Connection connection = sharded.getConnection()) {
-      return new Sql(connection).list(sql, row, parameters);
-    }
+    return sharded.query(sql, row::read, parameters);
   }
 
   /** Runs a transaction on the rows of one user, which cannot move meanwhile. */
   public <T> T inTransaction(String user, Work<T> work) throws SQLException {
-    try (Connection connection = sharded.forKey(user).getConnection()) {
-      connection.setAutoCommit(false); // Closing the connection rolls back if the work has failed.
-      T result = work.run(new Transaction(user, sharded.shardOf(connection), new Sql(connection)));
-      connection.commit();
-      return result;
-    }
+    return sharded.transaction(
+        user, connection -> work.run(new Transaction(user, shardOf(user), new Sql(connection))));
   }
 
   /** {@return the name of the shard with a user's rows} */
   public String shardOf(String user) throws SQLException {
-    return sharded.shardOf("users", user);
+    return sharded.shardOf(user);
   }
 
   /** {@return the names of the shards} */
@@ -108,8 +102,8 @@ public final class Shards implements MeterBinder, AutoCloseable {
     return List.copyOf(pools.keySet());
   }
 
-  /** {@return the data source, for migrations and moves} */
-  public ShardedDataSource dataSource() {
+  /** {@return the sharded database, for migrations and moves} */
+  public ShardedDatabase database() {
     return sharded;
   }
 

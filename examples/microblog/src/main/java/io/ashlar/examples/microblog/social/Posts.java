@@ -166,7 +166,7 @@ public final class Posts implements MeterBinder {
       return shards.query(SELECT + "WHERE" + newest, Post::read, before, count);
     }
     List<String> terms = Words.of(words);
-    String matches = "WHERE words @> CAST(? AS text[]) AND";
+    String matches = "WHERE words @> ? AND";
     return terms.isEmpty()
         ? List.of()
         : shards.query(SELECT + matches + newest, Post::read, terms, before, count);

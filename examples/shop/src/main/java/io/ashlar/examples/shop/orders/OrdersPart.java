@@ -3,8 +3,9 @@ package io.ashlar.examples.shop.orders;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.rpc.RpcClientBuilder;
 import io.ashlar.sharding.metrics.ShardingMetrics;
-import io.ashlar.sharding.replica.ReplicatedDataSource;
-import io.ashlar.sharding.replica.ReplicatedDataSourceBuilder;
+import io.ashlar.sharding.replica.ReplicatedDatabase;
+import io.ashlar.sharding.replica.ReplicatedDatabaseBuilder;
+import io.ashlar.sharding.replica.WalPosition;
 import io.ashlar.spring.rpc.RpcCustomizer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.URI;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -23,6 +25,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Profile;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /** The beans of orders. */
 @Configuration(proxyBeanMethods = false)
@@ -39,28 +42,37 @@ public class OrdersPart {
       @DefaultValue List<String> nodes,
       @DefaultValue("") String clientSecret) {}
 
-  /** Follows the primary among several nodes, and sends read-only transactions to a replica. */
+  /** Follows the primary among several nodes. */
   @Bean
   @ConditionalOnProperty("shop.orders.nodes")
-  ReplicatedDataSource dataSource(Settings settings, MeterRegistry meters) throws SQLException {
-    ReplicatedDataSourceBuilder builder = ReplicatedDataSource.builder().name("orders");
+  ReplicatedDatabase nodes(Settings settings, MeterRegistry meters) throws SQLException {
+    ReplicatedDatabaseBuilder builder = ReplicatedDatabase.builder().name("orders");
     List<HikariDataSource> pools = new ArrayList<>();
     for (String url : settings.nodes()) {
       HikariDataSource pool = new HikariDataSource();
       pool.setJdbcUrl(url);
       pool.setMinimumIdle(2);
       pool.setMaximumPoolSize(16);
-      pool.setConnectionTimeout(1_000); // The data source retries until its own maxWait.
+      pool.setConnectionTimeout(1_000); // The replicated database retries until its own maxWait.
       pool.setInitializationFailTimeout(-1);
       pools.add(pool);
       pool.setPoolName("node-" + pools.size());
       pool.setMetricRegistry(meters);
       builder.node("node-" + pools.size(), pool);
     }
-    ReplicatedDataSource source = builder.build();
-    ShardingMetrics.of(source).bindTo(meters);
-    source.onClose(() -> pools.forEach(HikariDataSource::close));
-    return source;
+    ReplicatedDatabase nodes = builder.build();
+    ShardingMetrics.of(nodes).bindTo(meters);
+    nodes.onClose(() -> pools.forEach(HikariDataSource::close));
+    return nodes;
+  }
+
+  /** Sends read-only transactions to a replica, which may lag, and all others to the primary. */
+  @Bean
+  @ConditionalOnProperty("shop.orders.nodes")
+  DataSource dataSource(ReplicatedDatabase nodes) {
+    var dataSource = new LazyConnectionDataSourceProxy(nodes.primary());
+    dataSource.setReadOnlyDataSource(nodes.replica(WalPosition.NONE));
+    return dataSource;
   }
 
   /** As a service, this part is an OAuth 2 client, and sends its token with every call. */

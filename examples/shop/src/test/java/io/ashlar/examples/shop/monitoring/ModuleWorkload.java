@@ -34,9 +34,9 @@ import io.ashlar.resilience.timeout.TimeLimiter;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.rpc.RpcMetrics;
 import io.ashlar.rpc.RpcServer;
-import io.ashlar.sharding.ShardedDataSource;
+import io.ashlar.sharding.ShardedDatabase;
 import io.ashlar.sharding.metrics.ShardingMetrics;
-import io.ashlar.sharding.replica.ReplicatedDataSource;
+import io.ashlar.sharding.replica.ReplicatedDatabase;
 import io.ashlar.storage.btree.BTreeMetrics;
 import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.lsm.LsmMetrics;
@@ -162,9 +162,9 @@ final class ModuleWorkload implements AutoCloseable {
   private void addDatabases() throws SQLException {
     DataSource database = new DriverManagerDataSource(PostgresServer.shared().createDatabase());
     ShardingMetrics.of(
-            own(ShardedDataSource.builder().shard("s0", database).table("a", "id").build()))
+            own(ShardedDatabase.builder().shard("s0", database).table("a", "id").build()))
         .bindTo(meters);
-    ShardingMetrics.of(own(ReplicatedDataSource.builder().node("a", database).build()))
+    ShardingMetrics.of(own(ReplicatedDatabase.builder().node("a", database).build()))
         .bindTo(meters);
   }
 

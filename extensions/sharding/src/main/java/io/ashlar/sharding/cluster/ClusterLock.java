@@ -1,0 +1,64 @@
+package io.ashlar.sharding.cluster;
+
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Waits;
+import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.SqlWaits;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Keeps migrations and rebalancers apart, in all processes. It is an advisory lock on every shard,
+ * so no shard is special, and it is released when its process dies. Not thread-safe.
+ */
+public final class ClusterLock implements AutoCloseable {
+  private static final long KEY = Jdbc.INSTALL_LOCK + 3;
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  private final List<Connection> connections = new ArrayList<>();
+
+  private ClusterLock() {}
+
+  /** Takes the lock, and brings the cluster's map and catalog up to date. */
+  public static ClusterLock acquire(Cluster cluster, Duration maxWait) throws SQLException {
+    Deadline deadline = Waits.within(maxWait);
+    ClusterLock lock = new ClusterLock();
+    try {
+      for (String shard : new TreeSet<>(cluster.configured())) { // One order, so no deadlock.
+        lock.take(cluster.borrow(shard), deadline);
+      }
+      // This fails for a shard that is not configured, so any two holders share all current shards.
+      cluster.refresh();
+      return lock;
+    } catch (SQLException | RuntimeException e) {
+      lock.close();
+      throw e;
+    }
+  }
+
+  /** Polls, because a waiting statement would block the holder's CREATE INDEX CONCURRENTLY. */
+  private void take(Connection connection, Deadline deadline) throws SQLException {
+    connections.add(connection);
+    while (!Jdbc.exists(connection, "SELECT WHERE pg_try_advisory_lock(?)", KEY)) {
+      if (deadline.hasPassed()) {
+        connections.remove(connections.size() - 1).close();
+        throw Errors.unavailable(
+            "Another rebalancer or migration is running. Retry when it has ended.", null);
+      }
+      SqlWaits.sleep(POLL);
+    }
+  }
+
+  @Override
+  public void close() {
+    for (Connection connection : connections) {
+      Jdbc.closeQuietly(() -> Jdbc.update(connection, "SELECT pg_advisory_unlock(?)", KEY));
+      Jdbc.closeQuietly(connection);
+    }
+  }
+}

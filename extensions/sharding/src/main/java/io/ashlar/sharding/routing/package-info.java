@@ -1,5 +1,0 @@
-/** Connections with and without a shard key. Internal. */
-@NullMarked
-package io.ashlar.sharding.routing;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,29 @@
+package io.ashlar.sharding.sql;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A literal, or a placeholder with its parameter.
+ *
+ * @param content a {@code BigInteger} or a {@code String} for a literal
+ */
+record Value(@Nullable Object content, boolean isLiteral) {
+  /**
+   * Returns the elements of an array parameter, or null if the parameter has another form, such as
+   * the driver's own array.
+   */
+  @Nullable List<?> elements() {
+    if (content instanceof Collection<?> collection) {
+      return new ArrayList<>(collection);
+    } else if (content instanceof Object[] array) {
+      return Arrays.asList(array);
+    } else if (content instanceof long[] array) {
+      return Arrays.stream(array).boxed().toList();
+    }
+    return content instanceof int[] array ? Arrays.stream(array).boxed().toList() : null;
+  }
+}
