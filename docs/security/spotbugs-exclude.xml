@@ -4,13 +4,9 @@
 
   <!-- Security findings -->
   <Match>
-    <!-- These wrappers pass on the application's own SQL and settings. Rewritten queries consist of its tokens, and
-         keep its parameters bound. -->
-    <Bug pattern="SQL_INJECTION_JDBC,EXTERNAL_CONFIG_CONTROL"/>
-    <Or>
-      <Class name="~io\.ashlar\.sharding\.(ShardedDataSource|routing\.StreamedRows)\b.*"/>
-      <Class name="~io\.ashlar\.sharding\.jdbc\.(Execution|ForwardingConnection|LogicalStatement)\b.*"/>
-    </Or>
+    <!-- This SQL is generated from the parsed parts of a statement, with quoted names and literals, and bound parameters. -->
+    <Bug pattern="SQL_INJECTION_JDBC"/>
+    <Class name="~io\.ashlar\.sharding\.sql\.Statements\b.*"/>
   </Match>
   <Match>
     <!-- The SQL consists of constants, scripts in the jar, the application's DDL, and quoted names from the catalog or
@@ -24,7 +20,7 @@
   <Match>
     <!-- The detector takes "shard" for the name of a SHA hash. The digests in this module are checksums, not secrets. -->
     <Bug pattern="UNSAFE_HASH_EQUALS"/>
-    <Class name="~io\.ashlar\.sharding\.(cluster|routing)\..*"/>
+    <Class name="~io\.ashlar\.sharding\.(cluster|sql)\..*"/>
   </Match>
   <Match>
     <!-- These numbers are jitter, sampling, or ids that grant no access. CacheBuilder mixes a secure secret into its
@@ -38,7 +34,7 @@
       <Class name="~io\.ashlar\.messaging\.(engine\.Loop|engine\.RetryPolicy|format\.Partitioner)\b.*"/>
       <Class name="~io\.ashlar\.resilience\.(breaker\.CircuitBreaker|retry\.Retry)Builder\b.*"/>
       <Class name="~io\.ashlar\.rpc\.RpcClientBuilder\b.*"/>
-      <Class name="~io\.ashlar\.sharding\.(routing\.GlobalTransaction|transaction\.Saga)\b.*"/>
+      <Class name="~io\.ashlar\.sharding\.transaction\.Saga\b.*"/>
       <Class name="~io\.ashlar\.storage\.btree\.mvcc\.StoreFiles\b.*"/>
     </Or>
   </Match>
@@ -53,7 +49,7 @@
       <Class name="~io\.ashlar\.loadbalancer\.(EndpointFile|proxy\.admin\.AdminServer|proxy\.message\.BodyDecoder)\b.*"/>
       <Class name="~io\.ashlar\.loadbalancer\.proxy\.config\.(ConfigSection|RouteParser|Values)\b.*"/>
       <Class name="~io\.ashlar\.messaging\.kafka\.ClientSettings\b.*"/>
-      <Class name="~io\.ashlar\.sharding\.sql\.Lexer\b.*"/>
+      <Class name="~io\.ashlar\.sharding\.sql\.Token\b.*"/>
     </Or>
   </Match>
   <Match>
@@ -114,7 +110,6 @@
       <Class name="~io\.ashlar\.raft\.engine\.(DiskWriter|Polls|ReplicatedState)\b.*"/>
       <Class name="~io\.ashlar\.rpc\.(client\.EndpointLink|server\.CallContext|server\.ServedCall|wire\.FramedConnection)\b.*"/>
       <Class name="~io\.ashlar\.rpc\.stream\.(Duplex|Inbound|InboundIterator)\b.*"/>
-      <Class name="~io\.ashlar\.sharding\.(jdbc\.LogicalConnection|jdbc\.LogicalStatement|routing\.StreamedRows)\b.*"/>
       <Class name="~io\.ashlar\.testkit\.simulation\..*"/>
     </Or>
   </Match>
@@ -232,15 +227,7 @@
   <Match>
     <!-- The operator &= accumulates a flag, and its right side is always safe to evaluate. -->
     <Bug pattern="NS_DANGEROUS_NON_SHORT_CIRCUIT"/>
-    <Or>
-      <Class name="~io\.ashlar\.sharding\.routing\.GlobalTransaction\b.*"/>
-      <Class name="~io\.ashlar\.testkit\.simulation\.SimulatedConnection\b.*"/>
-    </Or>
-  </Match>
-  <Match>
-    <!-- The statement is closed together with its execution or its connection. -->
-    <Bug pattern="OBL_UNSATISFIED_OBLIGATION_EXCEPTION_EDGE"/>
-    <Class name="~io\.ashlar\.sharding\.(ShardedDataSource|jdbc\.Execution)\b.*"/>
+    <Class name="~io\.ashlar\.testkit\.simulation\.SimulatedConnection\b.*"/>
   </Match>
   <Match>
     <!-- A weak key equals its referent, so that lookups allocate nothing. -->

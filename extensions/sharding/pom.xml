@@ -21,6 +21,7 @@
     <!-- For the example tests: the versions that Spring Boot 3.5 manages. -->
     <flyway.version>11.7.2</flyway.version>
     <hibernate.version>6.6.53.Final</hibernate.version>
+    <jooq.version>3.19.27</jooq.version>
     <spring.version>6.2.19</spring.version>
   </properties>
 
@@ -129,7 +130,7 @@
     <dependency>
       <groupId>org.jooq</groupId>
       <artifactId>jooq</artifactId>
-      <version>3.19.27</version>
+      <version>${jooq.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

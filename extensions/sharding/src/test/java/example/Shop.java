@@ -1,8 +1,8 @@
 package example;
 
+// snippet: complete program
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.sharding.ShardedDatabase;
-// snippet: complete program
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -7,6 +7,7 @@ import io.ashlar.sharding.cluster.ShardMap;
 import io.ashlar.sharding.jdbc.LifeCycle;
 import io.ashlar.sharding.sql.Statements;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;

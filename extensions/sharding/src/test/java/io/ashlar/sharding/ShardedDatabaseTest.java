@@ -183,7 +183,8 @@ class ShardedDatabaseTest {
     assertState(
         "25P02",
         () ->
-            db.transaction(1, c -> add(c, 1, 5) + "" + catchThrowable(() -> Jdbc.update(c, "?!"))));
+            db.transaction(
+                1, c -> add(c, 1, 5) + "" + catchThrowable(() -> Jdbc.update(c, "select 1 / 0"))));
     assertState(
         "2D000",
         () ->
@@ -324,6 +325,17 @@ class ShardedDatabaseTest {
       assertRejected(
           () -> hashed.migrate(shard -> update(shard, "alter table a alter id type text")),
           "another key");
+    }
+  }
+
+  @Test
+  void olderReleaseStartsAlthoughItDoesNotDeclareANewTable() throws SQLException {
+    migrate("create table other(id int references account)");
+
+    try (ShardedDatabase older =
+        Databases.shards(pools).byModulo(4).table("account", "id").build()) {
+      assertThat(value(older, "select count(*) from account")).isEqualTo("4");
+      assertRejected(Databases.rebalancer(older, pools).build()::rebalance, "is not declared");
     }
   }
 

@@ -20,18 +20,6 @@ public final class Fence {
   /** A condition that fails the query unless the shard's map has the version in its parameter. */
   public static final String VERSION_GUARD = "(SELECT ashlar_sharding.require_version(?))";
 
-  private static final String TRIGGER =
-      """
-      CREATE OR REPLACE FUNCTION ashlar_sharding.%1$s() RETURNS trigger LANGUAGE plpgsql AS $fence$
-      BEGIN
-        IF TG_OP <> 'INSERT' THEN PERFORM ashlar_sharding.require_bucket(%2$s); END IF;
-        IF TG_OP <> 'DELETE' THEN PERFORM ashlar_sharding.require_bucket(%3$s); END IF;
-        RETURN NULL;
-      END $fence$;
-      CREATE TRIGGER ashlar_fence AFTER INSERT OR UPDATE OR DELETE ON %4$s
-      FOR EACH ROW EXECUTE FUNCTION ashlar_sharding.%1$s()
-      """;
-
   /** Makes a query fail rather than overlook rows that a policy hides. An empty table has none. */
   private static final String SEE_ALL_ROWS =
       """
@@ -80,11 +68,21 @@ public final class Fence {
   /** Adds the trigger to a table in the caller's transaction, unless its rows are misplaced. */
   static void install(Table table, String shard, Connection connection) throws SQLException {
     String name = table.qualifiedName();
+    String trigger =
+        """
+        CREATE OR REPLACE FUNCTION ashlar_sharding.%1$s() RETURNS trigger LANGUAGE plpgsql AS $fence$
+        BEGIN
+          IF TG_OP <> 'INSERT' THEN PERFORM ashlar_sharding.require_bucket(%2$s); END IF;
+          IF TG_OP <> 'DELETE' THEN PERFORM ashlar_sharding.require_bucket(%3$s); END IF;
+          RETURN NULL;
+        END $fence$;
+        CREATE TRIGGER ashlar_fence AFTER INSERT OR UPDATE OR DELETE ON %4$s
+        FOR EACH ROW EXECUTE FUNCTION ashlar_sharding.%1$s()
+        """
+            .formatted(
+                table.expectedFence(), table.bucketSql("OLD."), table.bucketSql("NEW."), name);
     // This waits for open writers, whose rows the check below could not see.
-    Jdbc.execute(
-        connection,
-        TRIGGER.formatted(
-            table.expectedFence(), table.bucketSql("OLD."), table.bucketSql("NEW."), name));
+    Jdbc.execute(connection, trigger);
     Jdbc.update(connection, SEE_ALL_ROWS, name, name);
     String owned = table.inBuckets(ShardMap.read(connection).bucketsOf(shard));
     if (Jdbc.exists(

@@ -29,12 +29,15 @@ public final class SchemaCheck {
           WHERE x.conindid = i.indexrelid AND u.attnum = key AND o.oid = u.operator AND o.oprname = '=')
       """;
 
+  /** A fenced table that is not declared belongs to a newer release, which has checked it. */
   private static final String FOREIGN_KEY_WITHOUT_KEY =
       """
       SELECT format('%s has the foreign key %s, which could cross shards', conrelid::regclass, conname)
       FROM pg_constraint LEFT JOIN part child ON child.oid = conrelid LEFT JOIN part parent ON parent.oid = confrelid
       WHERE contype = 'f' AND coalesce(child.oid, parent.oid) IS NOT NULL AND NOT EXISTS (
         SELECT FROM unnest(conkey, confkey) pair (c, p) WHERE pair.c = child.key AND pair.p = parent.key)
+        AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgname = 'ashlar_fence'
+                        AND tgrelid IN (conrelid, confrelid) AND tgrelid NOT IN (SELECT oid FROM part))
       """;
 
   private static final String SEQUENCE =
