@@ -23,7 +23,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one process knows about the shards: their pools, the shard map and the tables. Thread-safe.
+ * The view that one process has of the shards: their pools, the shard map and the tables.
+ * Thread-safe.
  *
  * <h2>How a process learns that its map is outdated</h2>
  *

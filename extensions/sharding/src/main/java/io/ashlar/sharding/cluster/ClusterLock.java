@@ -24,7 +24,7 @@ public final class ClusterLock implements AutoCloseable {
 
   private ClusterLock() {}
 
-  /** Takes the lock, and brings the cluster's map and catalog up to date. */
+  /** Acquires the lock, and brings the cluster's map and catalog up to date. */
   public static ClusterLock acquire(Cluster cluster, Duration maxWait) throws SQLException {
     Deadline deadline = Waits.within(maxWait);
     ClusterLock lock = new ClusterLock();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** The sharded tables that exist on one shard. Immutable. */
 public final class Catalog {
   /**
-   * What the builder says about the tables.
+   * The tables and the strategy that were declared in the builder.
    *
    * @param keys the shard key of each sharded table
    */

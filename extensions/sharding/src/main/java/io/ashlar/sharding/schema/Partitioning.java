@@ -29,7 +29,7 @@ public sealed interface Partitioning {
     }
   }
 
-  /** Takes the non-negative remainder of an integer. */
+  /** Uses the non-negative remainder of an integer. */
   record Modulo(int modulus) implements Partitioning {
     @Override
     public int bucketOf(Object key) {

@@ -1,7 +1,7 @@
 package io.ashlar.sharding.replica;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.testkit.postgres.PostgresServer;
@@ -33,7 +33,7 @@ class ReplicaExampleTest {
   void start() throws SQLException {
     new JdbcTemplate(poolA).execute("CREATE TABLE note (id int)");
     database = ReplicatedDatabase.builder().node("a", poolA).node("b", poolB).build();
-    await().forever().until(() -> database.stats().healthyReplicas() == 1);
+    eventually(() -> assertThat(database.stats().healthyReplicas()).isOne());
   }
 
   @Test
@@ -61,7 +61,7 @@ class ReplicaExampleTest {
     JdbcTemplate replica = new JdbcTemplate(poolB);
     replica.execute("SELECT pg_wal_replay_pause()");
     String state = "SELECT pg_get_wal_replay_pause_state()";
-    await().forever().until(() -> "paused".equals(replica.queryForObject(state, String.class)));
+    eventually(() -> assertThat(replica.queryForObject(state, String.class)).isEqualTo("paused"));
 
     // snippet: token
     String token;

@@ -6,6 +6,7 @@ import io.ashlar.examples.microblog.platform.Sql;
 import io.ashlar.kv.ClusterChange;
 import io.ashlar.kv.KvClient;
 import io.ashlar.messaging.outbox.Outbox;
+import io.ashlar.sharding.Migration;
 import io.ashlar.sharding.Rebalancer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -181,18 +182,15 @@ record Maintenance(Deployment deployment) {
 
   private String migrate(Runnable midway) {
     for (String statement : MIGRATION) {
+      Migration<SQLException> step =
+          shard -> {
+            try (Connection connection = shard.getConnection()) {
+              new Sql(connection).update(statement);
+            }
+            midway.run(); // After the first shard, the others still have the old schema.
+          };
       Waits.retry(
-          "all shards have run " + statement,
-          () ->
-              deployment
-                  .shards()
-                  .database()
-                  .migrate(shard -> {
-                    try (Connection connection = shard.getConnection()) {
-                      new Sql(connection).update(statement);
-                    }
-                    midway.run(); // After the first shard, the others still have the old schema.
-                  }));
+          "all shards have run " + statement, () -> deployment.shards().database().migrate(step));
     }
     return "Added, filled and dropped a column";
   }
