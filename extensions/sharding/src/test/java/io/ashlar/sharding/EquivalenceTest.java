@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import javax.sql.DataSource;
@@ -117,7 +118,7 @@ class EquivalenceTest {
 
         Throwable death = catchThrowable(() -> rebalancer.move(buckets, target));
 
-        assertThat(failures).containsOnlyNulls();
+        assertThat(failures).filteredOn(Objects::nonNull).isEmpty();
         assertThat(death != null).as("%s", death).isEqualTo(outage.hasHappened());
         random.count(death == null ? "complete move" : "interrupted move");
         outage.end();
