@@ -37,6 +37,7 @@ class RpcSimulationTest {
               "handler failed",
               "nested call cancelled",
               "rolling restart",
+              "outlasted the drainTime",
               "slow control thread",
               "interceptor",
               "client interceptor",
@@ -61,7 +62,7 @@ class RpcSimulationTest {
   @Test
   void guaranteesHoldUnderFaults() {
     SweepResult result =
-        check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", Tier.select(8, 50, 300)));
+        check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", Tier.select(12, 40, 300)));
     System.out.println(result);
   }
 

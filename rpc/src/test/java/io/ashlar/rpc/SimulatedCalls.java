@@ -21,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.security.Principal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -70,8 +71,10 @@ final class SimulatedCalls {
   private static final List<String> SERVERS = List.of("a", "b", "c");
   private static final String BACKEND = "backend";
   private static final int SHEDDER_LIMIT = 4;
+  private static final byte[] NO_BALLAST = {};
   private static final int PORT = 7000;
 
+  private static final String PADDING = "x".repeat(5_000);
   private static final Metadata VALID = Metadata.empty().with("token", "valid");
   private static final List<Metadata> FORGED =
       List.of(
@@ -85,18 +88,27 @@ final class SimulatedCalls {
   /** The id of calls that get no response. */
   private static final int HANGING = -1;
 
+  /** The id of the calls after the faults, which only have to succeed. */
+  private static final int UNCHECKED = -2;
+
   interface Ledger {
-    CompletableFuture<Integer> add(int id, byte[] ballast);
+    CompletableFuture<Receipt> add(int id, byte[] ballast);
 
     @Idempotent
-    CompletableFuture<Integer> read(int id, byte[] ballast);
+    CompletableFuture<Receipt> read(int id, byte[] ballast);
   }
+
+  /** The response, which repeats the request's ballast. */
+  @SuppressWarnings("ArrayRecordComponent")
+  record Receipt(int id, byte[] ballast) {}
 
   /** What the client knows about a call. */
   private static final class Record {
     final boolean idempotent;
     final long latestEnd;
     boolean isForged;
+    byte[] ballast = NO_BALLAST;
+    Metadata metadata = Metadata.empty();
 
     /** Whether a handler has made the call. Its server may be killed before the call ends. */
     boolean isNested;
@@ -126,6 +138,7 @@ final class SimulatedCalls {
   private final boolean authenticates;
   private final boolean isNonBlocking;
   private final boolean sheds;
+  private final boolean drainsBriefly;
   private RpcClient client;
   private Ledger ledger;
   private boolean calling = true;
@@ -134,11 +147,12 @@ final class SimulatedCalls {
   private SimulatedCalls(Simulation simulation) {
     this.simulation = simulation;
     this.random = simulation.random("calls");
-    this.maxCalls = List.of(1, 3, 1_000).get(random.nextInt(3));
+    this.maxCalls = List.of(1, 3, 1_000, 1_000).get(random.nextInt(4));
     this.fragility = random.nextInt(3);
     this.controlDelayMillis = draws("slow control thread") ? 2 : 0;
     this.authenticates = draws("authenticator");
-    this.sheds = draws("shedder");
+    this.drainsBriefly = random.nextInt(3) == 0;
+    this.sheds = random.nextInt(4) == 0;
     this.isNonBlocking = draws("nonBlocking");
   }
 
@@ -179,7 +193,9 @@ final class SimulatedCalls {
     simulation.addNode("client", this::startClient);
     simulation.faults().targets(SERVERS);
     simulation.faults().unleash(Swarm.draw(simulation.random("swarm"), KINDS), FAULTS);
-    simulation.executor().schedule(this::restartInOrder, 20, TimeUnit.SECONDS);
+    for (int i = 0; i < 6; i++) {
+      simulation.executor().schedule(this::deploy, random.nextInt(50_000), TimeUnit.MILLISECONDS);
+    }
     simulation.runFor(FAULTS);
 
     calling = false;
@@ -222,6 +238,7 @@ final class SimulatedCalls {
     RpcServerBuilder builder =
         serverOf(node)
             .maxCalls(maxCalls)
+            .drainTime(drainsBriefly ? Duration.ofMillis(100) : Duration.ofSeconds(10))
             .maxBufferedBytes(1 << 20)
             .service(Ledger.class, new Handler(node, backend));
     if (authenticates) {
@@ -231,6 +248,7 @@ final class SimulatedCalls {
       builder.interceptor((call, next) -> next.call());
     }
     if (sheds) {
+      simulation.reached("shedder");
       builder.shedder(Bulkhead.builder(SHEDDER_LIMIT).maxWait(Duration.ZERO).build());
     }
     servers.put(node.name(), (isNonBlocking ? builder.nonBlocking() : builder).build());
@@ -258,19 +276,23 @@ final class SimulatedCalls {
     }
 
     @Override
-    public CompletableFuture<Integer> add(int id, byte[] ballast) {
+    public CompletableFuture<Receipt> add(int id, byte[] ballast) {
       return read(id, ballast);
     }
 
     @Override
-    public CompletableFuture<Integer> read(int id, byte[] ballast) {
+    public CompletableFuture<Receipt> read(int id, byte[] ballast) {
       executions.merge(id, 1, Integer::sum);
-      CompletableFuture<Integer> result = new CompletableFuture<>();
+      CompletableFuture<Receipt> result = new CompletableFuture<>();
       if (id == HANGING) {
         return result;
       }
+      Receipt receipt = new Receipt(id, id == UNCHECKED ? NO_BALLAST : ballast);
+      if (id != UNCHECKED) {
+        checkArrival(calls.get(id), ballast);
+      }
       if (calling && backend != null && node.random().nextInt(10) == 0) {
-        return callBackend().thenApply(nested -> id);
+        return callBackend().thenApply(nested -> receipt);
       }
       int outcome = calling ? node.random().nextInt(40) : -1;
       if (outcome < RETRYABLE_CODES.size() && outcome >= 0) {
@@ -286,19 +308,37 @@ final class SimulatedCalls {
               ? 0
               : node.random().nextInt(3_000);
       if (wait == 0) {
-        result.complete(id);
+        result.complete(receipt);
       } else {
-        node.executor().schedule(() -> result.complete(id), wait, TimeUnit.MILLISECONDS);
+        node.executor().schedule(() -> result.complete(receipt), wait, TimeUnit.MILLISECONDS);
       }
       return result;
     }
 
-    private CompletableFuture<Integer> callBackend() {
+    private void checkArrival(Record record, byte[] ballast) {
+      Metadata metadata = RpcServer.currentCall().metadata();
+      if (!Arrays.equals(ballast, record.ballast)
+          || !Objects.equals(metadata.get("token"), record.metadata.get("token"))
+          || !Objects.equals(metadata.get("padding"), record.metadata.get("padding"))) {
+        violations.add("a handler has got the arguments or the metadata of another call");
+      }
+    }
+
+    /** Sometimes makes several long calls, which must wait for each other. */
+    private CompletableFuture<Receipt> callBackend() {
+      for (int i = random.nextInt(30) == 0 ? 7 : 0; i > 0; i--) {
+        var unused = callBackend(ballast(140_000));
+      }
+      return callBackend(NO_BALLAST);
+    }
+
+    private CompletableFuture<Receipt> callBackend(byte[] ballast) {
       int id = calls.size();
       Record record = new Record(false, Long.MAX_VALUE);
       record.isNested = true;
+      record.ballast = ballast;
       calls.add(record);
-      CompletableFuture<Integer> future = backend.add(id, new byte[0]);
+      CompletableFuture<Receipt> future = backend.add(id, ballast);
       future.whenComplete((result, failure) -> end(id, result, failure, 0));
       return future;
     }
@@ -337,7 +377,10 @@ final class SimulatedCalls {
         .schedule(
             () -> {
               if (calling) {
-                call(node.clock().ticker());
+                boolean isBurst = random.nextInt(400) == 0;
+                for (int i = 0; i < (isBurst ? 12 : 1); i++) {
+                  call(node.clock().ticker(), isBurst);
+                }
                 callLater(node);
               }
             },
@@ -345,18 +388,29 @@ final class SimulatedCalls {
             TimeUnit.NANOSECONDS);
   }
 
-  private void call(LongSupplier ticker) {
+  private byte[] ballast(int length) {
+    byte[] bytes = new byte[length];
+    for (int i = 0; i < length; i += 1 + length / 50) {
+      bytes[i] = (byte) random.nextInt();
+    }
+    return bytes;
+  }
+
+  private void call(LongSupplier ticker, boolean isLong) {
     boolean idempotent = random.nextBoolean();
     long timeout = 1_000_000L + random.nextInt(random.nextBoolean() ? 100_000_000 : 2_000_000_000);
     int id = calls.size();
-    byte[] ballast = new byte[random.nextInt(40) == 0 ? random.nextInt(300_000) : 20];
+    byte[] ballast = ballast(isLong || random.nextInt(60) == 0 ? random.nextInt(300_000) : 20);
     long slack =
         2 * DeadlineWheel.TICK_NANOS + TimeUnit.MILLISECONDS.toNanos(2L * controlDelayMillis);
     Record record = new Record(idempotent, ticker.getAsLong() + timeout + slack);
     record.isForged = authenticates && random.nextInt(5) == 0;
-    Metadata metadata = record.isForged ? FORGED.get(random.nextInt(FORGED.size())) : VALID;
+    Metadata credentials = record.isForged ? FORGED.get(random.nextInt(FORGED.size())) : VALID;
+    Metadata metadata = random.nextInt(6) == 0 ? credentials.with("padding", PADDING) : credentials;
+    record.ballast = ballast;
+    record.metadata = metadata;
     calls.add(record);
-    CompletableFuture<Integer> future =
+    CompletableFuture<Receipt> future =
         Deadline.after(Duration.ofNanos(timeout), ticker)
             .call(() ->
                 metadata.call(
@@ -370,9 +424,11 @@ final class SimulatedCalls {
     }
   }
 
-  private void end(int id, Integer result, Throwable thrown, long now) {
+  private void end(int id, Receipt result, Throwable thrown, long now) {
     Record record = calls.get(id);
-    if (record.ended || now > record.latestEnd || (thrown == null && result != id)) {
+    boolean isWrong =
+        thrown == null && (result.id != id || !Arrays.equals(result.ballast, record.ballast));
+    if (record.ended || now > record.latestEnd || isWrong) {
       violations.add(
           "call %d ended %d ns after its limit, with %s, %s"
               .formatted(id, now - record.latestEnd, result, thrown));
@@ -385,6 +441,12 @@ final class SimulatedCalls {
     } else if (failure instanceof RpcException exception) {
       record.maybeExecuted = exception.maybeExecuted();
       simulation.reached(exception.code().name());
+      if (exception.maybeExecuted() && exception.reason().contains("maxBufferedBytes")) {
+        simulation.reached("result over the budget");
+      }
+      if (exception.reason().contains("has shut down")) {
+        simulation.reached("outlasted the drainTime");
+      }
       if (exception.reason().contains("that this one belongs to")) {
         simulation.reached("nested call cancelled");
       }
@@ -397,19 +459,19 @@ final class SimulatedCalls {
   }
 
   /** A deployment in the middle of the faults. */
-  private void restartInOrder() {
-    SimulatedNode node = simulation.node("b");
+  private void deploy() {
+    SimulatedNode node = simulation.node(SERVERS.get(random.nextInt(SERVERS.size())));
     if (node.isUp()) {
-      node.executor().execute(servers.get("b")::close);
-      simulation
-          .executor()
-          .schedule(
-              () -> {
-                node.crash(CrashKind.PROCESS_KILL);
-                node.restart();
-              },
-              12,
-              TimeUnit.SECONDS);
+      int incarnation = node.incarnations();
+      node.executor().execute(() -> servers.get(node.name()).close());
+      Runnable restart =
+          () -> {
+            if (node.isUp() && node.incarnations() == incarnation) {
+              node.crash(CrashKind.PROCESS_KILL);
+              node.restart();
+            }
+          };
+      simulation.executor().schedule(restart, 4, TimeUnit.SECONDS);
     }
   }
 
@@ -429,13 +491,13 @@ final class SimulatedCalls {
   }
 
   private void checkProgress() {
-    List<CompletableFuture<Integer>> last = new ArrayList<>();
+    List<CompletableFuture<Receipt>> last = new ArrayList<>();
     simulation
         .node("client")
         .executor()
         .execute(() -> {
           for (int i = 0; i < 10; i++) {
-            last.add(VALID.call(() -> ledger.read(0, new byte[0])));
+            last.add(VALID.call(() -> ledger.read(UNCHECKED, new byte[0])));
           }
         });
     assertThat(
@@ -451,7 +513,7 @@ final class SimulatedCalls {
       return;
     }
     SimulatedNode node = simulation.node("client");
-    List<CompletableFuture<Integer>> waiting = new ArrayList<>();
+    List<CompletableFuture<Receipt>> waiting = new ArrayList<>();
     node.executor()
         .execute(() -> {
           for (int i = 0; i < maxCalls * SERVERS.size(); i++) {
@@ -460,7 +522,7 @@ final class SimulatedCalls {
           }
           waiting.add(
               Deadline.after(Duration.ofMillis(700), node.clock().ticker())
-                  .call(() -> VALID.call(() -> ledger.add(0, new byte[0]))));
+                  .call(() -> VALID.call(() -> ledger.add(UNCHECKED, new byte[0]))));
         });
     simulation.runFor(Duration.ofSeconds(1));
 
@@ -470,12 +532,12 @@ final class SimulatedCalls {
 
   /** Calls of up to three seconds go on while each server drains, ends and starts again. */
   private void checkRollingRestart() {
-    if (sheds || maxCalls < 10) {
-      return; // These limits reject calls with or without a restart.
+    if (sheds || drainsBriefly || maxCalls < 10) {
+      return; // Under these limits, some calls are meant to fail.
     }
     simulation.runFor(Duration.ofSeconds(40)); // until the ejections of the faults have ended
     isRestarting = true;
-    List<CompletableFuture<Integer>> results = new ArrayList<>();
+    List<CompletableFuture<Receipt>> results = new ArrayList<>();
     Future<?> traffic =
         simulation
             .node("client")
@@ -483,8 +545,8 @@ final class SimulatedCalls {
             .scheduleAtFixedRate(
                 () ->
                     results.add(
-                        VALID.call(
-                            () -> ledger.add(0, new byte[random.nextInt(50) == 0 ? 70_000 : 0]))),
+                        VALID.call(() ->
+                            ledger.add(UNCHECKED, new byte[random.nextInt(50) == 0 ? 70_000 : 0]))),
                 0,
                 7,
                 TimeUnit.MILLISECONDS);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 
 /**
@@ -33,13 +34,15 @@ import org.junit.jupiter.api.Tag;
  * </ul>
  *
  * Messages arrive in order, each stream ends once, a broken one reports their number, and each
- * source is closed.
+ * source is closed. Sources may fail, consumers may leave, and the client has another version of
+ * the messages. In some runs the only fault is that the server drains, which must break no stream.
  */
 @Tag("ci")
 class StreamSimulationTest {
   private static final int STREAMS = 12;
   private static final Duration IDLE = Duration.ofSeconds(8);
 
+  @RpcName("pipes")
   interface Pipes {
     CloseableIterator<Piece> download(int id);
 
@@ -47,14 +50,50 @@ class StreamSimulationTest {
   }
 
   @SuppressWarnings("ArrayRecordComponent")
-  record Piece(int number, byte[] bytes) {}
+  record Piece(int number, int negated, byte[] bytes) {}
+
+  /** The client's version. Matching fields by position would swap the numbers. */
+  @RpcName("pipes")
+  interface ClientPipes {
+    CloseableIterator<ClientPiece> download(int id);
+
+    CompletableFuture<Void> upload(int id, CloseableIterator<ClientPiece> pieces);
+  }
+
+  @SuppressWarnings("ArrayRecordComponent")
+  record ClientPiece(int negated, int number, byte[] bytes) {}
+
+  private record Mapped<A, B>(CloseableIterator<A> source, Function<A, B> mapper)
+      implements CloseableIterator<B> {
+    @Override
+    public boolean hasNext() {
+      return source.hasNext();
+    }
+
+    @Override
+    public B next() {
+      return mapper.apply(source.next());
+    }
+
+    @Override
+    public void close() {
+      source.close();
+    }
+  }
 
   @Seeds(1)
   void creditsBoundTheBuffersUnderFaults(long seed) {
     System.out.println(
         SimulationCheck.of(simulation -> new World(simulation).run())
-            .demanding("complete", "DEADLINE_EXCEEDED", "UNAVAILABLE", "large window")
-            .sweep(seed, Tier.select(12, 40, 3_000)));
+            .demanding(
+                "complete",
+                "DEADLINE_EXCEEDED",
+                "UNAVAILABLE",
+                "large window",
+                "left",
+                "source failed",
+                "drained")
+            .sweep(seed, Tier.select(12, 80, 3_000)));
   }
 
   private static final class World implements Pipes {
@@ -63,22 +102,28 @@ class StreamSimulationTest {
     private final List<Pipe> pipes = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
 
+    private final boolean drains;
+    private RpcServer server;
+
     World(Simulation simulation) {
       this.simulation = simulation;
       this.random = simulation.random("streams");
+      this.drains = random.nextInt(3) == 0;
     }
 
     void run() {
       simulation.addNode(
           "server",
           node ->
-              RpcServer.builder()
-                  .transport(SimulatedTransport.of(node))
-                  .listenAddress(InetSocketAddress.createUnresolved("server", 1))
-                  .ticker(node.clock().ticker())
-                  .executor(node.executor())
-                  .service(Pipes.class, this)
-                  .build());
+              server =
+                  RpcServer.builder()
+                      .drainTime(Duration.ofHours(1))
+                      .transport(SimulatedTransport.of(node))
+                      .listenAddress(InetSocketAddress.createUnresolved("server", 1))
+                      .ticker(node.clock().ticker())
+                      .executor(node.executor())
+                      .service(Pipes.class, this)
+                      .build());
       simulation.addNode("client", this::startClient);
       Set<FaultKind> kinds =
           EnumSet.of(
@@ -87,9 +132,14 @@ class StreamSimulationTest {
               FaultKind.LINK_PAUSE,
               FaultKind.CONNECTION_RESET,
               FaultKind.HALF_OPEN);
-      simulation
-          .faults()
-          .unleash(Swarm.draw(simulation.random("swarm"), kinds), Duration.ofSeconds(60));
+      if (drains) {
+        simulation.runFor(Duration.ofSeconds(2));
+        simulation.node("server").executor().execute(server::close);
+      } else {
+        simulation
+            .faults()
+            .unleash(Swarm.draw(simulation.random("swarm"), kinds), Duration.ofSeconds(60));
+      }
       simulation.runFor(Duration.ofSeconds(60));
       simulation.faults().cease();
       simulation.runFor(Duration.ofMinutes(5));
@@ -104,6 +154,11 @@ class StreamSimulationTest {
       assertThat(pipes).allMatch(pipe -> pipe.closes == (pipe.opened ? 1 : 0), "closed once");
       assertThat(pipes)
           .allMatch(pipe -> pipe.ends == (pipe.received == null ? 0 : 1), "ended once");
+      assertThat(server.engine().handlers().budget().usedBytes()).isZero();
+      if (drains) {
+        assertThat(pipes).filteredOn(Pipe::isHealthy).allMatch(pipe -> pipe.isComplete, "complete");
+        simulation.reached("drained");
+      }
     }
 
     private void startClient(SimulatedNode node) {
@@ -118,14 +173,40 @@ class StreamSimulationTest {
               .build();
       for (int i = 0; i < STREAMS; i++) {
         int id = i;
-        Pipe pipe = new Pipe(random.nextInt(3) == 0);
+        Pipe pipe = new Pipe(random.nextBoolean());
         pipes.add(pipe);
-        Runnable start =
-            pipe.isUpload
-                ? () -> client.service(Pipes.class).upload(id, pipe.open())
-                : () -> pipe.consume(client.service(Pipes.class).download(id));
-        node.executor().schedule(start, random.nextInt(10_000), TimeUnit.MILLISECONDS);
+        ClientPipes remote = client.service(ClientPipes.class);
+        Runnable start = pipe.isUpload ? () -> upload(remote, id) : () -> download(remote, id);
+        node.executor()
+            .schedule(start, random.nextInt(drains ? 1_500 : 10_000), TimeUnit.MILLISECONDS);
       }
+    }
+
+    private void upload(ClientPipes remote, int id) {
+      Pipe pipe = pipes.get(id);
+      CompletableFuture<Void> result =
+          remote.upload(
+              id,
+              new Mapped<>(
+                  pipe.open(), piece -> new ClientPiece(piece.negated, piece.number, piece.bytes)));
+      result.thenRun(() ->
+          check(pipe.isComplete || pipe.hasLeft, "an upload succeeds only after its handler"));
+      if (pipe.isCancelled) {
+        Runnable cancel = () -> result.cancel(true);
+        simulation
+            .node("client")
+            .executor()
+            .schedule(cancel, random.nextInt(1 << random.nextInt(12)), TimeUnit.MILLISECONDS);
+      }
+    }
+
+    private void download(ClientPipes remote, int id) {
+      pipes
+          .get(id)
+          .consume(
+              new Mapped<>(
+                  remote.download(id),
+                  piece -> new Piece(piece.number, piece.negated, piece.bytes)));
     }
 
     @Override
@@ -150,13 +231,18 @@ class StreamSimulationTest {
     private final class Pipe implements CloseableIterator<Piece> {
       final boolean isUpload;
       final CompletableFuture<Void> end = new CompletableFuture<>();
-      final int length = random.nextInt(120);
+      final int length = random.nextInt(random.nextBoolean() ? 5 : 120);
+      final int failsAt = random.nextInt(6) == 0 ? random.nextInt(length + 1) : -1;
+      final int leavesAt = random.nextInt(6) == 0 ? random.nextInt(length + 1) : -1;
+      final boolean isCancelled = random.nextInt(4) == 0;
       final int maxSize = random.nextBoolean() ? 2_000 : 80_000;
       final int stallsAfter =
           random.nextInt(3) == 0 ? random.nextInt(2) * random.nextInt(60) : Integer.MAX_VALUE;
       final int pauseMillis = random.nextBoolean() ? 0 : random.nextInt(1_000);
       CloseableIterator<Piece> received;
       boolean opened;
+      boolean isComplete;
+      boolean hasLeft;
       boolean hasAsked;
       int produced;
       int consumed;
@@ -172,13 +258,24 @@ class StreamSimulationTest {
         return simulation.node(isUpload ? "server" : "client");
       }
 
+      /** Returns whether neither side gives the stream a reason to fail. */
+      boolean isHealthy() {
+        return failsAt < 0 && leavesAt < 0 && stallsAfter > length && !(isUpload && isCancelled);
+      }
+
       Pipe open() {
+        check(!opened, "a stream is never retried");
         opened = true;
         return this;
       }
 
       @Override
       public boolean hasNext() {
+        check(closes == 0, "a closed source is not used");
+        if (produced == failsAt) {
+          simulation.reached("source failed");
+          throw new RpcException(StatusCode.DATA_LOSS, "the source has failed");
+        }
         return produced < length;
       }
 
@@ -198,7 +295,7 @@ class StreamSimulationTest {
         if (buffered > ReceiveWindows.MAX / 4) {
           simulation.reached("large window");
         }
-        Piece piece = new Piece(produced++, new byte[random.nextInt(maxSize)]);
+        Piece piece = new Piece(produced, -produced++, new byte[random.nextInt(maxSize)]);
         buffered += piece.bytes.length;
         return piece;
       }
@@ -230,6 +327,13 @@ class StreamSimulationTest {
       /** A simulation has one thread, in which an iterator throws instead of waiting. */
       private boolean poll() {
         hasAsked = true;
+        if (ends == 0 && consumed == leavesAt) {
+          simulation.reached("left");
+          hasLeft = true;
+          ends++;
+          received.close();
+          end.complete(null);
+        }
         try {
           if (ends == 0 && received.hasNext()) {
             Piece piece = received.next();
@@ -257,7 +361,8 @@ class StreamSimulationTest {
 
       private void onComplete() {
         ends++;
-        check(consumed == length, "completeness");
+        check(consumed == length && failsAt < 0, "completeness");
+        isComplete = true;
         simulation.reached("complete");
         end.complete(null);
       }
