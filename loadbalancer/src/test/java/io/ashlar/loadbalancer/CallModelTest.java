@@ -33,9 +33,12 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,10 +50,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CallModelTest {
   private static final List<String> POLICIES = List.copyOf(Policies.names());
 
+  private static final Queue<String> DRAWN = new ConcurrentLinkedQueue<>();
+
   private final Simulation simulation = Simulation.of(1);
   private final EndpointFeed feed = new EndpointFeed(List.of());
 
+  @AfterAll
+  static void drewEveryPolicy() {
+    if (DRAWN.size() >= 500) {
+      assertThat(DRAWN).containsAll(POLICIES);
+    }
+  }
+
   private LoadBalancerBuilder builder(SeededRandom random, String policy) {
+    DRAWN.add(policy);
     return LoadBalancer.builder()
         .source(feed)
         .policy(Policies.named(policy))

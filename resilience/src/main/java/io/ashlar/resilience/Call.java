@@ -36,6 +36,9 @@ public interface Call<T extends @Nullable Object, X extends Exception> extends C
    * guard.callAsync(Call.cancellable(() -> client.sendAsync(request, handler)));
    * }</pre>
    *
+   * <p>The future is cancelled before the caller learns of a timeout, so its callbacks must be
+   * quick.
+   *
    * <p>Do not use it for futures that several callers share: one caller that gives up would cancel
    * the call for all the others.
    *

@@ -323,7 +323,7 @@ public final class Bulkhead implements Guard {
         throw new IllegalArgumentException(
             "bulkhead "
                 + name
-                + " cannot be outside a time limiter, because a call that outlasts its limit would run without a permit. Use timeLimiter.around(bulkhead), or put both in a Pipeline");
+                + " cannot be outside a time limiter, because a call that outlasts its limit would run without a permit. Put both in a Pipeline, or use timeLimiter.around(bulkhead)");
       }
       return new NestedGuards(this, inner);
     }

@@ -13,6 +13,7 @@ import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.CarriedContext;
 import io.ashlar.resilience.call.GuardFuture;
+import io.ashlar.resilience.call.NestedGuards;
 import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.Objects;
@@ -149,12 +150,19 @@ public final class TimeLimiter implements Guard {
   /**
    * {@inheritDoc}
    *
-   * <p>If the inner guard is a circuit breaker, the two change places. This limit is then that of
-   * the breaker's service, and a breaker counts only the timeouts inside it.
+   * @throws IllegalArgumentException if the inner guard is a circuit breaker or was nested from
+   *     one, because a breaker counts only the timeouts inside it. A pipeline is accepted: this
+   *     limit is then that of the request, and the pipeline has one for its service
    */
   @Override
   public Guard around(Guard inner) {
-    return inner instanceof CircuitBreaker ? inner.around(this) : Guard.super.around(inner);
+    if (NestedGuards.contains(inner, CircuitBreaker.class)) {
+      throw new IllegalArgumentException(
+          "time limiter "
+              + name
+              + " cannot be outside a circuit breaker, because a hanging service would never open the circuit. Use breaker.around(timeLimiter), or put both in a Pipeline");
+    }
+    return new NestedGuards(this, inner);
   }
 
   /** One call under this limit. */

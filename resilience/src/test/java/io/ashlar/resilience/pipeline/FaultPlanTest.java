@@ -18,6 +18,7 @@ import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.bulkhead.BulkheadBuilder;
 import io.ashlar.resilience.bulkhead.Criticality;
 import io.ashlar.resilience.call.Calls;
+import io.ashlar.resilience.call.NestedGuards;
 import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
@@ -164,6 +165,7 @@ class FaultPlanTest {
       assertThat(DRAWN)
           .contains(
               "rejected nesting",
+              "rejected breaker",
               "broken callback",
               "cancellation",
               "slow callback",
@@ -256,7 +258,9 @@ class FaultPlanTest {
     return failure instanceof CompletionException ? failure.getCause() : failure;
   }
 
-  /** Nests the guards without their spies, to see whether the one impossible order is rejected. */
+  /**
+   * Nests the guards without their spies, to see whether the two impossible orders are rejected.
+   */
   private Guard nest(Guard outer, Guard inner) {
     boolean leaksPermits =
         inner instanceof TimeLimiter
@@ -265,6 +269,12 @@ class FaultPlanTest {
       DRAWN.add("rejected nesting");
       assertThatThrownBy(() -> outer.around(inner))
           .hasMessageContaining("timeLimiter.around(bulkhead)");
+      return outer;
+    }
+    if (inner instanceof CircuitBreaker && NestedGuards.contains(outer, TimeLimiter.class)) {
+      DRAWN.add("rejected breaker");
+      assertThatThrownBy(() -> outer.around(inner))
+          .hasMessageContaining("breaker.around(timeLimiter)");
       return outer;
     }
     return outer.around(inner);

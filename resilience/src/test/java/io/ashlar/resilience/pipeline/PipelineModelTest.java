@@ -29,14 +29,19 @@ import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
 
 /**
  * Pipelines with random parts and scripted services in virtual time. Unlike {@link FaultPlanTest},
@@ -46,9 +51,21 @@ import java.util.stream.IntStream;
 class PipelineModelTest {
   private static final Duration LIMIT = Duration.ofSeconds(1);
 
+  private static final Set<String> DRAWN = ConcurrentHashMap.newKeySet();
+  private static final AtomicInteger SCRIPTS = new AtomicInteger();
+
   private final Simulation simulation = Simulation.of(1);
   private final CircuitBreaker breaker =
       CircuitBreaker.builder().countWindow(1_000).ticker(simulation.ticker()).build();
+
+  @AfterAll
+  static void drewEverySituation() {
+    if (SCRIPTS.get() >= 100) {
+      assertThat(DRAWN)
+          .contains("blocking", "asynchronous", "empty budget", "last attempt", "retried success")
+          .contains("CallRejectedException", "CancellationException", "InterruptedException");
+    }
+  }
 
   PipelineModelTest() {
     breaker.transitionTo(CircuitState.METRICS_ONLY);
@@ -74,6 +91,8 @@ class PipelineModelTest {
   @Seeds(200)
   void retriesCountsAndFallsBackAsTheScriptSays(SeededRandom random) {
     boolean blocks = random.nextBoolean();
+    SCRIPTS.incrementAndGet();
+    DRAWN.add(blocks ? "blocking" : "asynchronous");
     int most = random.nextInt(1, 5);
     int capacity = random.nextInt(1, 6);
     long backoff = blocks ? 0 : random.nextInt(300);
@@ -140,6 +159,11 @@ class PipelineModelTest {
           blocks ? catchThrowable(() -> pipeline.call(service)) : callAsync(pipeline, service);
 
       Exception last = script.get(script.size() - 1);
+      if (isFailure(last)) {
+        DRAWN.add(script.size() == most ? "last attempt" : "empty budget");
+      } else if (script.size() > 1) {
+        DRAWN.add(last == null ? "retried success" : last.getClass().getSimpleName());
+      }
       boolean hasFlag = Thread.interrupted();
       if (last instanceof InterruptedException) {
         assertThat(thrown).isInstanceOf(CallAbandonedException.class);
@@ -158,6 +182,53 @@ class PipelineModelTest {
       assertThat(bulkhead.inFlight()).isZero();
       if (isFailure(last)) {
         checkFallback(last, blocks);
+      }
+    }
+  }
+
+  /** Each run tries every kind of backoff against a service that always fails. */
+  @Seeds(50)
+  void waitsFollowTheBackoffAndEndWithinMaxElapsed(SeededRandom random) {
+    Duration first = Duration.ofMillis(random.nextInt(1, 50));
+    Duration most = first.multipliedBy(random.nextInt(1, 8));
+    Duration maxElapsed = Duration.ofMillis(random.nextInt(1, 2_000));
+    List<Backoff> backoffs =
+        List.of(
+            Backoff.exponential(first, most),
+            Backoff.equalJitter(first, most),
+            Backoff.fullJitter(first, most),
+            Backoff.decorrelatedJitter(first, most));
+    for (int kind = 0; kind < backoffs.size(); kind++) {
+      Retry retry =
+          Retry.builder()
+              .maxAttempts(10)
+              .withoutBudget()
+              .backoff(backoffs.get(kind))
+              .maxElapsed(maxElapsed)
+              .random(random)
+              .ticker(simulation.ticker())
+              .scheduler(simulation.executor())
+              .build();
+      Duration begin = simulation.elapsed();
+      List<Duration> starts = new ArrayList<>();
+
+      Throwable thrown =
+          callAsync(
+              retry,
+              () -> {
+                starts.add(simulation.elapsed().minus(begin));
+                throw new IOException("refused");
+              });
+
+      Duration lastStart = starts.get(starts.size() - 1);
+      assertThat(thrown).hasMessage("refused");
+      assertThat(lastStart).isLessThanOrEqualTo(maxElapsed);
+      assertThat(starts.size() == 10 || lastStart.plus(most).compareTo(maxElapsed) >= 0).isTrue();
+      for (int i = 1; i < starts.size(); i++) {
+        Duration ceiling = Collections.min(List.of(first.multipliedBy(1L << (i - 1)), most));
+        Duration floor = List.of(ceiling, ceiling.dividedBy(2), Duration.ZERO, first).get(kind);
+        assertThat(starts.get(i).minus(starts.get(i - 1)))
+            .isBetween(floor, kind == 3 ? most : ceiling);
       }
     }
   }
@@ -243,10 +314,7 @@ class PipelineModelTest {
                 .bulkhead(bulkhead)
                 .timeLimiter(timeLimiter(LIMIT))
                 .build()
-            : (random.nextBoolean()
-                    ? breaker.around(timeLimiter(LIMIT))
-                    : timeLimiter(LIMIT).around(breaker))
-                .around(bulkhead);
+            : breaker.around(timeLimiter(LIMIT)).around(bulkhead);
     List<CompletableFuture<Integer>> works = new ArrayList<>();
     for (int i = 0; i < calls; i++) {
       var unused =
