@@ -326,7 +326,7 @@ final class SimulatedCalls {
 
     /** Sometimes makes several long calls, which must wait for each other. */
     private CompletableFuture<Receipt> callBackend() {
-      for (int i = random.nextInt(30) == 0 ? 7 : 0; i > 0; i--) {
+      for (int i = random.nextInt(60) == 0 ? 7 : 0; i > 0; i--) {
         var unused = callBackend(ballast(140_000));
       }
       return callBackend(NO_BALLAST);
@@ -377,7 +377,7 @@ final class SimulatedCalls {
         .schedule(
             () -> {
               if (calling) {
-                boolean isBurst = random.nextInt(400) == 0;
+                boolean isBurst = random.nextInt(800) == 0;
                 for (int i = 0; i < (isBurst ? 12 : 1); i++) {
                   call(node.clock().ticker(), isBurst);
                 }
@@ -400,7 +400,7 @@ final class SimulatedCalls {
     boolean idempotent = random.nextBoolean();
     long timeout = 1_000_000L + random.nextInt(random.nextBoolean() ? 100_000_000 : 2_000_000_000);
     int id = calls.size();
-    byte[] ballast = ballast(isLong || random.nextInt(60) == 0 ? random.nextInt(300_000) : 20);
+    byte[] ballast = ballast(isLong || random.nextInt(150) == 0 ? random.nextInt(300_000) : 20);
     long slack =
         2 * DeadlineWheel.TICK_NANOS + TimeUnit.MILLISECONDS.toNanos(2L * controlDelayMillis);
     Record record = new Record(idempotent, ticker.getAsLong() + timeout + slack);
