@@ -6,7 +6,6 @@ tests:
     interval: 5s
     input_series:
       - {series: 'up', values: 1x59 0x119 1x480}
-      - {series: 'ashlar_logging_lost_total', values: 0x59 1x600}
       - {series: 'cache_load_total{result="failure"}', values: 0+0x59 0+50x119 6000+0x480}
       - {series: 'cache_load_total{result="success"}', values: 0+50x59 3000+0x119 3000+50x480}
       - {series: 'ashlar_resilience_circuitbreaker_state{state="open"}', values: 0x59 1x119 0x480}
@@ -58,7 +57,6 @@ tests:
         eval_time: 14m
         exp_samples:
           - {labels: '{alertname="TargetDown"}', value: 1}
-          - {labels: '{alertname="LogLinesLost"}', value: 1}
           - {labels: '{alertname="CacheLoadsFail"}', value: 1}
           - {labels: '{alertname="CircuitOpen"}', value: 1}
           - {labels: '{alertname="RequestsShed"}', value: 1}
@@ -120,9 +118,9 @@ tests:
   - name: a loss before the first scrape alerts, but not again after a gap in the scrapes
     interval: 15s
     input_series:
-      - {series: ashlar_logging_lost_total, values: 40x100 _x48 40x100}
+      - {series: ashlar_coordination_locks_lost_total, values: 40x100 _x48 40x100}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS)
         eval_time: 5m
-        exp_samples: [{labels: '{alertname="LogLinesLost"}', value: 1}]
+        exp_samples: [{labels: '{alertname="LockLost"}', value: 1}]
       - {expr: 'count_over_time(ALERTS[30m])', eval_time: 50m, exp_samples: []}

@@ -29,7 +29,7 @@
     <Or>
       <Class name="~io\.ashlar\.cache\.(Cache|protection\.GuardedCache|redis\.TieredCache)Builder\b.*"/>
       <Class name="~io\.ashlar\.capacity\.scalability\.BootstrapSampler\b.*"/>
-      <Class name="~io\.ashlar\.coordination\.(consul\.SessionLocks|engine\.WorkerLease|engine\.Workers|redis\.ExpiringKeys)\b.*"/>
+      <Class name="~io\.ashlar\.coordination\.(consul\.SessionLocks|engine\.WorkerLease|engine\.Workers)\b.*"/>
       <Class name="~io\.ashlar\.loadbalancer\.proxy\.(listener\.Engine|relay\.RequestContext|relay\.Router)\b.*"/>
       <Class name="~io\.ashlar\.messaging\.(engine\.Loop|engine\.RetryPolicy|format\.Partitioner)\b.*"/>
       <Class name="~io\.ashlar\.resilience\.(breaker\.CircuitBreaker|retry\.Retry)Builder\b.*"/>
@@ -295,16 +295,6 @@
   </Match>
 
   <!-- Logging -->
-  <Match>
-    <!-- Logback sets the options, including the file name, from its configuration before the appender starts. -->
-    <Bug pattern="AT_NONATOMIC_64BIT_PRIMITIVE,PATH_TRAVERSAL_IN"/>
-    <Class name="~io\.ashlar\.logging\.(NonBlockingAppender|Destination)\b.*"/>
-  </Match>
-  <Match>
-    <!-- The lambda runs under the monitor. -->
-    <Bug pattern="IS2_INCONSISTENT_SYNC"/>
-    <Class name="~io\.ashlar\.logging\.LineQueue\b.*"/>
-  </Match>
 
   <!-- Examples and benchmarks -->
   <Match>

@@ -13,12 +13,11 @@
 
   <artifactId>ashlar-coordination</artifactId>
   <name>Ashlar coordination</name>
-  <description>A service registry, configuration, locks and ids, embedded on Raft or on Consul, Redis and ZooKeeper.</description>
+  <description>A service registry, configuration, locks and ids, embedded on Raft or on Consul.</description>
 
   <properties>
     <!-- RPC arguments are matched by their parameter names. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <ashlar.coverage.server>io.ashlar.coordination.redis</ashlar.coverage.server>
   </properties>
 
   <dependencies>
@@ -50,18 +49,7 @@
     <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>net.javacrumbs.shedlock</groupId>
-      <artifactId>shedlock-core</artifactId>
-      <version>${shedlock.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <!-- Consul needs one of the two. -->
@@ -110,11 +98,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-test</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
@@ -124,24 +107,9 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <!-- The two jars of ZooKeeper share packages, so they stay on the class path. -->
-                <arg>--add-reads=io.ashlar.coordination=ALL-UNNAMED</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <additionalOptions combine.children="append">
-            <additionalOption>--add-reads=io.ashlar.coordination=ALL-UNNAMED</additionalOption>
             <!-- Not exported. -->
             <additionalOption>-Xdoclint/package:-io.ashlar.coordination.engine</additionalOption>
           </additionalOptions>

@@ -13,7 +13,7 @@
 
   <artifactId>ashlar-logging</artifactId>
   <name>Ashlar logging</name>
-  <description>JSON logs for Logback that never block and count their losses. Needs no Spring.</description>
+  <description>A Logback encoder for JSON lines in the Elastic Common Schema. Needs no Spring.</description>
 
   <properties>
     <!-- The version of Spring Boot 3.5. The shop runs these classes with the version of Boot 4. -->
@@ -31,11 +31,6 @@
       <scope>compile</scope>
       <optional>true</optional>
     </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-      <optional>true</optional>
-    </dependency>
 
     <dependency>
       <groupId>io.ashlar</groupId>
@@ -44,8 +39,9 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-testkit</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

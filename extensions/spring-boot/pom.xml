@@ -68,12 +68,6 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-coordination</artifactId>
-      <version>${project.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-loadbalancer</artifactId>
       <version>${project.version}</version>
       <optional>true</optional>
@@ -98,18 +92,6 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-distributed-kv</artifactId>
-      <version>${project.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-raft</artifactId>
-      <version>${project.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-rpc</artifactId>
       <version>${project.version}</version>
       <optional>true</optional>
@@ -130,16 +112,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.kafka</groupId>
-      <artifactId>spring-kafka</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
       <optional>true</optional>
@@ -153,18 +125,6 @@
       <groupId>org.springframework</groupId>
       <artifactId>spring-context-support</artifactId>
       <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>net.javacrumbs.shedlock</groupId>
-      <artifactId>shedlock-core</artifactId>
-      <version>${shedlock.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>net.javacrumbs.shedlock</groupId>
-      <artifactId>shedlock-spring</artifactId>
-      <version>${shedlock.version}</version>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>

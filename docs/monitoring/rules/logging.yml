@@ -11,13 +11,3 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped"
           runbook_url: docs/monitoring/runbooks.md#targetdown
-
-      - alert: LogLinesLost
-        expr: |
-          sum by (job, instance, level) (increase(ashlar_logging_lost_total[10m])) > 0
-          or # a loss before the first scrape
-          sum by (job, instance, level) (ashlar_logging_lost_total unless last_over_time(ashlar_logging_lost_total[1d] offset 10m)) > 0
-        labels: {severity: ticket}
-        annotations:
-          summary: "{{ $labels.instance }} has lost log lines of the level {{ $labels.level }}"
-          runbook_url: docs/monitoring/runbooks.md#loglineslost

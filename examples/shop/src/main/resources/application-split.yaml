@@ -2,7 +2,7 @@
 spring.application.name: ${shop.part}
 server.forward-headers-strategy: framework
 springdoc.api-docs.path: /openapi/${shop.part}
-ashlar.coordination.registration.service: ${shop.part}-web
+shop.registry.service: ${shop.part}-web
 ashlar.messaging.outbox.linger: 100ms # No request waits for a message, so they can travel in batches.
 
 ---
@@ -18,15 +18,14 @@ springdoc.swagger-ui.urls:
 ---
 spring.config.activate.on-profile: catalog
 shop.part: catalog
-ashlar:
-  messaging.enabled: false
-  coordination.registration.rpc-service: catalog
+shop.registry.rpc-service: catalog
+ashlar.messaging.enabled: false
 
 ---
 spring.config.activate.on-profile: payments
 shop.part: payments
 springdoc.api-docs.enabled: false
-ashlar.coordination.registration.rpc-service: payments
+shop.registry.rpc-service: payments
 
 ---
 spring.config.activate.on-profile: notifications

@@ -2,7 +2,7 @@
  * A service registry, configuration, locks and ids.
  *
  * <p>Begin with {@link io.ashlar.coordination.Coordinator}. The client of each backend is optional,
- * and so is Micrometer. Curator and ZooKeeper stay on the class path.
+ * and so is Micrometer.
  */
 module io.ashlar.coordination {
   requires transitive io.ashlar.loadbalancer;
@@ -10,15 +10,10 @@ module io.ashlar.coordination {
   requires io.ashlar.network.codec;
   requires org.slf4j;
   requires static io.ashlar.raft;
-  requires static lettuce.core;
   requires static micrometer.core;
-  requires static net.javacrumbs.shedlock.core;
   requires static org.jspecify;
 
   exports io.ashlar.coordination;
   exports io.ashlar.coordination.consul;
   exports io.ashlar.coordination.raft;
-  exports io.ashlar.coordination.redis;
-  exports io.ashlar.coordination.shedlock;
-  exports io.ashlar.coordination.zookeeper;
 }

@@ -1,13 +1,12 @@
 /**
  * JSON logs for Logback in the Elastic Common Schema.
  *
- * <p>All libraries but SLF4J are optional. Each class names those that it needs.
+ * <p>The application supplies Logback.
  */
 module io.ashlar.logging {
   requires org.slf4j;
   requires static ch.qos.logback.classic;
   requires static ch.qos.logback.core;
-  requires static micrometer.core;
   requires static org.jspecify;
 
   exports io.ashlar.logging;

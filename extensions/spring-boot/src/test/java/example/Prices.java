@@ -16,7 +16,7 @@ public class Prices {
   public static class Supplier {
     private final AtomicInteger calls = new AtomicInteger();
 
-    @Guarded("supplier")
+    @Guarded(value = "supplier", idempotent = true)
     @Cacheable("quotes")
     public String quote(String item) {
       if (calls.incrementAndGet() == 1) {

@@ -1,6 +1,5 @@
 package io.ashlar.coordination;
 
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -29,8 +28,8 @@ public interface ConfigStore extends AutoCloseable {
   /**
    * Changes any number of keys atomically. Afterwards, {@link #current} includes the change.
    *
-   * @param change computes the new version from the stored one. It is called again after a
-   *     concurrent change, so it must have no side effects
+   * @param change computes the new version from the stored one, or from {@link #current} if none is
+   *     stored. It is called again after a concurrent change, so it must have no side effects
    * @return the new version, or the stored one if nothing has changed
    * @throws InvalidConfigException if the result fails validation or exceeds 100 KiB, or if the
    *     stored version is not a valid properties file
@@ -38,23 +37,6 @@ public interface ConfigStore extends AutoCloseable {
    * @throws UnknownUpdateOutcomeException if the change may have been stored
    */
   ConfigSnapshot update(UnaryOperator<ConfigSnapshot> change);
-
-  /**
-   * {@return the retained versions, newest first}
-   *
-   * @throws BackendUnavailableException if the backend cannot be reached
-   */
-  List<ConfigSnapshot> history();
-
-  /**
-   * Stores the values of an earlier version as a new version. Fails as {@link #update} does, but
-   * also replaces a version that is not a valid properties file.
-   *
-   * @param version one of the {@link #history}
-   * @return the new version
-   * @throws IllegalArgumentException if that version is not retained
-   */
-  ConfigSnapshot rollback(long version);
 
   /**
    * Calls a listener with the current version now, and then after changes. It may skip versions,

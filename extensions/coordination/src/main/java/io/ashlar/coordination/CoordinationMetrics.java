@@ -16,15 +16,15 @@ import java.util.function.ToDoubleFunction;
 public final class CoordinationMetrics implements MeterBinder {
   private static final String PREFIX = "ashlar.coordination.";
 
-  private final LockProvider source;
+  private final Coordinator source;
   private final Tags tags;
 
   /**
    * Creates a binder.
    *
-   * @param source a {@link Coordinator} or the locks of a backend
+   * @param source the coordinator
    */
-  public CoordinationMetrics(LockProvider source) {
+  public CoordinationMetrics(Coordinator source) {
     this.source = Objects.requireNonNull(source, "source");
     this.tags = Tags.of("name", source.name());
   }

@@ -1,7 +1,6 @@
 package io.ashlar.coordination;
 
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 
@@ -9,33 +8,21 @@ import java.util.function.LongSupplier;
 public final class CoordinationOptions {
   private static final CoordinationOptions DEFAULTS =
       new CoordinationOptions(
-          "default",
-          "ashlar",
-          Duration.ofSeconds(10),
-          Duration.ofSeconds(10),
-          System::nanoTime,
-          InstantSource.system());
+          "default", "ashlar", Duration.ofSeconds(10), Duration.ofSeconds(10), System::nanoTime);
 
   private final String name;
   private final String prefix;
   private final Duration timeToLive;
   private final Duration timeout;
   private final LongSupplier ticker;
-  private final InstantSource clock;
 
   private CoordinationOptions(
-      String name,
-      String prefix,
-      Duration timeToLive,
-      Duration timeout,
-      LongSupplier ticker,
-      InstantSource clock) {
+      String name, String prefix, Duration timeToLive, Duration timeout, LongSupplier ticker) {
     this.name = name;
     this.prefix = prefix;
     this.timeToLive = timeToLive;
     this.timeout = timeout;
     this.ticker = ticker;
-    this.clock = clock;
   }
 
   /** {@return the default options} */
@@ -52,7 +39,7 @@ public final class CoordinationOptions {
     if (name.isBlank()) {
       throw new IllegalArgumentException("name must not be blank");
     }
-    return new CoordinationOptions(name, prefix, timeToLive, timeout, ticker, clock);
+    return new CoordinationOptions(name, prefix, timeToLive, timeout, ticker);
   }
 
   /**
@@ -65,7 +52,7 @@ public final class CoordinationOptions {
     if (!prefix.matches("\\w[\\w.-]*(/\\w[\\w.-]*)*")) {
       throw new IllegalArgumentException("prefix=" + prefix + ", must be like shop or shop/test");
     }
-    return new CoordinationOptions(name, prefix, timeToLive, timeout, ticker, clock);
+    return new CoordinationOptions(name, prefix, timeToLive, timeout, ticker);
   }
 
   /**
@@ -80,8 +67,7 @@ public final class CoordinationOptions {
         prefix,
         requireRange("timeToLive", timeToLive, Duration.ofSeconds(1)),
         timeout,
-        ticker,
-        clock);
+        ticker);
   }
 
   /**
@@ -93,12 +79,7 @@ public final class CoordinationOptions {
    */
   public CoordinationOptions withTimeout(Duration timeout) {
     return new CoordinationOptions(
-        name,
-        prefix,
-        timeToLive,
-        requireRange("timeout", timeout, Duration.ofMillis(1)),
-        ticker,
-        clock);
+        name, prefix, timeToLive, requireRange("timeout", timeout, Duration.ofMillis(1)), ticker);
   }
 
   /**
@@ -111,18 +92,7 @@ public final class CoordinationOptions {
    */
   public CoordinationOptions withTicker(LongSupplier ticker) {
     return new CoordinationOptions(
-        name, prefix, timeToLive, timeout, Objects.requireNonNull(ticker, "ticker"), clock);
-  }
-
-  /**
-   * {@return a copy with another wall clock} It decides whether a {@link Reservation} has ended.
-   * Default: the system clock.
-   *
-   * @param clock must be thread-safe
-   */
-  public CoordinationOptions withClock(InstantSource clock) {
-    return new CoordinationOptions(
-        name, prefix, timeToLive, timeout, ticker, Objects.requireNonNull(clock, "clock"));
+        name, prefix, timeToLive, timeout, Objects.requireNonNull(ticker, "ticker"));
   }
 
   static Duration requireRange(String option, Duration value, Duration min) {
@@ -156,11 +126,6 @@ public final class CoordinationOptions {
   /** {@return the source of monotonic time, in nanoseconds} */
   public LongSupplier ticker() {
     return ticker;
-  }
-
-  /** {@return the wall clock} */
-  public InstantSource clock() {
-    return clock;
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.ashlar.coordination;
 
 /**
- * The statistics of a {@link LockProvider} or {@link Coordinator}.
+ * The statistics of a {@link Coordinator}.
  *
  * @param outages the registrations, watches and leases whose last request has failed
  * @param failures failed background requests

@@ -1,7 +1,11 @@
 package io.ashlar.coordination;
 
-/** A backend with all four services: registry, configuration, locks and ids. Thread-safe. */
-public interface Coordinator extends LockProvider {
+/**
+ * The registry, configuration, locks and ids of one backend. Thread-safe.
+ *
+ * <p>Its threads are daemons. It never closes a client that it was given.
+ */
+public interface Coordinator extends AutoCloseable {
   /** {@return the service registry} */
   ServiceRegistry registry();
 
@@ -9,11 +13,10 @@ public interface Coordinator extends LockProvider {
    * Opens a configuration and waits for its values.
    *
    * @param name letters, digits and {@code . _ -}; all processes with the same name share it
-   * @param options the keys to validate, and the local copy
+   * @param options the keys to validate
    * @return the configuration, which keeps receiving changes until it is closed
-   * @throws BackendUnavailableException if neither the backend nor a local copy can be read
-   * @throws InvalidConfigException if the stored version is invalid, and neither the local copy nor
-   *     the history has a valid one
+   * @throws BackendUnavailableException if the backend cannot be reached
+   * @throws InvalidConfigException if the stored version is invalid
    */
   ConfigStore config(String name, ConfigOptions options);
 
@@ -28,4 +31,35 @@ public interface Coordinator extends LockProvider {
    * @throws IllegalArgumentException if this name was used with another epoch
    */
   IdGenerator ids(String name, IdOptions options);
+
+  /**
+   * {@return a lock, which is not acquired yet} Creating it sends no request.
+   *
+   * @param name any text of 1 to 200 characters; all processes with the same name share the lock
+   */
+  DistributedLock lock(String name);
+
+  /** {@return the name in meters, threads and messages} */
+  String name();
+
+  /** {@return the statistics of everything that this object has created} */
+  CoordinationStats stats();
+
+  /** {@return a human-readable description of the backend and all open resources} */
+  String describe();
+
+  /**
+   * Adds an action that runs at the end of {@link #close}, or now if this object is closed.
+   *
+   * @param action must not block
+   */
+  void onClose(Runnable action);
+
+  /**
+   * Closes everything that this object has created. Holders are notified that they have lost their
+   * locks, and waiting threads get an {@link IllegalStateException}. Waits for the backend for at
+   * most the {@linkplain CoordinationOptions#withTimeout timeout}. Idempotent.
+   */
+  @Override
+  void close();
 }

@@ -13,8 +13,8 @@ import java.util.Optional;
  * No lock can prevent that. To keep such a holder from writing, pass the {@linkplain Hold#token
  * fencing token} to the resource, which rejects tokens below the greatest one that it has seen.
  *
- * <p>Threads that want the same lock of one provider queue in the process and share their requests.
- * The time in that queue counts toward their wait.
+ * <p>Threads that want the same lock of one coordinator queue in the process and share their
+ * requests. The time in that queue counts toward their wait.
  *
  * <p>Thread-safe. Not reentrant. A hold belongs to no thread, so any thread may close it.
  */
@@ -49,16 +49,9 @@ public interface DistributedLock {
     return tryAcquire(Duration.ZERO);
   }
 
-  /** {@return whether holds have fencing tokens} False on Redis. */
-  boolean hasTokens();
-
   /** One acquisition of the lock. Closing it releases the lock. Thread-safe. */
   interface Hold extends AutoCloseable {
-    /**
-     * {@return the fencing token, greater than those of all earlier holds of this lock}
-     *
-     * @throws UnsupportedOperationException if the backend cannot guarantee that
-     */
+    /** {@return the fencing token, greater than those of all earlier holds of this lock} */
     long token();
 
     /**

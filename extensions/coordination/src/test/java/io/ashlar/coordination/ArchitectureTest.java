@@ -21,11 +21,7 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.resilience.concurrent",
         "io.ashlar.resilience.meter",
         "io.ashlar.resilience.retry",
-        "io.lettuce.core..",
         "io.micrometer.core..",
-        "net.javacrumbs.shedlock.core",
-        "org.apache.curator..",
-        "org.apache.zookeeper..",
         "org.slf4j..");
   }
 
@@ -33,9 +29,6 @@ class ArchitectureTest extends ModuleArchitecture {
   @CsvSource({
     "raft, io.ashlar.raft..",
     "consul, io.ashlar.network.codec",
-    "redis, io.lettuce..",
-    "shedlock, net.javacrumbs..",
-    "zookeeper, org.apache.."
   })
   void eachOptionalLibraryIsKnownToOnePackage(String owner, String library) {
     noClasses()

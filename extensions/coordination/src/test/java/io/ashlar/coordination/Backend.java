@@ -4,18 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.coordination.consul.ConsulCoordinator;
 import io.ashlar.coordination.raft.RaftCoordinator;
-import io.ashlar.coordination.redis.RedisLocks;
-import io.ashlar.coordination.zookeeper.ZooKeeperLocks;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.testkit.process.FreePorts;
-import io.ashlar.testkit.redis.RedisServer;
 import io.ashlar.testkit.server.ServerProcess;
-import io.lettuce.core.RedisClient;
-import io.lettuce.core.resource.ClientResources;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -29,11 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryNTimes;
-import org.apache.curator.test.InstanceSpec;
-import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.Assumptions;
 
 /** Starts the real server of each backend, and connects to it. */
@@ -54,7 +44,7 @@ enum Backend {
     }
 
     @Override
-    LockProvider connect(int port, CoordinationOptions options) {
+    Coordinator connect(int port, CoordinationOptions options) {
       ReplicatedMap map =
           ReplicatedMap.of(
               closedWith(
@@ -94,7 +84,7 @@ enum Backend {
     }
 
     @Override
-    LockProvider connect(int port, CoordinationOptions options) {
+    Coordinator connect(int port, CoordinationOptions options) {
       return ConsulCoordinator.builder(URI.create("http://127.0.0.1:" + port))
           .options(options)
           .build();
@@ -103,49 +93,6 @@ enum Backend {
     @Override
     void overwrite(int port, String key, byte[] value) {
       assertThat(request(port, "PUT", "kv/" + key, value)).contains("true");
-    }
-  },
-
-  REDIS {
-    @Override
-    AutoCloseable start(int port) {
-      throw new UnsupportedOperationException("RedisServer chooses its port");
-    }
-
-    @Override
-    int startShared() {
-      return RedisServer.startOrSkip().port();
-    }
-
-    @Override
-    LockProvider connect(int port, CoordinationOptions options) {
-      return RedisLocks.of(
-          closedWith(options, RedisClient.create(Lettuce.THREADS, "redis://127.0.0.1:" + port)),
-          options);
-    }
-  },
-
-  ZOOKEEPER {
-    @Override
-    AutoCloseable start(int port) throws Exception {
-      System.setProperty("zookeeper.forceSync", "no");
-      Map<String, Object> settings = Map.of("maxSessionTimeout", "120000");
-      return new TestingServer(
-          new InstanceSpec(null, port, -1, -1, true, -1, 100, 0, settings), true);
-    }
-
-    @Override
-    LockProvider connect(int port, CoordinationOptions options) {
-      int sessionMillis = (int) options.timeToLive().toMillis();
-      CuratorFramework curator =
-          CuratorFrameworkFactory.builder()
-              .connectString("127.0.0.1:" + port)
-              .sessionTimeoutMs(sessionMillis)
-              .connectionTimeoutMs(Math.min(sessionMillis, (int) options.timeout().toMillis()))
-              .retryPolicy(new RetryNTimes(0, 0))
-              .build();
-      curator.start();
-      return ZooKeeperLocks.of(closedWith(options, curator), options);
     }
   };
 
@@ -157,12 +104,10 @@ enum Backend {
   /** Starts an empty server. */
   abstract AutoCloseable start(int port) throws Exception;
 
-  abstract LockProvider connect(int port, CoordinationOptions options);
+  abstract Coordinator connect(int port, CoordinationOptions options);
 
   /** Writes a key as an operator does. */
-  void overwrite(int port, String key, byte[] value) {
-    throw new UnsupportedOperationException();
-  }
+  abstract void overwrite(int port, String key, byte[] value);
 
   /** Returns the port of a server that runs until this JVM ends. */
   synchronized int port() {
@@ -177,9 +122,9 @@ enum Backend {
   }
 
   /** Connects, and closes the client of the backend together with the result. */
-  LockProvider open(int port, CoordinationOptions options) {
+  Coordinator open(int port, CoordinationOptions options) {
     CoordinationOptions unique = options.withName(options.name());
-    LockProvider provider = connect(port, unique);
+    Coordinator provider = connect(port, unique);
     AutoCloseable client = CLIENTS.remove(unique);
     if (client != null) {
       provider.onClose(() -> Clients.close(client));
@@ -208,9 +153,5 @@ enum Backend {
   private static final class Http {
     static final HttpClient CLIENT =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  }
-
-  private static final class Lettuce {
-    static final ClientResources THREADS = ClientResources.create();
   }
 }

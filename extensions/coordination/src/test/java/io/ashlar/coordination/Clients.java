@@ -40,20 +40,12 @@ final class Clients implements AfterEachCallback {
     this.backend = backend;
   }
 
-  LockProvider locks(int port, CoordinationOptions options) {
+  Coordinator coordinator(int port, CoordinationOptions options) {
     return closing(backend.open(port, options));
   }
 
-  LockProvider locks() {
-    return locks(backend.port(), options);
-  }
-
-  Coordinator coordinator(int port, CoordinationOptions options) {
-    return (Coordinator) locks(port, options);
-  }
-
   Coordinator coordinator() {
-    return (Coordinator) locks();
+    return coordinator(backend.port(), options);
   }
 
   /** Returns a connection to the shared server that the test can cut. */
@@ -66,7 +58,7 @@ final class Clients implements AfterEachCallback {
    * is lost. Each run gets its own client and name. The runs are concurrent, because they mostly
    * wait for reconnects.
    */
-  void withEachMessageLost(BiConsumer<LockProvider, String> scenario) {
+  void withEachMessageLost(BiConsumer<Coordinator, String> scenario) {
     int messages = runLosing(0, scenario);
     assertThat(messages).isGreaterThanOrEqualTo(2);
     IntStream.rangeClosed(1, messages)
@@ -76,9 +68,9 @@ final class Clients implements AfterEachCallback {
     System.out.println(backend + ": lost each of " + messages + " messages");
   }
 
-  private int runLosing(int position, BiConsumer<LockProvider, String> scenario) {
+  private int runLosing(int position, BiConsumer<Coordinator, String> scenario) {
     Cable cable = cable();
-    try (LockProvider client = locks(cable.port(), options)) {
+    try (Coordinator client = coordinator(cable.port(), options)) {
       client.lock("connect-" + position).acquire().close();
       int before = cable.messages();
       cable.lose(position);

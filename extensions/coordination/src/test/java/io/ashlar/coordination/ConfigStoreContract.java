@@ -8,21 +8,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.testkit.process.FreePorts;
-import java.nio.file.Path;
+import io.ashlar.testkit.random.Seeds;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The promises of a configuration on every backend. */
 @Timeout(180)
@@ -94,24 +99,6 @@ abstract class ConfigStoreContract {
   }
 
   @Test
-  void historyIsBoundedAndRollbackCreatesANewVersion() {
-    ConfigStore config = open(KEYS.withMaxHistory(3));
-    List<ConfigSnapshot> versions =
-        IntStream.range(1, 6)
-            .mapToObj(max -> config.update(values -> values.with(MAX, max).with("k" + max, "x")))
-            .toList();
-    assertThat(config.history()).containsExactly(versions.get(4), versions.get(3), versions.get(2));
-
-    ConfigSnapshot restored = config.rollback(versions.get(2).version());
-
-    assertThat(restored.values()).isEqualTo(versions.get(2).values());
-    assertThat(restored.version()).isGreaterThan(versions.get(4).version());
-    assertThatThrownBy(() -> config.rollback(versions.get(0).version()))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(Long.toString(restored.version()));
-  }
-
-  @Test
   void invalidVersionIsReportedAndNoPartOfItIsApplied() {
     Coordinator coordinator = clients.coordinator();
     ConfigStore config = coordinator.config("shop", KEYS);
@@ -127,14 +114,16 @@ abstract class ConfigStoreContract {
     assertThat(config.current()).isEqualTo(valid);
     assertThat(coordinator.stats().configsRejected()).isEqualTo(1);
     assertThat(coordinator.describe()).contains("min=-1");
-    assertThat(open(KEYS).current()).as("a process that starts now").isEqualTo(valid);
+    assertThatThrownBy(() -> open(KEYS), "a process that starts now")
+        .isInstanceOf(InvalidConfigException.class)
+        .hasMessageContaining("min=-1");
     assertThat(config.update(values -> values.with(MIN, 1)).get(MAX)).isEqualTo(9);
   }
 
   @Test
   void editByHandIsAppliedAndGarbageIsNot() {
     ConfigStore config = open(KEYS);
-    ConfigSnapshot first = config.update(values -> values.with(MAX, 5));
+    config.update(values -> values.with(MAX, 5));
     BlockingQueue<InvalidConfigException> rejections = new LinkedBlockingQueue<>();
     config.onRejected(rejections::add);
 
@@ -160,25 +149,6 @@ abstract class ConfigStoreContract {
     editByHand("shop:\n  max: 8".getBytes(UTF_8));
     assertThatThrownBy(() -> config.update(values -> values.with(MIN, 1)))
         .isInstanceOf(InvalidConfigException.class);
-    assertThat(config.rollback(first.version()).get(MAX)).isEqualTo(5);
-    editByHand("#ashlar-format 2\nmax=8".getBytes(UTF_8));
-    assertThatThrownBy(() -> config.rollback(first.version())).hasMessageContaining("format 2");
-  }
-
-  @Test
-  void startFailsWithoutAnyValidVersionAndAnEditByHandCanBeRestored() {
-    editByHand("max=6o".getBytes(UTF_8));
-    assertThatThrownBy(() -> open(KEYS))
-        .isInstanceOf(InvalidConfigException.class)
-        .hasMessageContaining("max=6o");
-    editByHand("max=6".getBytes(UTF_8));
-    ConfigStore config = open(KEYS);
-    ConfigSnapshot edit = config.current();
-
-    ConfigSnapshot next = config.update(values -> values.with(MAX, 7));
-
-    assertThat(config.history()).containsExactly(next, edit);
-    assertThat(config.rollback(edit.version()).get(MAX)).isEqualTo(6);
   }
 
   @Test
@@ -212,25 +182,66 @@ abstract class ConfigStoreContract {
 
   @Test
   @Tag("ci")
-  void serviceStartsFromItsLocalCopyWhileTheStoreIsDown(@TempDir Path folder) {
-    ConfigOptions withCopy = KEYS.withLocalCopy(folder.resolve("new/shop.properties"));
-    try (ConfigStore earlier = open(withCopy)) {
-      earlier.update(values -> values.with(MAX, 5));
-    }
-    open(KEYS).update(values -> values.with(MAX, 6));
+  void processDoesNotStartWhileTheBackendIsDown() {
     Cable cable = clients.cable();
     cable.cut();
     Coordinator cutOff = clients.coordinator(cable.port(), clients.options.withTimeout(SHORT));
 
-    ConfigStore config = cutOff.config("shop", withCopy);
-
-    assertThat(config.get(MAX)).isEqualTo(5);
     assertThatThrownBy(() -> cutOff.config("shop", KEYS))
-        .isInstanceOf(BackendUnavailableException.class)
-        .hasMessageContaining("no local copy");
-    cable.heal();
-    eventually().until(() -> config.get(MAX) == 6);
-    config.close();
+        .isInstanceOf(BackendUnavailableException.class);
+  }
+
+  /** Random updates, invalid values and starts, compared with one map. */
+  @Seeds(value = 3, quick = 1)
+  void processesFollowTheLastValidVersion(RandomGenerator random) {
+    Coordinator coordinator = clients.coordinator();
+    ConfigStore unchecked = open(ConfigOptions.of());
+    List<ConfigStore> running = new ArrayList<>(List.of(open(KEYS), open(KEYS)));
+    Map<String, String> stored = new HashMap<>();
+    ConfigSnapshot lastValid = running.get(0).current();
+    Set<String> sampled = new HashSet<>();
+    for (int step = 0; step < 60 || sampled.size() < 5; step++) {
+      int process = random.nextInt(running.size());
+      String key = List.of("min", "max", "other").get(random.nextInt(3));
+      String value = Integer.toString(random.nextInt(-2, 4));
+      Map<String, String> next = new HashMap<>(stored);
+      next.put(key, value);
+      UnaryOperator<ConfigSnapshot> change = values -> values.with(key, value);
+      int operation = random.nextInt(3);
+      if (operation == 0 && isValid(stored)) {
+        sampled.add("start");
+        running.set(process, coordinator.config("shop", KEYS)).close();
+        assertThat(running.get(process).current()).isEqualTo(lastValid);
+      } else if (operation == 0) {
+        sampled.add("failed start");
+        assertThatThrownBy(() -> coordinator.config("shop", KEYS))
+            .isInstanceOf(InvalidConfigException.class);
+      } else if (isValid(next)) {
+        sampled.add("update");
+        ConfigSnapshot result = running.get(process).update(change);
+        assertThat(result.values()).isEqualTo(next);
+        assertThat(Long.signum(result.version() - lastValid.version()))
+            .isEqualTo(next.equals(stored) ? 0 : 1);
+        assertThat(running.get(process).current()).isEqualTo(result);
+        lastValid = result;
+        stored = next;
+      } else if (operation == 1) {
+        sampled.add("rejected update");
+        assertThatThrownBy(() -> running.get(process).update(change))
+            .isInstanceOf(InvalidConfigException.class);
+      } else {
+        sampled.add("invalid value");
+        unchecked.update(change);
+        stored = next;
+      }
+      ConfigSnapshot expected = lastValid;
+      eventually()
+          .until(() -> running.stream().map(ConfigStore::current).allMatch(expected::equals));
+    }
+  }
+
+  private static boolean isValid(Map<String, String> values) {
+    return !values.getOrDefault("min", "0").startsWith("-");
   }
 
   @Test
@@ -257,25 +268,13 @@ abstract class ConfigStoreContract {
   }
 
   @Test
-  void newProcessTakesTheLastValidEditAfterATypo() {
-    ConfigStore running = open(KEYS);
-    running.update(values -> values.with(MAX, 5_000));
-    editByHand("max=20".getBytes(UTF_8));
-    eventually().until(() -> running.history().size() == 2);
-
-    editByHand("max=3O".getBytes(UTF_8));
-
-    assertThat(open(KEYS).get(MAX)).isEqualTo(20);
-  }
-
-  @Test
   @Tag("ci")
   void updateReportsItsOutcomeTruthfullyWhicheverMessageIsLost() {
     Coordinator reader = clients.coordinator();
 
     clients.withEachMessageLost((writer, name) -> {
       List<Integer> possible = List.of(1);
-      try (ConfigStore config = ((Coordinator) writer).config(name, KEYS)) {
+      try (ConfigStore config = writer.config(name, KEYS)) {
         config.update(values -> values.with(MAX, values.get(MAX) + 1));
       } catch (BackendUnavailableException e) {
         possible = List.of(0);

@@ -109,7 +109,7 @@ class ConsulBackendTest {
     @Test
     @Tag("ci")
     void waitersDoNotExhaustTheConnectionsOfTheAgent() {
-      LockProvider locks = clients.locks();
+      Coordinator locks = clients.coordinator();
       DistributedLock.Hold hold = locks.lock("report").acquire();
 
       assertThat(
@@ -127,18 +127,19 @@ class ConsulBackendTest {
     void failedReleaseIsRetried() {
       Cable cable = clients.cable();
       DistributedLock.Hold hold =
-          clients.locks(cable.port(), clients.options).lock("report").acquire();
+          clients.coordinator(cable.port(), clients.options).lock("report").acquire();
 
       cable.cut();
       hold.close();
       cable.heal();
 
-      assertThat(clients.locks().lock("report").tryAcquire(Clients.LONG.dividedBy(2))).isPresent();
+      assertThat(clients.coordinator().lock("report").tryAcquire(Clients.LONG.dividedBy(2)))
+          .isPresent();
     }
 
     @Test
     void lockOfASessionThatAnOperatorEndsIsNotGrantedImmediately() {
-      clients.locks().lock("report").acquire();
+      clients.coordinator().lock("report").acquire();
       String entry =
           Backend.request(
               Backend.CONSUL.port(), "GET", "kv/" + clients.name + "/locks/report", new byte[0]);
@@ -152,7 +153,7 @@ class ConsulBackendTest {
                   "kv/" + clients.name + "/locks/report",
                   new byte[0]))
           .isEmpty();
-      assertThat(clients.locks().lock("report").tryAcquire()).isEmpty();
+      assertThat(clients.coordinator().lock("report").tryAcquire()).isEmpty();
     }
   }
 

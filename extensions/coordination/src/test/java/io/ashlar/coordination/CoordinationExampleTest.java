@@ -74,13 +74,11 @@ class CoordinationExampleTest {
     // snippet: config
     ConfigKey<Integer> rate = ConfigKey.ofInt("rate", 100).validIf(n -> n > 0, "must be positive");
     ConfigKey<Boolean> sale = ConfigKey.ofBoolean("sale", false);
-    Path copy = directory.resolve("shop.properties");
-    ConfigStore config =
-        coordinator.config("shop", ConfigOptions.of(rate, sale).withLocalCopy(copy));
+    ConfigStore config = coordinator.config("shop", ConfigOptions.of(rate, sale));
 
     ConfigSnapshot usual = config.update(values -> values.with(rate, 200));
     config.update(values -> values.with(rate, 900).with(sale, true)); // both or neither
-    config.rollback(usual.version());
+    config.update(values -> usual); // a rollback is an update
     int perSecond = config.get(rate); // 200, from memory
     // end
 

@@ -31,8 +31,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Real clients that follow a registry. */
 @Timeout(300)
@@ -59,8 +57,8 @@ class DiscoveryUnderLoadTest {
 
   private static Coordinator connect(Backend backend, int port) {
     // A stall must not expire the living servers before the killed one.
-    return (Coordinator)
-        backend.open(port, CoordinationOptions.ofDefaults().withTimeToLive(Duration.ofSeconds(8)));
+    return backend.open(
+        port, CoordinationOptions.ofDefaults().withTimeToLive(Duration.ofSeconds(8)));
   }
 
   private ChildJvm startServer(String name, Backend backend, int port) {
@@ -71,11 +69,19 @@ class DiscoveryUnderLoadTest {
             .start());
   }
 
+  @Test
   @Tag("ci")
-  @ParameterizedTest
-  @EnumSource(names = {"RAFT", "CONSUL"})
-  void noCallFailsWhileAServerIsKilledOneIsAddedAndTheRegistryRestarts(Backend backend)
-      throws Exception {
+  void noCallFailsWhileAServerIsKilledOneIsAddedAndTheRegistryRestarts() throws Exception {
+    assertNoCallFails(Backend.RAFT);
+  }
+
+  @Test
+  @Tag("soak")
+  void noCallFailsOnConsulEither() throws Exception {
+    assertNoCallFails(Backend.CONSUL);
+  }
+
+  private void assertNoCallFails(Backend backend) throws Exception {
     int port = FreePorts.next();
     AutoCloseable firstRegistry = clients.server(backend, port);
     ChildJvm a = startServer("a", backend, port);

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.coordination.DistributedLock.Hold;
-import io.ashlar.coordination.shedlock.ShedLockProvider;
 import io.ashlar.raft.FencedResource;
 import io.ashlar.raft.StaleTokenException;
 import io.ashlar.resilience.CallAbandonedException;
@@ -17,18 +16,14 @@ import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
 import io.ashlar.testkit.process.ChildJvm;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import net.javacrumbs.shedlock.core.LockConfiguration;
-import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,14 +42,14 @@ abstract class DistributedLockContract {
     clients = new Clients(backend);
   }
 
-  private static void awaitWaiter(LockProvider locks) {
+  private static void awaitWaiter(Coordinator locks) {
     eventually().until(() -> locks.describe().contains("waits for the lock report"));
   }
 
   @Test
   void excludesOthersUntilItIsReleased() {
-    DistributedLock mine = clients.locks().lock("report");
-    LockProvider other = clients.locks();
+    DistributedLock mine = clients.coordinator().lock("report");
+    Coordinator other = clients.coordinator();
 
     Hold hold = mine.acquire();
     assertThat(other.lock("report").tryAcquire()).isEmpty();
@@ -72,7 +67,7 @@ abstract class DistributedLockContract {
   @Test
   void contendingThreadsNeverOverlapAndTheirTokensIncrease() {
     List<DistributedLock> locks =
-        List.of(clients.locks().lock("report"), clients.locks().lock("report"));
+        List.of(clients.coordinator().lock("report"), clients.coordinator().lock("report"));
     AtomicInteger inside = new AtomicInteger();
     List<Long> tokens = new CopyOnWriteArrayList<>();
 
@@ -83,7 +78,7 @@ abstract class DistributedLockContract {
               for (int i = 0; i < 10; i++) {
                 try (Hold hold = lock.acquire()) {
                   assertThat(inside.incrementAndGet()).isEqualTo(1);
-                  tokens.add(lock.hasTokens() ? hold.token() : tokens.size());
+                  tokens.add(hold.token());
                   Thread.yield();
                   inside.decrementAndGet();
                 }
@@ -98,7 +93,7 @@ abstract class DistributedLockContract {
 
   @Test
   void namesWithSpecialCharactersAreDistinctLocks() {
-    LockProvider locks = clients.locks();
+    Coordinator locks = clients.coordinator();
 
     for (String name : List.of("a", "a/b", "a%2Fb", "a~2Fb", "..", "a b?c#*", "订单:7", "A")) {
       assertThat(locks.lock(name).tryAcquire()).as(name).isPresent();
@@ -108,7 +103,7 @@ abstract class DistributedLockContract {
 
   @Test
   void threadThatWouldWaitForItselfFailsAndAnotherThreadMayRelease() {
-    DistributedLock lock = clients.locks().lock("report");
+    DistributedLock lock = clients.coordinator().lock("report");
     Hold hold = lock.acquire();
 
     assertThatThrownBy(lock::acquire)
@@ -130,8 +125,8 @@ abstract class DistributedLockContract {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void interruptedWaiterLeavesNothingBehindAndAnInterruptedHolderReleases(boolean isLimited) {
-    Hold hold = clients.locks().lock("report").acquire();
-    LockProvider other = clients.locks();
+    Hold hold = clients.coordinator().lock("report").acquire();
+    Coordinator other = clients.coordinator();
     CompletableFuture<Thread> thread = new CompletableFuture<>();
     CompletableFuture<Boolean> flag =
         inThread(() -> {
@@ -149,14 +144,14 @@ abstract class DistributedLockContract {
     hold.close();
 
     assertThat(Thread.interrupted()).isTrue();
-    assertThat(clients.locks().lock("report").tryAcquire(LONG.dividedBy(2))).isPresent();
+    assertThat(clients.coordinator().lock("report").tryAcquire(LONG.dividedBy(2))).isPresent();
   }
 
   @Test
   @Tag("ci")
   void deadlineEndsTheWaitWhileTheBackendIsDown() {
     Cable cable = clients.cable();
-    LockProvider slow = clients.locks(cable.port(), clients.options);
+    Coordinator slow = clients.coordinator(cable.port(), clients.options);
     slow.lock("report").acquire().close();
     cable.cut();
 
@@ -177,8 +172,8 @@ abstract class DistributedLockContract {
 
   @Test
   void waitEndsAtTheDeadline() {
-    clients.locks().lock("report").acquire();
-    DistributedLock lock = clients.locks().lock("report");
+    clients.coordinator().lock("report").acquire();
+    DistributedLock lock = clients.coordinator().lock("report");
 
     assertThatThrownBy(() -> Deadline.after(Duration.ofMillis(100)).call(lock::acquire))
         .isInstanceOfAny(DeadlineExceededException.class, CallAbandonedException.class);
@@ -187,8 +182,8 @@ abstract class DistributedLockContract {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void closingNotifiesHoldersAndEndsWaiters(boolean isLimited) {
-    LockProvider locks = clients.locks();
-    LockProvider other = clients.locks();
+    Coordinator locks = clients.coordinator();
+    Coordinator other = clients.coordinator();
     CompletableFuture<Boolean> lost = new CompletableFuture<>();
     Hold hold = locks.lock("invoice").acquire().onLost(() -> lost.complete(true));
     other.lock("report").acquire();
@@ -213,8 +208,10 @@ abstract class DistributedLockContract {
   @Tag("ci")
   void renewalKeepsTheLockBeyondItsTimeToLive() {
     DistributedLock lock =
-        clients.locks(clients.backend.port(), clients.options.withTimeToLive(SHORT)).lock("report");
-    DistributedLock other = clients.locks().lock("report");
+        clients
+            .coordinator(clients.backend.port(), clients.options.withTimeToLive(SHORT))
+            .lock("report");
+    DistributedLock other = clients.coordinator().lock("report");
 
     // A stall of this JVM loses the lock correctly, so one undisturbed attempt suffices.
     eventually()
@@ -232,8 +229,8 @@ abstract class DistributedLockContract {
   @Tag("ci")
   void holderWithoutAConnectionGivesUpBeforeTheLockIsGrantedAgain() {
     Cable cable = clients.cable();
-    LockProvider cutOff =
-        clients.locks(cable.port(), clients.options.withTimeToLive(SHORT).withTimeout(SHORT));
+    Coordinator cutOff =
+        clients.coordinator(cable.port(), clients.options.withTimeToLive(SHORT).withTimeout(SHORT));
     DistributedLock lock = cutOff.lock("report");
     Hold hold =
         eventually()
@@ -241,7 +238,7 @@ abstract class DistributedLockContract {
             .until(lock::acquire, any -> true);
     CompletableFuture<Boolean> lost = new CompletableFuture<>();
     hold.onLost(() -> lost.complete(true));
-    DistributedLock other = clients.locks().lock("report");
+    DistributedLock other = clients.coordinator().lock("report");
 
     cable.cut();
     Hold next = other.acquire();
@@ -255,7 +252,7 @@ abstract class DistributedLockContract {
     eventually()
         .ignoreException(BackendUnavailableException.class)
         .until(() -> cutOff.lock("invoice").tryAcquire(SHORT).isPresent());
-    assertThat(clients.locks().lock("report").tryAcquire())
+    assertThat(clients.coordinator().lock("report").tryAcquire())
         .as("the late release has no effect")
         .isEmpty();
     assertThat(next.isHeld()).isTrue();
@@ -268,7 +265,7 @@ abstract class DistributedLockContract {
     List<String> unfenced = new ArrayList<>();
     List<String> accepted = new ArrayList<>();
     FencedResource<List<String>> fenced = FencedResource.of(accepted);
-    DistributedLock lock = clients.locks().lock("report");
+    DistributedLock lock = clients.coordinator().lock("report");
     try (ChildJvm former =
         ChildJvm.builder(LockHolder.class)
             .jvmArguments("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
@@ -281,21 +278,17 @@ abstract class DistributedLockContract {
       former.suspend();
       Hold hold = lock.acquire();
       unfenced.add("successor");
-      if (lock.hasTokens()) {
-        fenced.use(hold.token(), writes -> writes.add("successor"));
-      }
+      fenced.use(hold.token(), writes -> writes.add("successor"));
       former.resume();
       former.send("write");
       List<String> lines = former.awaitAcknowledged(4);
       unfenced.add("former");
 
       assertThat(unfenced).containsExactly("successor", "former");
-      if (lock.hasTokens()) {
-        long stale = Long.parseLong(lines.get(1));
-        assertThatThrownBy(() -> fenced.use(stale, writes -> writes.add("former")))
-            .isInstanceOf(StaleTokenException.class);
-        assertThat(accepted).containsExactly("successor");
-      }
+      long stale = Long.parseLong(lines.get(1));
+      assertThatThrownBy(() -> fenced.use(stale, writes -> writes.add("former")))
+          .isInstanceOf(StaleTokenException.class);
+      assertThat(accepted).containsExactly("successor");
       assertThat(lines.get(2)).isEqualTo("lost=true held=false");
       assertThat(lock.tryAcquire())
           .as("the former holder has not released the successor's lock")
@@ -306,7 +299,7 @@ abstract class DistributedLockContract {
   @Test
   @Tag("ci")
   void lostMessageNeverMakesAFreeLockLookTakenAndLeavesNothingBehind() {
-    LockProvider other = clients.locks();
+    Coordinator other = clients.coordinator();
 
     clients.withEachMessageLost((locks, name) -> {
       try (Hold hold = locks.lock(name).tryAcquire().orElseThrow()) {
@@ -322,7 +315,7 @@ abstract class DistributedLockContract {
   @Test
   @Tag("ci")
   void lostMessageNeverGrantsATakenLock() {
-    Hold hold = clients.locks().lock("report").acquire();
+    Hold hold = clients.coordinator().lock("report").acquire();
 
     clients.withEachMessageLost((locks, name) -> {
       try {
@@ -335,19 +328,6 @@ abstract class DistributedLockContract {
     assertThat(hold.isHeld()).isTrue();
   }
 
-  @Test
-  @Tag("ci")
-  void reservationSurvivesEachLostMessage() {
-    LockProvider other = clients.locks();
-
-    clients.withEachMessageLost((locks, name) -> {
-      Reservation reservation = locks.tryReserve(name, Instant.MAX).orElseThrow();
-      assertThat(other.tryReserve(name, Instant.MAX)).isEmpty();
-      assertThat(reservation.setEnd(Instant.EPOCH)).isTrue();
-      assertThat(other.tryReserve(name, Instant.MAX)).isPresent();
-    });
-  }
-
   /**
    * One after another, the callers would need 200 seconds, which exceeds the limit of this test.
    */
@@ -356,7 +336,7 @@ abstract class DistributedLockContract {
   void callersFailTogetherInAnOutage() {
     Cable cable = clients.cable();
     DistributedLock lock =
-        clients.locks(cable.port(), clients.options.withTimeout(SHORT)).lock("report");
+        clients.coordinator(cable.port(), clients.options.withTimeout(SHORT)).lock("report");
     cable.cut();
     long begin = System.nanoTime();
 
@@ -377,9 +357,10 @@ abstract class DistributedLockContract {
     Cable cable = clients.cable();
     DistributedLock lock =
         clients
-            .locks(cable.port(), clients.options.withTimeToLive(timeToLive).withTimeout(timeToLive))
+            .coordinator(
+                cable.port(), clients.options.withTimeToLive(timeToLive).withTimeout(timeToLive))
             .lock("report");
-    DistributedLock other = clients.locks().lock("report");
+    DistributedLock other = clients.coordinator().lock("report");
 
     // A stall of this JVM loses the lock correctly, so one undisturbed attempt suffices.
     eventually()
@@ -391,62 +372,5 @@ abstract class DistributedLockContract {
             return hold.isHeld();
           }
         });
-  }
-
-  private ShedLockProvider shedLockAt(Instant time) {
-    return ShedLockProvider.of(
-        clients.locks(clients.backend.port(), clients.options.withClock(() -> time)));
-  }
-
-  private static LockConfiguration job(String name, Instant start) {
-    return new LockConfiguration(start, name, Duration.ofHours(5), Duration.ofHours(1));
-  }
-
-  @Test
-  void shedLockHonorsItsMinimumAndMaximumAfterTheHolderIsGone() {
-    Instant start = Instant.now();
-    try (LockProvider holder = clients.locks()) {
-      ShedLockProvider.of(holder).lock(job("finished", start)).orElseThrow().unlock();
-      assertThat(ShedLockProvider.of(holder).lock(job("running", start))).isPresent();
-    }
-
-    Map.of("finished", Duration.ofHours(1), "running", Duration.ofHours(5))
-        .forEach((name, time) -> {
-          Instant end = start.plus(time);
-          assertThat(shedLockAt(end.minusMillis(1)).lock(job(name, end))).isEmpty();
-          assertThat(shedLockAt(end).lock(job(name, end))).isPresent();
-        });
-  }
-
-  @Test
-  void shedLockIsExtendedAndReleasedOnlyByItsHolder() {
-    Instant start = Instant.now();
-    Instant later = start.plus(Duration.ofHours(6));
-    ShedLockProvider first = shedLockAt(start);
-    ShedLockProvider second = shedLockAt(later);
-    SimpleLock extended = first.lock(job("extended", start)).orElseThrow();
-    SimpleLock overdue = first.lock(job("overdue", start)).orElseThrow();
-    SimpleLock replaced = first.lock(job("replaced", start)).orElseThrow();
-
-    assertThat(extended.extend(Duration.ofHours(7), Duration.ZERO)).isPresent();
-    assertThat(second.lock(job("extended", later))).isEmpty();
-
-    assertThat(second.lock(job("overdue", later))).isPresent();
-    Thread.currentThread().interrupt();
-    Deadline.after(Duration.ofNanos(1))
-        .call(() -> {
-          overdue.unlock();
-          return true;
-        });
-    assertThat(Thread.interrupted()).isTrue();
-    assertThat(second.lock(job("overdue", later))).isEmpty();
-
-    assertThat(second.lock(job("replaced", later))).isPresent();
-    assertThat(replaced.extend(Duration.ofHours(7), Duration.ZERO)).isEmpty();
-    assertThatThrownBy(() -> second.lock(job("late", start)))
-        .hasMessageContaining("for a longer time");
-    SimpleLock expired =
-        shedLockAt(Instant.EPOCH).lock(job("expired", Instant.EPOCH)).orElseThrow();
-    assertThat(expired.extend(Duration.ofHours(7), Duration.ZERO)).isEmpty();
   }
 }

@@ -5,7 +5,6 @@ import static io.ashlar.coordination.ConfigStoreContract.KEYS;
 import static io.ashlar.coordination.ConfigStoreContract.MAX;
 import static io.ashlar.coordination.ConfigStoreContract.MIN;
 import static io.ashlar.coordination.ServiceRegistryContract.A;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -13,10 +12,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.ashlar.coordination.consul.ConsulCoordinator;
 import io.ashlar.loadbalancer.Endpoint;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -32,7 +28,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The user's code, the operator's files and mistakes in options. */
 @Timeout(180)
@@ -120,44 +115,6 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void corruptOrForeignLocalCopyIsNeverApplied(@TempDir Path folder) throws IOException {
-    Path file = folder.resolve("copy");
-    Coordinator coordinator = clients.coordinator();
-    try (ConfigStore config = coordinator.config("shop", KEYS.withLocalCopy(file))) {
-      config.update(values -> values.with(MAX, 5));
-    }
-    String saved = Files.readString(file);
-    Coordinator empty =
-        clients.coordinator(
-            clients.backend.port(), clients.options.withPrefix(clients.name + "/other"));
-
-    assertThatThrownBy(() -> empty.config("shop", KEYS.withLocalCopy(file)))
-        .hasMessageContaining("another configuration");
-    Path foreign = Files.writeString(folder.resolve("application.properties"), "mine=1");
-    assertThatThrownBy(() -> empty.config("shop", KEYS.withLocalCopy(foreign)))
-        .hasMessageContaining("would be overwritten");
-    assertThat(foreign).hasContent("mine=1");
-    Files.writeString(file, saved.replace("max=5", "max=7"));
-    clients.backend.overwrite(
-        clients.backend.port(), clients.name + "/config/shop/current", "max=x".getBytes(UTF_8));
-    try (ConfigStore corrupt = coordinator.config("shop", KEYS.withLocalCopy(file))) {
-      assertThat(corrupt.get(MAX)).as("from the history").isEqualTo(5);
-    }
-  }
-
-  @Test
-  void localCopyThatCannotBeWrittenIsReportedAndStopsNothing(@TempDir Path folder)
-      throws IOException {
-    Coordinator coordinator = clients.coordinator();
-    Path below = Files.createFile(folder.resolve("file")).resolve("copy");
-
-    ConfigStore config = coordinator.config("shop", KEYS.withLocalCopy(below));
-
-    assertThat(config.update(values -> values.with(MAX, 5)).get(MAX)).isEqualTo(5);
-    assertThat(coordinator.describe()).contains("saving " + below + " is failing");
-  }
-
-  @Test
   void valuesAreParsedStrictly() {
     ConfigKey<Duration> time = ConfigKey.ofDuration("a", Duration.ZERO);
     ConfigKey<Boolean> flag = ConfigKey.ofBoolean("a", false);
@@ -195,8 +152,6 @@ class EverydayTroubleTest {
     mistakes.put("prefix=/shop", () -> options.withPrefix("/shop"));
     mistakes.put("timeToLive=PT0S", () -> options.withTimeToLive(Duration.ZERO));
     mistakes.put("timeout=", () -> options.withTimeout(Duration.ofSeconds(Long.MAX_VALUE)));
-    mistakes.put("maxHistory=0", () -> KEYS.withMaxHistory(0));
-    mistakes.put("maxHistory=101", () -> KEYS.withMaxHistory(101));
     mistakes.put("distinct names", () -> ConfigOptions.of(MAX, MAX));
     mistakes.put("key=a b", () -> ConfigKey.ofInt("a b", 0));
     mistakes.put(
@@ -249,7 +204,6 @@ class EverydayTroubleTest {
     assertThat(lost).isDone();
     List.<ThrowingCallable>of(
             ids::next,
-            config::history,
             () -> config.update(values -> values),
             coordinator.lock("a")::acquire,
             () -> coordinator.registry().lookup("stock"),
@@ -317,7 +271,6 @@ class EverydayTroubleTest {
 
     List.<ThrowingCallable>of(
             () -> coordinator.lock(name),
-            () -> coordinator.tryReserve(name, Instant.MAX),
             () -> coordinator.registry().register("stock", Endpoint.of(name, "host", 80)))
         .forEach(call -> assertThatThrownBy(call).hasMessageContaining("unpaired surrogate"));
   }

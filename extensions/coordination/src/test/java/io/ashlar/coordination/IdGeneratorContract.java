@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.ashlar.coordination.zookeeper.ZooKeeperLocks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The promises of a generator on every backend that can lease worker numbers. */
+/** The promises of a generator on every backend . */
 @Timeout(180)
 abstract class IdGeneratorContract {
   @RegisterExtension final Clients clients;
@@ -31,13 +30,7 @@ abstract class IdGeneratorContract {
   }
 
   private IdGenerator open(IdOptions options) {
-    return open(clients.locks(), "orders", options);
-  }
-
-  private static IdGenerator open(LockProvider provider, String name, IdOptions options) {
-    return provider instanceof ZooKeeperLocks zooKeeper
-        ? zooKeeper.ids(name, options)
-        : ((Coordinator) provider).ids(name, options);
+    return clients.coordinator().ids("orders", options);
   }
 
   private int worker(IdGenerator generator) {
@@ -97,12 +90,12 @@ abstract class IdGeneratorContract {
   @Test
   @Tag("ci")
   void lostMessageNeverGivesOneWorkerNumberToTwoGenerators() {
-    LockProvider other = clients.locks();
+    Coordinator other = clients.coordinator();
 
     clients.withEachMessageLost((provider, name) -> {
-      Throwable failure = catchThrowable(() -> open(provider, name, options).next());
+      Throwable failure = catchThrowable(() -> provider.ids(name, options).next());
       if (failure == null) {
-        assertThatThrownBy(() -> open(other, name, options))
+        assertThatThrownBy(() -> other.ids(name, options))
             .isInstanceOf(IdUnavailableException.class);
       } else {
         assertThat(failure).isInstanceOf(BackendUnavailableException.class);

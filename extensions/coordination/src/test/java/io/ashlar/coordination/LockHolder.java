@@ -25,7 +25,7 @@ final class LockHolder {
     hold.onLost(() -> lost.complete(true));
     System.out.println("acquired");
     new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
-    System.out.println(lock.hasTokens() ? hold.token() : 0); // the write
+    System.out.println(hold.token()); // the write
     System.out.println("lost=" + lost.join() + " held=" + hold.isHeld());
     hold.close();
     System.out.println("closed");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.map.ReplicatedMap;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,16 +39,18 @@ class RaftBackendTest {
     }
 
     @Test
-    void deletedKeyDoesNotResetTheSettings() {
-      clients.coordinator().config("shop", KEYS).update(values -> values.with(MAX, 20));
+    void deletedKeyDoesNotResetARunningProcess() {
+      ConfigStore running = clients.coordinator().config("shop", KEYS);
+      running.update(values -> values.with(MAX, 20));
+      CompletableFuture<InvalidConfigException> rejection = new CompletableFuture<>();
+      running.onRejected(rejection::complete);
       try (ReplicatedMap map =
           ReplicatedMap.connect(Cluster.ofClient("only=127.0.0.1:" + Backend.RAFT.port()))) {
         assertThat(map.delete(clients.name + "/config/shop/current")).isTrue();
       }
 
-      ConfigStore started = clients.coordinator().config("shop", KEYS);
-
-      assertThat(started.update(values -> values.with(MIN, 1)).get(MAX)).isEqualTo(20);
+      assertThat(rejection.join()).hasMessageContaining("is missing");
+      assertThat(running.update(values -> values.with(MIN, 1)).get(MAX)).isEqualTo(20);
     }
   }
 

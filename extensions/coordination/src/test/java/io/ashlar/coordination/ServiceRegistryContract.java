@@ -210,7 +210,7 @@ abstract class ServiceRegistryContract {
     ServiceRegistry reader = clients.coordinator().registry();
 
     clients.withEachMessageLost((server, name) -> {
-      ((Coordinator) server).registry().register(name, A);
+      server.registry().register(name, A);
       eventually().until(() -> reader.lookup(name).equals(List.of(A)));
     });
   }

@@ -21,7 +21,8 @@ import org.slf4j.Marker;
 import org.slf4j.event.KeyValuePair;
 
 /**
- * A Logback encoder that writes each event as one line of JSON, with its secrets masked.
+ * A Logback encoder that writes each event as one line of JSON, and masks the values of secret
+ * keys.
  *
  * <p>Lines follow the Elastic Common Schema (ECS). Each has the fields {@code @timestamp}, {@code
  * log.level}, {@code message}, {@code ecs.version}, {@code service.name}, {@code log.logger} and
@@ -35,10 +36,10 @@ import org.slf4j.event.KeyValuePair;
  *
  * <p>The trace comes from the MDC, as Micrometer Tracing, OpenTelemetry or an inbox sets it.
  *
- * <p>A value is masked if its name contains a word such as {@code password}, {@code secret} or
- * {@code token}. This applies to keys, and to {@code name=value} and {@code "name":"value"} inside
- * strings. Bearer tokens, JSON Web Tokens, private keys and passwords in URLs are masked, too. A
- * secret without a name or a known shape is not recognized.
+ * <p>A value is masked if its key contains a listed word, such as {@code password}, {@code secret}
+ * or {@code token}. This applies to the MDC, to key-value pairs and to the maps inside them. Text
+ * is never searched, so a secret in a message, an exception or the result of {@code toString()} is
+ * written as it is.
  *
  * <p>Thread-safe once it is started. Needs {@code ch.qos.logback:logback-classic}.
  */
@@ -109,7 +110,7 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("@timestamp", TIME.format(event.getInstant()));
     fields.put("log.level", event.getLevel().toString());
-    fields.put("message", masked(event.getFormattedMessage()));
+    fields.put("message", sanitize(event.getFormattedMessage()));
     fields.put("ecs.version", ECS_VERSION);
     fields.put("service.name", service);
     fields.put("log.logger", event.getLoggerName());
@@ -118,8 +119,8 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
     IThrowableProxy failure = event.getThrowableProxy();
     if (failure != null) {
       fields.put("error.type", failure.getClassName());
-      fields.put("error.message", masked(failure.getMessage()));
-      fields.put("error.stack_trace", masked(ThrowableProxyUtil.asString(failure)));
+      fields.put("error.message", sanitize(failure.getMessage()));
+      fields.put("error.stack_trace", sanitize(ThrowableProxyUtil.asString(failure)));
     }
     StringBuilder line = new StringBuilder(512);
     JsonFormat.append(line, fields);
@@ -160,10 +161,10 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
     String name = String.valueOf(key);
     fields.put(
         RESERVED.contains(name) || name.isBlank() ? name + "_" : name,
-        secrets.isSecret(name, value) ? Secrets.MASK : masked(value));
+        secrets.isSecret(name, value) ? Secrets.MASK : sanitize(value));
   }
 
-  private @Nullable Object masked(@Nullable Object value) {
+  private @Nullable Object sanitize(@Nullable Object value) {
     return new ValueSanitizer(secrets).sanitize(value);
   }
 

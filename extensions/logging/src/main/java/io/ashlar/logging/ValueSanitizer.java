@@ -12,7 +12,10 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Copies one logged value into a tree that has a bounded size and no secrets. Not thread-safe. */
+/**
+ * Copies one logged value into a tree that has a bounded size, and masks secret keys. Not
+ * thread-safe.
+ */
 final class ValueSanitizer {
   /** Log stores reject or skip longer terms: Lucene's limit is 32,766 bytes. */
   static final int MAX_LENGTH = 32_000;
@@ -101,7 +104,7 @@ final class ValueSanitizer {
   }
 
   private String text(@Nullable Object value) {
-    String text = secrets.mask(truncate(String.valueOf(Objects.toString(value))));
+    String text = truncate(String.valueOf(Objects.toString(value)));
     length += text.length();
     return text;
   }
@@ -112,9 +115,7 @@ final class ValueSanitizer {
       return text;
     }
     int half = MAX_LENGTH / 2 - 32;
-    // The tail begins with a whole line, so that no secret is separated from its name.
-    int tail = text.indexOf('\n', text.length() - half);
-    int end = tail < 0 ? text.length() : tail;
+    int end = text.length() - half;
     return text.substring(0, half)
         + " ["
         + (end - half)

@@ -1,4 +1,4 @@
-/** Structured logs that never wait for the disk. */
+/** A Logback encoder for JSON lines in the Elastic Common Schema. */
 @NullMarked
 package io.ashlar.logging;
 

@@ -1,6 +1,6 @@
 <!-- The appender JSON: lines of JSON in the file LOG_FILE, which is rotated. SERVICE names the process. -->
 <included>
-  <appender name="JSON_FILE" class="ch.qos.logback.core.rolling.RollingFileAppender">
+  <appender name="JSON" class="ch.qos.logback.core.rolling.RollingFileAppender">
     <file>${LOG_FILE:-application.json}</file>
     <rollingPolicy class="ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy">
       <fileNamePattern>${LOG_FILE:-application.json}.%d.%i</fileNamePattern>
@@ -12,8 +12,5 @@
     <encoder class="io.ashlar.logging.JsonLineEncoder">
       <service>${SERVICE:-application}</service>
     </encoder>
-  </appender>
-  <appender name="JSON" class="io.ashlar.logging.NonBlockingAppender">
-    <appender-ref ref="JSON_FILE"/>
   </appender>
 </included>

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
-    super("io.ashlar.logging", "ch.qos.logback..", "io.micrometer.core..", "org.slf4j..");
+    super("io.ashlar.logging", "ch.qos.logback..", "org.slf4j..");
   }
 
   @Test

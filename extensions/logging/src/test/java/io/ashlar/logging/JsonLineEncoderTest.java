@@ -14,9 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.event.KeyValuePair;
 import tools.jackson.databind.JsonNode;
 
@@ -44,88 +41,10 @@ class JsonLineEncoderTest {
     assertThat(encode(message, null).get("message").asString()).isEqualTo(message);
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "password=hunter2",
-        "jwt.secret.key=hunter2",
-        "SECRET_KEY_FOR_PAYMENT_GATEWAY  = hunter2",
-        "Login[user=ann, newPassword=x,hunter2]",
-        "GET /login?client_secret=hunter2&next=home",
-        "{\"apiKey\" : \"a \\\" hunter2\"}",
-        "{\\\"password\\\":\\\"a hunter2\\\"}",
-        "{\"password\":\"unterminated hunter2",
-        "password: 'a hunter2'",
-        "X-Api-Key:[a, hunter2]",
-        "Authorization: Basic hunter2",
-        "Set-Cookie: a=b; SESSION=hunter2",
-        "sent Bearer hunter2hunter2",
-        "got eyJhbGciOiJSUzI1NiJ9.eyJzdWIifQ.hunter2",
-        "redis://:p@hunter2@cache:6379",
-        "jdbc:postgresql://db/shop?user=shop&password=hunter2",
-        "-----BEGIN PRIVATE KEY-----\nMIIEvQIBADANBgkqhkiG\nhunter2\n-----END PRIVATE KEY-----",
-        "IBAN=hunter2",
-        "newCardNumber=hunter2",
-        "card-numbers=hunter2",
-        "PINCode=hunter2",
-        "password:\n  hunter2",
-        "Login[password=correct horse hunter2, user=a]",
-        "password=a&hunter2",
-        "password => hunter2",
-        "user[password]=hunter2",
-        "user%5Bpassword%5D=hunter2",
-        "token.value=hunter2",
-        "-----BEGIN PGP PRIVATE KEY BLOCK-----\n\nlQOYBFlQOYBFlQOYBF\nhunter2\n",
-        "<wsse:Password Type=\"x\">hunter2</wsse:Password>",
-        "-----BEGIN PGP PRIVATE KEY BLOCK-----\nVersion: GnuPG v2\n\nhunter2\n-----END",
-        "-----BEGIN RSA PRIVATE KEY-----\\nProc-Type: 4,ENCRYPTED\\n\\nhunter2",
-        "<client-secret>hunter2</client-secret>",
-        "<password><![CDATA[hunter2]]></password>",
-        "<password>\n  a\n  hunter2\n</password>",
-        "<password>\n  hunter2",
-        "{\"jwt.secret.value\":\"hunter2\"}",
-        "params['password']=hunter2",
-        "run --db-password hunter2",
-        "next=%2Fa%3Ftoken%3Dhunter2"
-      })
-  void masksASecretEverywhere(String text) {
-    List.of("iban", "card_number", "PIN").forEach(encoder::addSecret);
-    context.getMDCAdapter().put("request", text);
-
-    JsonNode line =
-        encode(
-            text,
-            new IllegalStateException("outer", new Error(text)),
-            new KeyValuePair("body", List.of(text)));
-
-    assertThat(line.toString()).doesNotContain("hunter2").contains("***");
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "the password is wrong",
-        "https://shop:8443/users/ann@shop.example",
-        "user=ann took 5 tokens",
-        "fencing token=42",
-        "at a.TokenService.run(TokenService.java:42)",
-        "shipping=express PING=3",
-        "a.BadCredentialsException: expired at noon",
-        "GET /reset?token=*** HTTP/1.1 500"
-      })
-  void leavesOtherTextAlone(String text) {
-    encoder.addSecret("PIN");
-
-    assertThat(encode(text, null).get("message").asString()).isEqualTo(text);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"password", "password=\"\\\"", "eyJ", "eyJa.", "://a:", "bearer ", "token='"})
-  @Timeout(60)
-  void hostileTextIsTruncatedAndNeedsNoStack(String piece) {
-    assertThat(encode(piece.repeat(500_000), null).get("message").asString())
-        .hasSizeLessThan(2 * ValueSanitizer.MAX_LENGTH);
+  @Test
+  void textIsNotSearched() {
+    assertThat(encode("password=hunter2", null).get("message").asString())
+        .isEqualTo("password=hunter2");
   }
 
   @Test
@@ -136,14 +55,6 @@ class JsonLineEncoderTest {
 
     assertThat(line.get("error.stack_trace").asString())
         .contains("characters omitted", "root cause");
-  }
-
-  /** The type argument was once taken for an XML element that contains the whole stack trace. */
-  @Test
-  void genericTypeInAMessageDoesNotMaskTheStackTrace() {
-    Exception failure = new Exception("no List<Token> found", new Exception("root cause"));
-
-    assertThat(encode("a", failure).get("error.stack_trace").asString()).contains("root cause");
   }
 
   @Test

@@ -17,9 +17,9 @@ import java.lang.annotation.Target;
  * }</pre>
  *
  * <p>The method runs in the caller's thread, and the guard is outside of {@code @Transactional}, so
- * each retry has a transaction of its own. If the method returns a {@code CompletionStage}, a
- * {@code Mono} or a {@code Flux}, the guard applies until that result completes. As with all of
- * Spring's proxies, a call from within the same object is not guarded.
+ * each retry has a transaction of its own. If the method returns a {@code CompletionStage} or a
+ * {@code Mono}, the guard applies until that result completes. As with all of Spring's proxies, a
+ * call from within the same object is not guarded.
  */
 @Documented
 @Inherited
@@ -44,12 +44,11 @@ public @interface Guarded {
   String fallback() default "";
 
   /**
-   * {@return whether repeating this method is harmless, even if its writes have not been rolled
-   * back} By default, a method is not retried inside its caller's writing transaction, after a
-   * commit, or after it has called an {@code @Async} method in an application with transactions. In
-   * such an application, a method that returns a future, a {@code Mono} or a {@code Flux} can have
-   * a retry only if it is idempotent. Likewise, a method that returns a future and has a guard with
-   * {@code max-wait} can be called inside a writing transaction only if it is idempotent.
+   * {@return whether it is harmless to run this method again, to interrupt it, or to start it in
+   * another thread} The application does not start without this declaration if the guard has a
+   * retry or a time limit, or if the method is asynchronous and the guard has a {@code max-wait}.
+   * The guard does not watch transactions: it also retries after a commit, and inside the caller's
+   * transaction.
    */
   boolean idempotent() default false;
 }

@@ -76,8 +76,8 @@ class ActivationTest {
   void disabledPartsKeepTheirPropertiesAndAnnotations() {
     Applications.runner(Billing.class, GuardedTest.Stock.class)
         .withPropertyValues(
-            "ashlar.disabled=guards,messaging,kv",
-            "ashlar.kv.self=a",
+            "ashlar.disabled=guards,messaging,rpc",
+            "ashlar.rpc.server.port=1",
             "ashlar.guards.stock.deadline=1s")
         .run(context -> {
           Guards guards = context.getBean(Guards.class);

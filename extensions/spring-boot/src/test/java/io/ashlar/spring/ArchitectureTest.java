@@ -15,7 +15,6 @@ class ArchitectureTest extends ModuleArchitecture {
         "jakarta.servlet..",
         "javax.net.ssl",
         "javax.sql",
-        "net.javacrumbs.shedlock.core",
         "org.aopalliance..",
         "org.reactivestreams",
         "org.slf4j..",

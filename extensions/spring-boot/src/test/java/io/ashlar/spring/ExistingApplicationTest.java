@@ -129,13 +129,12 @@ class ExistingApplicationTest {
     var context = new GenericApplicationContext();
     context.setClassLoader(
         new FilteredClassLoader(hiddenPackages.split(" ", -1)) {
-          /** The AOT hints of Spring Kafka 3 name a class that this build's Kafka client lacks. */
+          /** Hides the AOT hints of a hidden library. */
           @Override
           public Enumeration<URL> getResources(String name) throws IOException {
             List<URL> found = Collections.list(super.getResources(name));
-            found.removeIf(url ->
-                url.getPath().contains("spring-kafka")
-                    || (url.getPath().contains("spring-data") && hiddenPackages.contains(".data")));
+            found.removeIf(
+                url -> url.getPath().contains("spring-data") && hiddenPackages.contains(".data"));
             return Collections.enumeration(found);
           }
         });

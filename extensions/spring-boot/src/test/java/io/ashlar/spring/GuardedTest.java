@@ -39,7 +39,6 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.reactive.function.client.WebClientResponseException;
 import org.springframework.web.server.ResponseStatusException;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 @Timeout(120)
@@ -51,13 +50,13 @@ class GuardedTest {
       return calls.getAndSet(0);
     }
 
-    @Guarded("stock")
+    @Guarded(value = "stock", idempotent = true)
     public Object run(Callable<?> body) throws Exception {
       calls.incrementAndGet();
       return body.call();
     }
 
-    @Guarded(value = "stock", fallback = "instead")
+    @Guarded(value = "stock", fallback = "instead", idempotent = true)
     public String fail(Exception failure) throws Exception {
       calls.incrementAndGet();
       throw failure;
@@ -71,7 +70,7 @@ class GuardedTest {
       return "io";
     }
 
-    @Guarded(value = "stock", fallback = "insteadLater")
+    @Guarded(value = "stock", fallback = "insteadLater", idempotent = true)
     public CompletionStage<String> failLater(Exception failure) {
       calls.incrementAndGet();
       return failedFuture(failure);
@@ -81,12 +80,12 @@ class GuardedTest {
       return completedFuture("later");
     }
 
-    @Guarded("stock")
+    @Guarded(value = "stock", idempotent = true)
     public CompletableFuture<Boolean> blockFirst() throws InterruptedException {
       return completedFuture(new CountDownLatch(1).await(1, TimeUnit.MINUTES));
     }
 
-    @Guarded(value = "stock", fallback = "last")
+    @Guarded(value = "stock", fallback = "last", idempotent = true)
     public CompletableFuture<String> never() {
       calls.incrementAndGet();
       return new CompletableFuture<>();
@@ -96,7 +95,7 @@ class GuardedTest {
       return completedFuture("last");
     }
 
-    @Guarded(value = "stock", fallback = "otherMono")
+    @Guarded(value = "stock", fallback = "otherMono", idempotent = true)
     public Mono<Integer> mono(Mono<Integer> source) {
       calls.incrementAndGet();
       return source;
@@ -106,17 +105,7 @@ class GuardedTest {
       return Mono.just(-1);
     }
 
-    @Guarded(value = "stock", fallback = "otherFlux")
-    public Flux<Integer> flux(Flux<Integer> source) {
-      calls.incrementAndGet();
-      return source;
-    }
-
-    Flux<Integer> otherFlux(Flux<Integer> source, IOException cause) {
-      return Flux.just(-1);
-    }
-
-    @Guarded("stock")
+    @Guarded(value = "stock", idempotent = true)
     public CompletableFuture<String> throwEarly() {
       throw new IllegalStateException();
     }
@@ -312,14 +301,6 @@ class GuardedTest {
                           .join()))
               .isEqualTo("late");
           assertThat(stock.calls()).isOne();
-          assertThat(
-                  stock
-                      .flux(Flux.just(1).concatWith(Flux.never()))
-                      .onErrorReturn(0)
-                      .collectList()
-                      .block())
-              .endsWith(0)
-              .doesNotHaveDuplicates();
         });
   }
 
@@ -353,7 +334,7 @@ class GuardedTest {
   }
 
   @Test
-  void publishersAreRetriedUntilTheirFirstElement() {
+  void monoIsRetriedAfterItsSubscription() {
     stock("retry.initial-backoff=0", "retry.budget=false")
         .run(context -> {
           Stock stock = context.getBean(Stock.class);
@@ -361,15 +342,8 @@ class GuardedTest {
           Mono<Integer> failing = stock.mono(Mono.error(new IOException()));
           assertThat(stock.calls()).as("before the subscription").isZero();
           assertThat(failing.block()).isEqualTo(-1);
-          assertThat(stock.flux(Flux.error(new IOException())).blockLast()).isEqualTo(-1);
-          assertThat(stock.calls()).isEqualTo(6);
-          assertThat(
-                  stock
-                      .flux(Flux.just(1, 2).concatWith(Flux.error(new IOException())))
-                      .onErrorReturn(IOException.class, 0)
-                      .collectList()
-                      .block())
-              .containsExactly(1, 2, 0);
+          assertThat(stock.calls()).isEqualTo(3);
+
           assertThatThrownBy(stock.mono(Mono.error(new IllegalStateException()))::block)
               .isInstanceOf(IllegalStateException.class);
           assertThat(
@@ -378,32 +352,24 @@ class GuardedTest {
                       .contextWrite(view -> view.put("a", 7))
                       .block())
               .isEqualTo(7);
-          assertThat(stock.flux(Flux.range(0, 1_000)).limitRate(3).count().block())
-              .isEqualTo(1_000);
         });
   }
 
   @Test
-  void cancellationAndDemandReachTheSourceAndFreeThePermit() {
+  void cancellationReachesTheSourceAndFreesThePermit() {
     stock("bulkhead.max-calls=1", "time-limit=1m", "retry.enabled=true")
         .run(context -> {
           Stock stock = context.getBean(Stock.class);
           List<Object> signals = new ArrayList<>();
-          Flux<Integer> source =
-              Flux.<Integer>never()
-                  .doOnRequest(signals::add)
-                  .doOnCancel(() -> signals.add("cancel"));
+          var subscription =
+              stock.mono(Mono.<Integer>never().doOnCancel(() -> signals.add("cancel"))).subscribe();
+          assertThatThrownBy(stock.mono(Mono.empty())::block)
+              .isInstanceOf(BulkheadFullException.class);
 
-          for (Flux<Integer> call :
-              List.of(stock.flux(source).take(2), stock.mono(source.next()).flux())) {
-            var subscription = call.subscribe();
-            assertThatThrownBy(stock.mono(Mono.empty())::block)
-                .isInstanceOf(BulkheadFullException.class);
-            subscription.dispose();
-            assertThat(stock.mono(Mono.empty()).block()).isNull();
-          }
+          subscription.dispose();
 
-          assertThat(signals).containsExactly(2L, "cancel", Long.MAX_VALUE, "cancel");
+          assertThat(stock.mono(Mono.empty()).block()).isNull();
+          assertThat(signals).containsExactly("cancel");
         });
   }
 }

@@ -38,9 +38,6 @@ import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
-import org.springframework.kafka.core.DefaultKafkaProducerFactory;
-import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -217,7 +214,6 @@ class MessagingTest {
     fails(
         unconfigured().withPropertyValues("ashlar.messaging.enabled=true"),
         "ashlar.messaging.kafka.bootstrap-servers");
-    fails(application().withPropertyValues(kafka), "set either this property");
     fails(unconfigured().withPropertyValues(kafka), "ashlar.messaging.install-schema");
     fails(
         unconfigured().withPropertyValues(kafka, "ashlar.messaging.kafka.properties.lingr.ms=1"),
@@ -257,44 +253,6 @@ class MessagingTest {
           await().atMost(LONG).until(() -> sentIds.size() == 2);
           assertThat(sentIds.get(1)).isEqualTo(sentIds.get(0));
         });
-  }
-
-  @Test
-  void busUsesSpringKafkaPropertiesEvenWithoutSpringKafka() {
-    ApplicationContextRunner application =
-        unconfigured()
-            .withPropertyValues(
-                "ashlar.messaging.install-schema=true",
-                "spring.kafka.bootstrap-servers=localhost:1");
-
-    application.run(
-        context -> assertThat(context.getBean(Bus.class)).hasToString("KafkaBus[localhost:1]"));
-    fails(application.withPropertyValues("spring.kafka.properties.linger.ms=soon"), "linger.ms");
-    fails(application.withPropertyValues("spring.kafka.security.protocol=SLL"), "SLL");
-    fails(application.withPropertyValues("spring.kafka.ssl.bundle=kafka"), "ssl.bundle");
-  }
-
-  @Test
-  void busInheritsTheSettingsOfSpringKafkasFactories() {
-    Map<String, Object> settings = Map.of("bootstrap.servers", "localhost:2", "acks", "1");
-    ApplicationContextRunner application =
-        unconfigured()
-            .withPropertyValues("ashlar.messaging.install-schema=true")
-            .withBean(
-                DefaultKafkaProducerFactory.class,
-                () -> new DefaultKafkaProducerFactory<>(settings))
-            .withBean(KafkaAdmin.class, () -> new KafkaAdmin(settings));
-
-    application
-        .withBean(
-            DefaultKafkaConsumerFactory.class, () -> new DefaultKafkaConsumerFactory<>(settings))
-        .run(
-            context -> assertThat(context.getBean(Bus.class)).hasToString("KafkaBus[localhost:2]"));
-    fails(
-        application.withBean(
-            DefaultKafkaConsumerFactory.class,
-            () -> new DefaultKafkaConsumerFactory<>(Map.of("bootstrap.servers", "other:1"))),
-        "differs from the producer's");
   }
 
   record WithCallbacks(JdbcTemplate jdbc) {

@@ -23,7 +23,6 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -36,7 +35,6 @@ class SlowCommitTest {
   @EnableTransactionManagement
   static class Advices {}
 
-  /** Asynchronous results need the attribute, so only the rules for timeouts protect them. */
   @Guarded(value = "orders", idempotent = true)
   static class Orders {
     @Autowired JdbcTemplate jdbc;
@@ -46,7 +44,6 @@ class SlowCommitTest {
       return cell;
     }
 
-    @Guarded("orders")
     @Transactional
     public String value(String cell) {
       return insert(cell);
@@ -62,18 +59,12 @@ class SlowCommitTest {
       return Mono.just(insert(cell));
     }
 
-    @Transactional
-    public Flux<String> flux(String cell) {
-      return Flux.just(insert(cell));
-    }
-
     @Async
     @Transactional
     public CompletableFuture<String> async(String cell) {
       return future(cell);
     }
 
-    @Guarded("orders")
     @Cacheable("orders")
     public String cachedValue(String cell) {
       return insert(cell);
@@ -87,11 +78,6 @@ class SlowCommitTest {
     @Cacheable("orders")
     public Mono<String> cachedMono(String cell) {
       return Mono.fromCallable(() -> insert(cell));
-    }
-
-    @Cacheable("orders")
-    public Flux<String> cachedFlux(String cell) {
-      return cachedMono(cell).flux();
     }
   }
 
@@ -119,12 +105,10 @@ class SlowCommitTest {
                   () -> orders.value("value"),
                   () -> orders.future("future").join(),
                   () -> orders.mono("mono").block(),
-                  () -> orders.flux("flux").blockLast(),
                   () -> orders.async("async").join(),
                   () -> orders.cachedValue("cached value"),
                   () -> orders.cachedFuture("cached future").join(),
-                  () -> orders.cachedMono("cached mono").block(),
-                  () -> orders.cachedFlux("cached flux").blockLast());
+                  () -> orders.cachedMono("cached mono").block());
           List<String> acknowledged = new ArrayList<>();
 
           for (Callable<String> cell : cells) {

@@ -9,8 +9,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
@@ -78,19 +76,14 @@ class SslBundleTest {
   }
 
   /** Such a bundle trusts the JDK's authorities, from which anyone can get a certificate. */
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "rpc.server.ssl-bundle=own rpc.server.client-auth=required",
-        "kv.ssl-bundle=own kv.self=a kv.members=a=localhost:1",
-        "cluster.ssl-bundle=own cluster.self=a cluster.members=a=localhost:1 cluster.directory=unused"
-      })
-  void mutualTlsWithoutATruststoreStopsTheStart(String properties) {
+  @Test
+  void mutualTlsWithoutATruststoreStopsTheStart() {
     Applications.runner(RpcTest.Free.class)
         .withBean(
             SslBundles.class,
             () -> new DefaultSslBundleRegistry("own", SslBundle.of(SslStoreBundle.NONE)))
-        .withPropertyValues(properties.replaceAll("(^| )", "$1ashlar.").split(" ", -1))
+        .withPropertyValues(
+            "ashlar.rpc.server.ssl-bundle=own", "ashlar.rpc.server.client-auth=required")
         .run(context ->
             assertThat(Applications.messages(context.getStartupFailure()))
                 .contains("needs a truststore"));

@@ -58,7 +58,7 @@ class SplitShopTest {
     Map<String, String> properties = new HashMap<>(RELAXED);
     properties.put("shop.notifications.limit.burst", "1000000");
     properties.put("shop.orders.payment-check", "2s");
-    properties.put("ashlar.coordination.timeout", "60s");
+    properties.put("shop.registry.timeout", "60s");
     shop = Deployment.in(data, FreePorts.next(), properties);
     shop.start(Deployment.Layout.SPLIT);
     HttpClient client = shop.client();

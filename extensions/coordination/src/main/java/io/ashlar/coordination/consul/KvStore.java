@@ -3,7 +3,6 @@ package io.ashlar.coordination.consul;
 import io.ashlar.coordination.engine.Feed;
 import io.ashlar.coordination.engine.Store;
 import io.ashlar.coordination.engine.Versioned;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -34,27 +33,10 @@ record KvStore(ConsulApi api) implements Store {
   }
 
   @Override
-  public List<Versioned> list(String prefix) {
-    return decode(api.get("kv/" + prefix + "?recurse&consistent"));
-  }
-
-  @Override
-  public List<String> keys(String prefix) {
-    return entries(api.get("kv/" + prefix + "?keys&consistent")).stream().map(Json::text).toList();
-  }
-
-  @Override
-  public long commit(
-      String key, long revision, byte[] value, Map<String, byte[]> puts, List<String> deletes) {
-    Base64.Encoder base64 = Base64.getEncoder();
-    List<Map<String, Object>> operations = new ArrayList<>();
-    operations.add(
-        Map.of(
-            "Verb", "cas", "Key", key, "Index", revision, "Value", base64.encodeToString(value)));
-    puts.forEach((other, bytes) ->
-        operations.add(Map.of("Verb", "set", "Key", other, "Value", base64.encodeToString(bytes))));
-    deletes.forEach(other -> operations.add(Map.of("Verb", "delete", "Key", other)));
-    return transact(operations);
+  public long commit(String key, long revision, byte[] value) {
+    String encoded = Base64.getEncoder().encodeToString(value);
+    return transact(
+        List.of(Map.of("Verb", "cas", "Key", key, "Index", revision, "Value", encoded)));
   }
 
   /** Returns the revision of the first key, or 0 if a condition has failed. */

@@ -12,20 +12,6 @@ public interface LockBackend {
    */
   @Nullable Grant acquire(String name, long waitNanos);
 
-  /** Returns whether grants have fencing tokens. */
-  default boolean hasTokens() {
-    return true;
-  }
-
-  /**
-   * A backend whose client has its own timeouts and retries, so that {@link #acquire} can outlast
-   * the coordinator's timeout. A waiter tells an outage from a long wait by pinging it.
-   */
-  interface Monitored extends LockBackend {
-    /** Returns when the backend has responded to a request. May block or throw. */
-    void ping();
-  }
-
   /** An acquired lock, whose lease is renewed in the background. */
   interface Grant {
     /** Returns the fencing token. */

@@ -8,10 +8,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,12 +18,10 @@ import org.slf4j.LoggerFactory;
  * The requests of one thread whose turn has come in a {@link LockQueue}. If the wait is limited,
  * the requests run in another thread, so that the caller returns in time whatever the client of the
  * backend does. A grant that arrives too late is released. An unlimited wait needs no such thread,
- * which saves two hand-offs, unless the backend is {@linkplain LockBackend.Monitored monitored}.
+ * which saves two hand-offs.
  */
 final class LockRequest {
   private static final Logger LOG = LoggerFactory.getLogger(LockRequest.class);
-
-  private static final int PINGS_PER_TIMEOUT = 4;
 
   private final Scope scope;
   private final LockBackend backend;
@@ -58,9 +54,6 @@ final class LockRequest {
    * Waits without a limit. Closing the scope interrupts this thread, and the flag is cleared again.
    */
   LockBackend.@Nullable Grant awaitIndefinitely() {
-    if (backend instanceof LockBackend.Monitored) {
-      return await(Waits.UNLIMITED, Waits.UNLIMITED);
-    }
     try {
       scope.add(this, this::interruptCaller);
       return retry(Waits.UNLIMITED);
@@ -96,9 +89,6 @@ final class LockRequest {
     scope.add(
         this, () -> result.completeExceptionally(new IllegalStateException(scope + " is closed")));
     Workers.Task requests = scope.workers().run(() -> request(waitNanos));
-    if (backend instanceof LockBackend.Monitored monitored) {
-      failOnSilence(monitored);
-    }
     try {
       return result.get(Waits.withinDeadline(timeoutNanos), TimeUnit.NANOSECONDS).orElse(null);
     } catch (InterruptedException e) {
@@ -118,38 +108,6 @@ final class LockRequest {
     } finally {
       scope.remove(this);
     }
-  }
-
-  /** Counts intervals instead of time, so that a pause of this JVM is not taken for an outage. */
-  private void failOnSilence(LockBackend.Monitored monitored) {
-    Duration timeout = scope.options().timeout();
-    long interval = timeout.toNanos() / PINGS_PER_TIMEOUT;
-    AtomicInteger silentIntervals = new AtomicInteger();
-    Runnable ping =
-        () -> {
-          try {
-            monitored.ping();
-            silentIntervals.set(0);
-          } catch (RuntimeException e) {
-            scope.failures.increment();
-          }
-        };
-    Runnable check =
-        () -> {
-          if (silentIntervals.incrementAndGet() > PINGS_PER_TIMEOUT) {
-            BackendUnavailableException outage =
-                recordFailure("no response within " + timeout, null);
-            failures.outage = outage;
-            result.completeExceptionally(outage);
-          }
-        };
-    Future<?> pings = scope.workers().repeat(ping, interval);
-    Future<?> checks = scope.workers().tick(check, interval);
-    Object unused =
-        result.whenComplete((grant, failure) -> {
-          pings.cancel(false);
-          checks.cancel(false);
-        });
   }
 
   private void abandon(Workers.Task requests) {

@@ -1,13 +1,9 @@
 package io.ashlar.coordination.engine;
 
-import io.ashlar.coordination.CoordinationStats;
 import io.ashlar.coordination.DistributedLock;
 import io.ashlar.coordination.DistributedLock.Hold;
-import io.ashlar.coordination.LockProvider;
-import io.ashlar.coordination.Reservation;
 import io.ashlar.resilience.DeadlineExceededException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,13 +17,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Implements locks on a {@link LockBackend}. It tracks the holds, and notifies holders of a loss.
  */
-public class Locks implements LockProvider {
+final class Locks {
   private static final Logger LOG = LoggerFactory.getLogger(Locks.class);
   private static final int MAX_NAME_LENGTH = 200;
 
-  final Scope scope;
+  private final Scope scope;
   private final LockBackend backend;
-  private final Registers registers;
 
   /** The locks that threads are waiting for. */
   private final Map<String, LockQueue> queues = new ConcurrentHashMap<>();
@@ -35,21 +30,13 @@ public class Locks implements LockProvider {
   /** The latest hold of each lock, to detect a thread that would wait for itself. */
   private final Map<String, LockHold> holds = new ConcurrentHashMap<>();
 
-  /** Creates locks that own their scope. */
-  public Locks(Scope scope, LockBackend backend, Registers registers) {
+  Locks(Scope scope, LockBackend backend) {
     this.scope = scope;
     this.backend = backend;
-    this.registers = registers;
   }
 
-  @Override
-  public DistributedLock lock(String name) {
+  DistributedLock lock(String name) {
     return new NamedLock(requireName(name));
-  }
-
-  @Override
-  public Optional<Reservation> tryReserve(String name, Instant end) {
-    return StoredReservation.tryCreate(scope, registers, requireName(name), end);
   }
 
   private static String requireName(String name) {
@@ -61,36 +48,6 @@ public class Locks implements LockProvider {
               + MAX_NAME_LENGTH);
     }
     return Names.requireUnicode(name);
-  }
-
-  @Override
-  public String name() {
-    return scope.options().name();
-  }
-
-  @Override
-  public CoordinationStats stats() {
-    return scope.stats();
-  }
-
-  @Override
-  public String describe() {
-    return scope.describe();
-  }
-
-  @Override
-  public void onClose(Runnable action) {
-    scope.onClose(action);
-  }
-
-  @Override
-  public void close() {
-    scope.close();
-  }
-
-  @Override
-  public String toString() {
-    return scope.toString();
   }
 
   private final class NamedLock implements DistributedLock {
@@ -144,11 +101,6 @@ public class Locks implements LockProvider {
     }
 
     @Override
-    public boolean hasTokens() {
-      return backend.hasTokens();
-    }
-
-    @Override
     public String toString() {
       return "the lock " + name + " of " + scope;
     }
@@ -167,11 +119,6 @@ public class Locks implements LockProvider {
 
     @Override
     public long token() {
-      if (!backend.hasTokens()) {
-        throw new UnsupportedOperationException(
-            scope
-                + " has no fencing tokens, because a failover could repeat one: use raft, Consul or ZooKeeper");
-      }
       return grant.token();
     }
 
@@ -223,7 +170,8 @@ public class Locks implements LockProvider {
           + name
           + (isHeld() ? " is held by " : " was held by ")
           + acquirer.getName()
-          + (backend.hasTokens() ? ", token " + grant.token() : "");
+          + ", token "
+          + grant.token();
     }
   }
 }

@@ -31,7 +31,7 @@ public final class Names {
     return name;
   }
 
-  /** Returns any text as one segment that is valid in a URL and in a path of ZooKeeper. */
+  /** Returns any text as one segment that is valid in a URL. */
   public static String escape(String text) {
     String encoded =
         URLEncoder.encode(requireUnicode(text), UTF_8).replace("+", "%20").replace("*", "%2A");

@@ -72,7 +72,7 @@ public final class TextFormat {
         .collect(Collectors.toMap(name -> name, entries::getProperty));
   }
 
-  static boolean isNewer(byte[] value) {
+  private static boolean isNewer(byte[] value) {
     return firstLine(value).startsWith(HEADER) && !firstLine(value).equals(HEADER + VERSION);
   }
 

@@ -8,15 +8,12 @@ import io.ashlar.coordination.InvalidConfigException;
 import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,11 +23,9 @@ import org.slf4j.LoggerFactory;
 final class WatchedConfig implements ConfigStore {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedConfig.class);
   private static final ConfigSnapshot EMPTY = new ConfigSnapshot(0, Map.of());
-  private static final Duration WAIT_WITH_COPY = Duration.ofSeconds(2);
 
   private final Scope scope;
   private final ConfigVersions versions;
-  private final Optional<LocalCopy> copy;
   private final Broadcast<ConfigSnapshot> applied;
   private final Broadcast<InvalidConfigException> rejections;
   private final Follower<Optional<Versioned>> follower;
@@ -42,23 +37,18 @@ final class WatchedConfig implements ConfigStore {
   /** The last entry that was applied or rejected. Written under {@link #order}. */
   private volatile @Nullable Versioned seen;
 
-  /** The applied entry, until the history is known to have it. */
-  private final AtomicReference<@Nullable Versioned> unsaved = new AtomicReference<>();
-
-  private WatchedConfig(Scope scope, ConfigVersions versions, ConfigOptions options) {
+  private WatchedConfig(Scope scope, ConfigVersions versions) {
     this.scope = scope;
     this.versions = versions;
     this.applied = new Broadcast<>(scope.workers());
     this.rejections = new Broadcast<>(scope.workers());
-    this.copy = options.localCopy().map(file -> new LocalCopy(scope, file, versions.key()));
-    copy.map(LocalCopy::load).filter(this::isValid).ifPresent(applied::publish);
     this.follower =
         new Follower<>(scope, "the watch of " + versions.key(), versions::watch, this::received);
   }
 
   static WatchedConfig open(Scope scope, Store store, String name, ConfigOptions options) {
     WatchedConfig config =
-        new WatchedConfig(scope, new ConfigVersions(scope, store, name, options), options);
+        new WatchedConfig(scope, new ConfigVersions(scope, store, name, options));
     scope.add(config, config::close);
     try {
       config.awaitValues();
@@ -72,14 +62,8 @@ final class WatchedConfig implements ConfigStore {
   private void awaitValues() {
     Duration timeout = scope.options().timeout();
     long begin = System.nanoTime();
-    follower.awaitAttempt(applied.latest() == null ? timeout : WAIT_WITH_COPY);
+    follower.awaitAttempt(timeout);
     if (follower.awaitState(Duration.ZERO)) {
-      return;
-    } else if (applied.latest() != null) {
-      LOG.atWarn()
-          .addKeyValue("name", scope)
-          .addKeyValue("key", versions.key())
-          .log("{}: {} starts with its last known values", scope, versions.key());
       return;
     } else if (follower.failure() instanceof IllegalStateException permanent) {
       throw new IllegalStateException(permanent.getMessage(), permanent);
@@ -91,14 +75,10 @@ final class WatchedConfig implements ConfigStore {
           scope
               + " cannot read "
               + versions.key()
-              + ", and there is no local copy: "
+              + ": "
               + Objects.toString(follower.failure(), "no response"),
           follower.failure());
     }
-  }
-
-  private boolean isValid(ConfigSnapshot snapshot) {
-    return versions.violation(snapshot) == null;
   }
 
   private void received(Optional<Versioned> state, boolean isAfterGap) {
@@ -110,15 +90,10 @@ final class WatchedConfig implements ConfigStore {
     } finally {
       order.unlock();
     }
-    copy.ifPresent(file -> file.save(this::current));
-    saveEdit();
   }
 
   private long seenRevision() {
-    return revisionOf(seen);
-  }
-
-  private static long revisionOf(@Nullable Versioned entry) {
+    Versioned entry = seen;
     return entry == null ? 0 : entry.revision();
   }
 
@@ -129,17 +104,15 @@ final class WatchedConfig implements ConfigStore {
         || seen.revision() != entry.revision()
         || !Arrays.equals(seen.value(), entry.value())) {
       applyNew(entry);
-    } else if (rejections.latest() != null) {
-      applyLastValid(entry.revision());
     }
     seen = entry;
   }
 
   private void applyAbsence() {
-    applyLastValid(0);
+
     if (current().version() == 0) {
       applied.publish(EMPTY);
-    } else if (seen != null || rejections.latest() == null) {
+    } else if (seen != null) {
       reject(
           new InvalidConfigException(
               versions.key() + " is missing; the next update stores it again", null));
@@ -164,75 +137,17 @@ final class WatchedConfig implements ConfigStore {
                 snapshot.values().keySet());
         applied.publish(snapshot);
         rejections.publish(null);
-        unsaved.set(entry);
+
         return;
       }
     } catch (InvalidConfigException e) {
       violation = e;
     }
-    applyLastValid(entry.revision());
+
     if (applied.latest() == null) {
       throw violation;
     }
     reject(violation);
-  }
-
-  /**
-   * Takes the last valid version from the store, so that processes agree whenever they have
-   * started. The history can change without an event of the watch, so this is repeated on each poll
-   * while the stored version is missing or invalid.
-   *
-   * @param unusableRevision the revision of the invalid entry, or 0 if the key is missing
-   */
-  private void applyLastValid(long unusableRevision) {
-    saveEdit();
-    List<ConfigSnapshot> history = versions.history();
-    long version = current().version();
-    // After an import, only the position in the history tells which version is newer.
-    boolean isInHistory = history.stream().anyMatch(saved -> saved.version() == version);
-    history.stream()
-        .filter(this::isValid)
-        .findFirst()
-        .filter(saved -> isInHistory ? saved.version() != version : saved.version() > version)
-        // If the key has changed meanwhile, the watch delivers the versions in their order.
-        .filter(
-            saved -> applied.latest() == null || revisionOf(versions.read()) == unusableRevision)
-        .ifPresent(applied::publish);
-    if (applied.latest() == null) {
-      // Starting with the defaults would hide the settings.
-      InvalidConfigException violation =
-          versions.newestCopy().map(versions::violation).orElse(null);
-      if (violation != null) {
-        throw violation;
-      }
-    }
-  }
-
-  /** An outage ends the follower's round, and its next round tries again. */
-  private void saveEdit() {
-    Versioned entry = unsaved.get();
-    if (entry == null) {
-      return;
-    }
-    try {
-      versions.saveEdit(entry);
-    } catch (IllegalStateException accessDenied) {
-      LOG.atWarn()
-          .addKeyValue("name", scope)
-          .addKeyValue("version", entry.revision())
-          .log(
-              "{}: version {} may be missing from the history: {}",
-              scope,
-              entry.revision(),
-              accessDenied.getMessage());
-    }
-    unsaved.compareAndSet(entry, null);
-  }
-
-  /** Without the current document, the history is newer than this process's memory. */
-  private ConfigSnapshot lastStored() {
-    saveEdit();
-    return versions.newestCopy().orElseGet(this::current);
   }
 
   private void reject(InvalidConfigException violation) {
@@ -252,32 +167,6 @@ final class WatchedConfig implements ConfigStore {
 
   @Override
   public ConfigSnapshot update(UnaryOperator<ConfigSnapshot> change) {
-    // A document that this release cannot read is not replaced, because its values would be lost.
-    return store(entry -> change.apply(entry.map(versions::decode).orElseGet(this::lastStored)));
-  }
-
-  @Override
-  public ConfigSnapshot rollback(long version) {
-    List<ConfigSnapshot> history = history();
-    ConfigSnapshot earlier =
-        history.stream()
-            .filter(each -> each.version() == version)
-            .findFirst()
-            .orElseThrow(() ->
-                new IllegalArgumentException(
-                    "version="
-                        + version
-                        + ", must be one of "
-                        + history.stream().map(ConfigSnapshot::version).toList()));
-    return store(entry -> {
-      entry
-          .filter(stored -> TextFormat.isNewer(stored.value()))
-          .ifPresent(versions::decode); // throws
-      return earlier;
-    });
-  }
-
-  private ConfigSnapshot store(Function<Optional<Versioned>, ConfigSnapshot> change) {
     long begin = System.nanoTime();
     for (int conflicts = 0; ; conflicts++) {
       requireOpen();
@@ -298,17 +187,18 @@ final class WatchedConfig implements ConfigStore {
     }
   }
 
-  private @Nullable Versioned tryUpdate(Function<Optional<Versioned>, ConfigSnapshot> change) {
+  /** Returns null after a concurrent change. */
+  private @Nullable Versioned tryUpdate(UnaryOperator<ConfigSnapshot> change) {
     Versioned entry = versions.read();
-    Optional<ConfigSnapshot> stored = Optional.ofNullable(entry).flatMap(versions::tryDecode);
+    // A document that this release cannot read is not replaced, because its values would be lost.
+    ConfigSnapshot stored = entry == null ? current() : versions.decode(entry);
     ConfigSnapshot next =
-        Objects.requireNonNull(
-            change.apply(Optional.ofNullable(entry)), "the change has returned null");
+        Objects.requireNonNull(change.apply(stored), "the change has returned null");
     InvalidConfigException violation = versions.violation(next);
     if (violation != null) {
       throw violation;
     }
-    return stored.isPresent() && stored.get().values().equals(next.values())
+    return entry != null && stored.values().equals(next.values())
         ? entry
         : versions.replace(entry, next);
   }
@@ -324,12 +214,6 @@ final class WatchedConfig implements ConfigStore {
     } finally {
       order.unlock();
     }
-  }
-
-  @Override
-  public List<ConfigSnapshot> history() {
-    requireOpen();
-    return versions.history();
   }
 
   @Override
@@ -355,11 +239,9 @@ final class WatchedConfig implements ConfigStore {
     if (!isClosed.getAndSet(true)) {
       applied.close();
       rejections.close();
-      copy.ifPresent(LocalCopy::close);
+
       follower.close();
-      if (applied.latest() != null) {
-        copy.ifPresent(file -> scope.cleanUp(() -> file.save(this::current)));
-      }
+
       scope.remove(this);
     }
   }

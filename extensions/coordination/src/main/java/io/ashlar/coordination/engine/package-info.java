@@ -1,6 +1,6 @@
 /**
- * Everything that backends share. A backend implements {@code LockBackend}, and perhaps {@code
- * Registers}, {@code Store} and {@code Directory}. Not exported.
+ * Everything that backends share. A backend implements {@code LockBackend}, {@code Store} and
+ * {@code Directory}. Not exported.
  */
 @NullMarked
 package io.ashlar.coordination.engine;

@@ -14,9 +14,6 @@ import io.ashlar.raft.map.Transaction;
 import io.ashlar.raft.map.TransactionResult;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,21 +44,12 @@ record MapStore(ReplicatedMap map) implements Store {
   }
 
   @Override
-  public List<Versioned> list(String prefix) {
-    return call(() -> map.list(prefix)).entries().stream().map(MapStore::convert).toList();
-  }
-
-  @Override
-  public long commit(
-      String key, long revision, byte[] value, Map<String, byte[]> puts, List<String> deletes) {
-    List<Operation> operations = new ArrayList<>(List.of(Operation.put(key, value)));
-    puts.forEach((other, bytes) -> operations.add(Operation.put(other, bytes)));
-    deletes.forEach(other -> operations.add(Operation.delete(other)));
+  public long commit(String key, long revision, byte[] value) {
     try {
       TransactionResult result =
           map.transact(
               Transaction.when(Condition.revisionIs(key, revision))
-                  .then(operations.toArray(Operation[]::new)));
+                  .then(Operation.put(key, value)));
       return result.succeeded() ? result.revision() : 0;
     } catch (RaftException e) {
       String reason = String.valueOf(e.getMessage());

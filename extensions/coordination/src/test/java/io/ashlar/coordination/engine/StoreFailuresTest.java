@@ -1,9 +1,7 @@
 package io.ashlar.coordination.engine;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.coordination.ConfigKey;
@@ -12,17 +10,12 @@ import io.ashlar.coordination.ConfigStore;
 import io.ashlar.coordination.CoordinationOptions;
 import io.ashlar.coordination.IdOptions;
 import io.ashlar.coordination.IdUnavailableException;
-import io.ashlar.coordination.InvalidConfigException;
 import io.ashlar.coordination.UnknownUpdateOutcomeException;
-import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,18 +24,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Configurations and reservations on a store in memory, whose watch and writes the test controls.
- */
+/** Configurations and ids on a store in memory, which the test controls. */
 @Timeout(120)
 class StoreFailuresTest implements Store {
-  private static final String CURRENT = "ashlar/config/shop/current";
   private static final ConfigKey<Integer> RATE = ConfigKey.ofInt("rate", 0);
 
   private final Scope scope =
       new Scope(CoordinationOptions.ofDefaults().withTimeout(Duration.ofMinutes(1)), "test");
   private final NavigableMap<String, Versioned> entries = new ConcurrentSkipListMap<>();
-  private volatile Runnable beforeWrite = () -> {};
   private final Semaphore watchEvents = new Semaphore(0);
   private long lastRevision;
 
@@ -59,104 +48,22 @@ class StoreFailuresTest implements Store {
     entries.put(key, new Versioned(key, value, ++lastRevision));
   }
 
-  private void edit(String text) {
-    put(CURRENT, text.getBytes(UTF_8));
-  }
-
-  @Test
-  void importWithNewRevisionsKeepsTheOrderOfTheHistory() {
-    open().update(values -> values.with(RATE, 1));
-    edit("rate=2");
-    assertThat(open().history()).hasSize(2);
-    List.copyOf(entries.values()).forEach(entry -> put(entry.key(), entry.value()));
-
-    edit("rate=oops");
-
-    assertThat(open().get(RATE)).isEqualTo(2);
-  }
-
-  @Test
-  void editIsSavedAlthoughTheFirstAttemptFailsAndATypoFollows() {
-    edit("rate=2");
-    beforeWrite =
-        () -> {
-          beforeWrite = () -> {};
-          edit("rate=oops");
-          throw new BackendUnavailableException("reset", null);
-        };
-    ConfigStore running = open();
-
-    await().until(() -> !running.history().isEmpty());
-
-    assertThat(open().get(RATE)).isEqualTo(2);
-  }
-
-  @Test
-  void updateAfterADeletionKeepsChangesThatItsProcessHasNotSeen() {
-    ConfigStore lagging = open();
-    open().update(values -> values.with(RATE, 2));
-    entries.remove(CURRENT);
-
-    assertThat(lagging.update(values -> values.with("other", "x")).get(RATE)).isEqualTo(2);
-  }
-
-  @Test
-  void historyThatThisReleaseRejectsIsNotTakenForAnEmptyStore() {
-    WatchedConfig.open(scope, this, "shop", ConfigOptions.of())
-        .update(values -> values.with("rate", "1.5"));
-    entries.remove(CURRENT);
-
-    assertThatThrownBy(this::open).isInstanceOf(InvalidConfigException.class);
-  }
-
-  @Test
-  void reservationIsUndoneIfItsCallerHasGivenUp() {
-    CompletableFuture<Boolean> response = new CompletableFuture<>();
-    beforeWrite = response::join;
-    Deadline standingStill = Deadline.after(Duration.ofMillis(1), () -> 0);
-    assertThatThrownBy(() -> standingStill.call(this::reserve))
-        .isInstanceOf(UnknownUpdateOutcomeException.class);
-
-    response.complete(true);
-
-    await().until(() -> !entries.isEmpty() && reserve());
-  }
-
-  @Test
-  void malformedReservationNamesItsKey() {
-    put("ashlar/reservations/job", "owner=a\nend=soon".getBytes(UTF_8));
-
-    assertThatThrownBy(this::reserve).hasMessageContainingAll("reservations/job", "Delete the key");
-  }
-
-  private boolean reserve() {
-    return StoredReservation.tryCreate(scope, this, "job", Instant.MAX).isPresent();
-  }
-
   @Override
   public Versioned get(String key) {
     return entries.get(key);
   }
 
   @Override
-  public List<Versioned> list(String prefix) {
-    return entries.values().stream().filter(entry -> entry.key().startsWith(prefix)).toList();
-  }
+  public synchronized long commit(String key, long revision, byte[] value) {
 
-  @Override
-  public synchronized long commit(
-      String key, long revision, byte[] value, Map<String, byte[]> puts, List<String> deletes) {
-    beforeWrite.run();
     if (revision != (entries.containsKey(key) ? get(key).revision() : 0)) {
       return 0;
     }
     put(key, value);
-    puts.forEach((other, bytes) -> entries.put(other, new Versioned(other, bytes, lastRevision)));
-    deletes.forEach(entries::remove);
     return lastRevision;
   }
 
-  /** Delivers the first state, and then lags until the test releases an event. */
+  /** Delivers the first state, and then lags indefinitely. */
   @Override
   public Feed<Optional<Versioned>> watch(String key) {
     AtomicBoolean hasDelivered = new AtomicBoolean();
@@ -170,106 +77,6 @@ class StoreFailuresTest implements Store {
       }
       return Optional.ofNullable(get(key));
     };
-  }
-
-  @Test
-  void editBeforeAnImportIsSaved() {
-    open().update(values -> values.with(RATE, 1));
-    edit("rate=2");
-    List.copyOf(entries.values()).forEach(entry -> put(entry.key(), entry.value()));
-    assertThat(open().get(RATE)).isEqualTo(2);
-
-    edit("rate=oops");
-
-    assertThat(open().get(RATE)).isEqualTo(2);
-  }
-
-  @Test
-  void editThatIsTooLargeForTheHistoryIsRejected() {
-    open().update(values -> values.with(RATE, 1));
-
-    edit("rate=2\nfiller=" + "x".repeat(110_000));
-
-    assertThat(open().get(RATE)).isEqualTo(1);
-  }
-
-  @Test
-  void historyInANewerFormatIsNotTakenForAnEmptyStore() {
-    ConfigStore running = open();
-
-    put("ashlar/config/shop/history/" + "0".repeat(19), "#ashlar-format 99\n".getBytes(UTF_8));
-
-    assertThatThrownBy(this::open).isInstanceOf(InvalidConfigException.class);
-    assertThatThrownBy(() -> running.update(values -> values.with(RATE, 3)))
-        .isInstanceOf(InvalidConfigException.class);
-  }
-
-  /** A history that was imported from an older cluster has numbers above all current revisions. */
-  @Test
-  void processThatMissedARepairAdoptsItDespiteAHigherImportedVersion() {
-    put("ashlar/config/shop/history/%019d".formatted(5_000_000), "rate=1".getBytes(UTF_8));
-    edit("rate=oops");
-    ConfigStore lagging = open();
-    assertThat(lagging.get(RATE)).isEqualTo(1);
-
-    // The other process must stop watching, or it could take all of the events below.
-    try (ConfigStore other = open()) {
-      other.update(values -> values.with(RATE, 2));
-    }
-    edit("rate=oops again");
-    watchEvents.release(10);
-
-    await().atMost(Duration.ofMinutes(1)).until(() -> lagging.get(RATE) == 2);
-  }
-
-  @Test
-  void updateAfterADeletionKeepsAnEditThatCouldNotBeSavedEarlier() {
-    open().update(values -> values.with(RATE, 1));
-    edit("rate=2");
-    Thread updater = Thread.currentThread();
-    beforeWrite =
-        () -> {
-          if (!Thread.currentThread().equals(updater)) {
-            throw new BackendUnavailableException("the watch cannot write", null);
-          }
-        };
-    ConfigStore running = open();
-
-    entries.remove(CURRENT);
-
-    assertThat(running.update(values -> values.with("other", "x")).get(RATE)).isEqualTo(2);
-  }
-
-  /** The first version is written and deleted between two events of a watch. */
-  @Test
-  void processWithDefaultsTakesADeletedVersionFromTheHistory() {
-    ConfigStore lagging = open();
-    try (ConfigStore other = open()) {
-      other.update(values -> values.with(RATE, 2));
-    }
-    entries.remove(CURRENT);
-
-    watchEvents.release(10);
-
-    await().atMost(Duration.ofMinutes(1)).until(() -> lagging.get(RATE) == 2);
-  }
-
-  /** A slow process saves a valid edit only after another process has seen the next typo. */
-  @Test
-  void editThatEntersTheHistoryAfterATypoIsApplied() {
-    try (ConfigStore other = open()) {
-      other.update(values -> values.with(RATE, 1));
-    }
-    edit("rate=2");
-    Versioned edit = get(CURRENT);
-    edit("rate=oops");
-    ConfigStore running = open();
-    assertThat(running.get(RATE)).isEqualTo(1);
-
-    put("ashlar/config/shop/history/%019d".formatted(edit.revision()), edit.value());
-    watchEvents.release(10);
-
-    await().atMost(Duration.ofMinutes(1)).until(() -> running.get(RATE) == 2);
   }
 
   /** The store restarts empty, with lower revisions, and the watch has not noticed yet. */

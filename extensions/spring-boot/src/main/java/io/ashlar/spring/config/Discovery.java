@@ -2,7 +2,11 @@ package io.ashlar.spring.config;
 
 import io.ashlar.loadbalancer.EndpointSource;
 
-/** The registry as the clients see it, without a dependency on {@code ashlar-coordination}. */
+/**
+ * A bean through which {@code lb://} and rpc clients find services that have no configured
+ * addresses. With {@code ashlar-coordination}, it is {@code coordinator.registry()::source}.
+ */
+@FunctionalInterface
 public interface Discovery {
   /**
    * {@return the instances of a service}

@@ -50,9 +50,7 @@ public final class Endpoints implements AutoCloseable {
     }
     if (addresses.isEmpty() == (dns == null)) {
       throw section.invalid(
-          "addresses",
-          addresses,
-          "set either addresses or dns, or use the registry of ashlar-coordination");
+          "addresses", addresses, "set either addresses or dns, or declare a Discovery bean");
     }
     if (dns != null) {
       InetSocketAddress name = parse(section, "dns", dns);

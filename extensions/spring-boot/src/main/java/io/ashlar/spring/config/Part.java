@@ -24,16 +24,10 @@ import org.springframework.util.ReflectionUtils;
 public enum Part {
   /** The cache manager. */
   CACHE(null, null),
-  /** The Raft group. */
-  CLUSTER(null, null),
-  /** Locks, discovery and stored properties. */
-  COORDINATION(null, null),
   /** Guarded methods. */
   GUARDS("Guarded", "ashlarGuardedAdvisor"),
   /** Balancing of HTTP requests. */
   HTTP(null, null),
-  /** The key-value store. */
-  KV(null, null),
   /** The outbox and the inboxes. */
   MESSAGING("InboxListener", "ashlarInboxes"),
   /** Remote calls. */
@@ -70,15 +64,7 @@ public enum Part {
     return StreamSupport.stream(ConfigurationPropertySources.get(environment).spliterator(), false)
             .anyMatch(source ->
                 source.containsDescendantOf(prefix()) == ConfigurationPropertyState.PRESENT)
-        || findAnnotatedBean(beans).isPresent()
-        || (this == COORDINATION
-            && (CLUSTER.isRequested(environment, beans) || hasCoordinator(beans)));
-  }
-
-  private static boolean hasCoordinator(ListableBeanFactory beans) {
-    return MovedType.find("io.ashlar.coordination.Coordinator")
-        .filter(found -> beans.getBeanNamesForType(found.type(), true, false).length > 0)
-        .isPresent();
+        || findAnnotatedBean(beans).isPresent();
   }
 
   /** Returns whether this part has an annotation that would have no effect. */

@@ -29,7 +29,6 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.http.HttpStatusCode;
-import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.web.ErrorResponse;
@@ -46,11 +45,8 @@ class AshlarGuardAutoConfiguration {
   /** Eager, so that a wrong value stops the start of a lazy application, too. */
   @Bean
   @Lazy(false)
-  Guards ashlarGuards(
-      GuardProperties.ByName properties,
-      Environment environment,
-      ConfigurableListableBeanFactory beans) {
-    return new Guards(properties, Part.GUARDS.isDisabled(environment), beans);
+  Guards ashlarGuards(GuardProperties.ByName properties, Environment environment) {
+    return new Guards(properties, Part.GUARDS.isDisabled(environment));
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -61,16 +57,6 @@ class AshlarGuardAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static GuardedAdvisor ashlarGuardedAdvisor(ConfigurableListableBeanFactory beans) {
       return new GuardedAdvisor(beans);
-    }
-  }
-
-  @Configuration(proxyBeanMethods = false)
-  @ConditionalOnPart(Part.GUARDS)
-  @ConditionalOnClass(TransactionExecutionListener.class)
-  static class Transactions {
-    @Bean
-    static CommitOnce.Listener ashlarCommitListener(ConfigurableListableBeanFactory beans) {
-      return new CommitOnce.Listener(beans);
     }
   }
 

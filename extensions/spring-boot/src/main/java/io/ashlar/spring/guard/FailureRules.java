@@ -6,6 +6,7 @@ import io.ashlar.spring.config.Section;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,10 +55,8 @@ final class FailureRules {
    */
   boolean retries(Throwable failure) {
     FailureKind kind = FailureKind.of(failure);
-    if (!(failure instanceof Exception)
-        || failure instanceof BrokenStream
-        || !kind.retryable()
-        || ignores(failure)) {
+    if (!(failure instanceof Exception) || !kind.retryable() || ignores(failure)) {
+
       return false;
     }
     if (kind.outcome() == Outcome.TIMEOUT && kind.maybeExecuted()) {
@@ -81,7 +80,8 @@ final class FailureRules {
     if (outcome != Outcome.FAILURE) {
       return outcome == Outcome.TIMEOUT;
     }
-    Throwable failure = BrokenStream.unwrap(thrown);
+
+    Throwable failure = unwrap(thrown);
     return !ignores(failure)
         && (failure instanceof RetryHint
             || (recorded.isEmpty() ? !isMistake(failure) : isListed(failure, recorded)));
@@ -97,16 +97,21 @@ final class FailureRules {
     return types.stream()
         .anyMatch(type ->
             type.isInstance(failure)
-                || type.isInstance(BrokenStream.unwrap(failure))
+                || type.isInstance(unwrap(failure))
                 || (type == TimeoutException.class && Outcome.of(failure) == Outcome.TIMEOUT));
   }
 
   private static boolean isMistake(Throwable failure) {
-    return classNamesOf(BrokenStream.unwrap(failure)).anyMatch(CALLER_MISTAKES::contains);
+    return classNamesOf(unwrap(failure)).anyMatch(CALLER_MISTAKES::contains);
   }
 
   static Stream<String> classNamesOf(Throwable failure) {
     return Stream.<Class<?>>iterate(failure.getClass(), Objects::nonNull, Class::getSuperclass)
         .map(Class::getName);
+  }
+
+  private static Throwable unwrap(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return cause != null && failure instanceof CompletionException ? unwrap(cause) : failure;
   }
 }

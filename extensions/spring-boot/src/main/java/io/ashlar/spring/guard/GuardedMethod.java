@@ -28,7 +28,6 @@ import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ParameterNameDiscoverer;
 import org.springframework.core.ReactiveAdapterRegistry;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.expression.BeanResolver;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ExpressionException;
@@ -47,10 +46,6 @@ final class GuardedMethod {
   private final NamedGuard guard;
   private final boolean isAsync;
   private final boolean isMono;
-  private final boolean isFlux;
-  private final boolean isTransactional;
-  private final boolean tracksCommits;
-  private final boolean mayLeaveTransaction;
   private final @Nullable Expression key;
   private final @Nullable Fallbacks fallbacks;
   private final BeanResolver beans;
@@ -59,35 +54,19 @@ final class GuardedMethod {
       Method method, Class<?> owner, Guarded annotation, Guards guards, BeanFactory beans) {
     this.method = method;
     this.beans = new BeanFactoryResolver(beans);
-    isTransactional = CommitOnce.isTransactional(method, owner);
     isAsync =
         method.getReturnType() == CompletableFuture.class
             || method.getReturnType() == CompletionStage.class;
     isMono = method.getReturnType().getName().equals("reactor.core.publisher.Mono");
-    isFlux = method.getReturnType().getName().equals("reactor.core.publisher.Flux");
     try {
       requireGuardable();
       guard = guards.named(annotation.value());
-      if (guard.retry != null
-          && AnnotatedElementUtils.isAnnotated(
-              method, "net.javacrumbs.shedlock.spring.annotation.SchedulerLock")) {
-        throw new IllegalArgumentException(
-            "a retry could find the job's own @SchedulerLock taken and skip the job; guard a method of another bean that the job calls");
-      }
-      tracksCommits =
-          CommitOnce.HAS_TRANSACTIONS
-              && !annotation.idempotent()
-              && (isTransactional || guard.retry != null);
-      mayLeaveTransaction =
-          CommitOnce.HAS_TRANSACTIONS && !annotation.idempotent() && guard.mayWait;
-      if (guard.retry != null && tracksCommits) {
-        guards.requireObservableCommits(isAsync || isMono || isFlux);
+      if (!annotation.idempotent()) {
+        requireSingleUninterruptedRun();
       }
       key = annotation.key().isEmpty() ? null : parse(annotation.key());
       Guard unused =
-          key == null
-              ? guards.idempotent().get(annotation.value())
-              : guards.idempotent().get(annotation.value(), "");
+          key == null ? guards.get(annotation.value()) : guards.get(annotation.value(), "");
       fallbacks =
           annotation.fallback().isEmpty()
               ? null
@@ -99,6 +78,22 @@ final class GuardedMethod {
     }
   }
 
+  private void requireSingleUninterruptedRun() {
+    String hazard;
+    if (guard.retry != null) {
+      hazard = "a retry, which runs the method again";
+    } else if (guard.timeLimiter != null) {
+      hazard = "a time limit, after which the method's effect is unknown";
+    } else if (guard.mayWait && (isAsync || isMono)) {
+      hazard = "a max-wait, after which the method starts in another thread";
+    } else {
+      return;
+    }
+    throw new IllegalArgumentException(
+        "%s has %s. If that is harmless, set idempotent = true; otherwise use a guard without it"
+            .formatted(guard.section.prefix(), hazard));
+  }
+
   private void requireGuardable() {
     if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
       throw new IllegalArgumentException(
@@ -107,12 +102,11 @@ final class GuardedMethod {
     Class<?> result = method.getReturnType();
     if (!isAsync
         && !isMono
-        && !isFlux
         && (Future.class.isAssignableFrom(result)
             || KotlinDetector.isSuspendingFunction(method)
             || ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null)) {
       throw new IllegalArgumentException(
-          "the guard would not see the failures of its asynchronous result; return a CompletableFuture, a Mono or a Flux");
+          "the guard would not see the failures of its asynchronous result; return a CompletableFuture or a Mono");
     }
   }
 
@@ -149,13 +143,12 @@ final class GuardedMethod {
   @Nullable Object invoke(ProxyMethodInvocation invocation) throws Throwable {
     if (isAsync) {
       return invokeAsync(invocation);
-    } else if (isMono || isFlux) {
-      ReactiveCall call =
-          new ReactiveCall(
+    } else if (isMono) {
+      return new ReactiveCall(
               attempt -> callAsync(invocation, attempt),
               () -> proceed(invocation),
-              failure -> recover(invocation, failure));
-      return isMono ? call.mono() : call.flux();
+              failure -> recover(invocation, failure))
+          .mono();
     }
     Guard chosen = guardOf(invocation);
     try {
@@ -169,12 +162,6 @@ final class GuardedMethod {
 
   @SuppressWarnings("unchecked") // the method's return type was checked
   private CompletableFuture<Object> invokeAsync(ProxyMethodInvocation invocation) {
-    if (mayLeaveTransaction && CommitOnce.isInWritingTransaction()) {
-      // Thrown even if a permit is free, so that the mistake does not first appear under load.
-      throw new IllegalStateException(
-          "@Guarded on %s: after waiting for a permit, the method would run in another thread, outside of its caller's transaction. Remove max-wait from %s, or call the method outside of the transaction; if it writes nothing, set idempotent = true"
-              .formatted(ClassUtils.getQualifiedMethodName(method), guard.section.prefix()));
-    }
     CompletableFuture<Object> guarded;
     try {
       guarded = callAsync(invocation, () -> (CompletionStage<Object>) proceed(invocation));
@@ -253,12 +240,7 @@ final class GuardedMethod {
   private <X extends Throwable> @Nullable Object proceed(ProxyMethodInvocation invocation)
       throws X {
     try {
-      if (tracksCommits) {
-        return CommitOnce.of(invocation)
-            .proceed(method, () -> invocation.invocableClone().proceed());
-      }
-      return (guard.retry == null && !isMono && !isFlux ? invocation : invocation.invocableClone())
-          .proceed();
+      return (guard.retry == null && !isMono ? invocation : invocation.invocableClone()).proceed();
     } catch (Throwable failure) {
       throw (X) failure;
     }
@@ -266,10 +248,7 @@ final class GuardedMethod {
 
   private @Nullable Object recover(ProxyMethodInvocation invocation, Throwable failure)
       throws Throwable {
-    if (fallbacks == null
-        || failure instanceof Error
-        || guard.rules.ignores(failure)
-        || (isTransactional && CommitOnce.of(invocation).hasCommitted())) {
+    if (fallbacks == null || failure instanceof Error || guard.rules.ignores(failure)) {
       throw failure;
     }
     FailureKind kind = FailureKind.of(failure);

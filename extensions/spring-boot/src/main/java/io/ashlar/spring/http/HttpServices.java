@@ -74,8 +74,7 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
     this.maxDiscovered = properties.discovery() ? MAX_DISCOVERED : 0;
     try {
       if (properties.discovery() && !endpoints.hasRegistry()) {
-        throw new Section("ashlar.http")
-            .invalid("discovery", true, "needs the registry of ashlar.coordination");
+        throw new Section("ashlar.http").invalid("discovery", true, "needs a Discovery bean");
       }
       properties
           .services()
@@ -105,7 +104,7 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
     Guard guard =
         guardName == null
             ? Guard.none()
-            : section.child("guard").build(() -> guards.idempotent().get(guardName));
+            : section.child("guard").build(() -> guards.get(guardName));
     Guard withoutRetry = guardName == null ? Guard.none() : guards.withoutRetry(guardName);
     LoadBalancerBuilder builder =
         LoadBalancer.builder()

@@ -15,13 +15,10 @@ import io.ashlar.spring.config.Part;
 import io.ashlar.spring.config.Section;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.nio.file.Path;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -31,7 +28,6 @@ import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitializat
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -53,35 +49,24 @@ class AshlarMessagingAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnSingleCandidate(DataSource.class)
   static class Parts {
+
     @Bean
     @ConditionalOnMissingBean
-    Bus ashlarBus(MessagingProperties properties, BeanFactory beans, Environment environment) {
-      String directory = properties.directory();
-      MessagingProperties.Kafka kafka = properties.kafka();
-      String servers = String.join(",", kafka.bootstrapServers());
-      Supplier<RuntimeException> unclear =
-          () ->
-              SECTION.invalid(
-                  "directory",
-                  directory,
-                  "set either this property, for the embedded bus, or"
-                      + " spring.kafka.bootstrap-servers, or ashlar.messaging.kafka.bootstrap-servers");
-      if (directory != null) {
-        if (!servers.isEmpty()) {
-          throw unclear.get();
-        }
-        return LogBus.open(Path.of(directory));
+    Bus ashlarBus(MessagingProperties properties) {
+      if (properties.directory() != null) {
+        return LogBus.open(Path.of(properties.directory()));
       }
-      return SECTION
-          .child("kafka")
-          .build(() -> {
-            KafkaBusBuilder builder =
-                servers.isEmpty()
-                    ? SpringKafkaSettings.find(beans, environment).orElseThrow(unclear).toBuilder()
-                    : KafkaBus.builder(servers);
-            kafka.properties().forEach(builder::property);
-            return builder.build();
-          });
+      Section section = SECTION.child("kafka");
+      MessagingProperties.Kafka kafka = properties.kafka();
+      if (kafka.bootstrapServers().isEmpty()) {
+        throw section.invalid(
+            "bootstrap-servers", kafka.bootstrapServers(), "set it, or declare a Bus bean");
+      }
+      return section.build(() -> {
+        KafkaBusBuilder builder = KafkaBus.builder(String.join(",", kafka.bootstrapServers()));
+        kafka.properties().forEach(builder::property);
+        return builder.build();
+      });
     }
 
     @Bean
@@ -162,16 +147,6 @@ class AshlarMessagingAutoConfiguration {
           serializer,
           tracing.getIfAvailable(Tracing::none),
           beans);
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(Endpoint.class)
-    static class Actuator {
-      @Bean
-      MessagingEndpoint ashlarMessagingEndpoint(
-          ConfigurableListableBeanFactory beans, Inboxes inboxes) {
-        return new MessagingEndpoint(beans, inboxes);
-      }
     }
 
     @Configuration(proxyBeanMethods = false)

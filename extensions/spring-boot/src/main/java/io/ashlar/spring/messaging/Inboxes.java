@@ -71,10 +71,6 @@ public final class Inboxes implements SmartLifecycle, HealthCheck {
     return inbox;
   }
 
-  List<Inbox> all() {
-    return List.copyOf(running.values());
-  }
-
   /** Passes the present inboxes and each later one to a follower. */
   synchronized void follow(Consumer<Inbox> follower) {
     followers.add(follower);

@@ -13,7 +13,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param enabled Whether the outbox and the inboxes are configured.
  * @param installSchema Whether missing tables are created at the start, instead of by migrations.
  * @param directory Directory of the embedded bus, for an application with a single instance.
- * @param kafka Overrides the settings under spring.kafka.
+ * @param kafka The connection to Kafka, unless the application declares a Bus bean.
  * @param outbox The outbox.
  * @param inboxes Inboxes by consumer group.
  */

@@ -1,9 +1,5 @@
 package io.ashlar.testkit.history;
 
-import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
-
 /**
  * The specification of a map of strings with get, put, append, delete and compare-and-set,
  * partitioned by key. Every key begins as the empty string, which also stands for no value. A get
@@ -13,28 +9,11 @@ import java.util.function.Function;
  * <p>Appends make histories easy to check, because a value shows which appends came before it and
  * in which order; the checker uses that. A value grows with each append, though, and the checker
  * keeps every value it has seen, up to a bound: spread a long history over many keys.
- *
- * <p>{@link #ofSeveralKeys} specifies the same map if an operation may concern several keys.
  */
 public final class KeyValueModel implements Model<String, KeyValueModel.Input, Reply<String>> {
 
   /** Creates the specification. */
   public KeyValueModel() {}
-
-  /**
-   * {@return the specification of the same map with operations on several keys, such as a write
-   * batch or a transaction} An operation is a list of inputs that take effect together, one after
-   * the other; if a compare-and-set among them is rejected, none has an effect. The response is the
-   * list of their replies.
-   *
-   * @param group returns the group of a key, a value with {@code equals}; keys that one operation
-   *     uses together must be in one group. Groups are checked separately, so smaller groups make
-   *     the check faster
-   */
-  public static Model<Map<String, String>, List<Input>, List<Reply<String>>> ofSeveralKeys(
-      Function<String, Object> group) {
-    return new SeveralKeysModel(group);
-  }
 
   @Override
   public String initialState() {

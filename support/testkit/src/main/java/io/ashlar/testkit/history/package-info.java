@@ -9,9 +9,8 @@
  *       io.ashlar.testkit.history.HistoryRecorder}.
  *   <li>Describe the sequential behavior of the object with a {@link
  *       io.ashlar.testkit.history.Model}. There are built-in models of a {@linkplain
- *       io.ashlar.testkit.history.RegisterModel register}, a {@linkplain
- *       io.ashlar.testkit.history.KeyValueModel map} and a {@linkplain
- *       io.ashlar.testkit.history.MutexModel lock}.
+ *       io.ashlar.testkit.history.RegisterModel register} and a {@linkplain
+ *       io.ashlar.testkit.history.KeyValueModel map} .
  *   <li>Let the {@link io.ashlar.testkit.history.LinearizabilityChecker} search for an order of the
  *       operations that explains the responses.
  * </ol>

@@ -84,29 +84,6 @@ class CheckerAgreesWithDefinitionTest {
   }
 
   @Test
-  void onSeveralKeysAtomically() {
-    Function<Random, KeyValueModel.Input> input =
-        random -> {
-          String key = "k" + random.nextInt(2);
-          return switch (random.nextInt(4)) {
-            case 0 -> new KeyValueModel.Put(key, "a");
-            case 1 -> new KeyValueModel.CompareAndSet(key, "a", "b");
-            default -> new KeyValueModel.Get(key);
-          };
-        };
-    compareOnAll(
-        KeyValueModel.ofSeveralKeys(key -> "all"),
-        random -> List.of(input.apply(random), input.apply(random)),
-        (random, inputs) ->
-            inputs.stream()
-                .<Reply<String>>map(one ->
-                    one instanceof KeyValueModel.Get
-                        ? Reply.value(random.nextBoolean() ? "a" : "")
-                        : Reply.doneIf(random.nextBoolean()))
-                .toList());
-  }
-
-  @Test
   void onALock() {
     compareOnAll(
         new MutexModel(),

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.testkit.history.MutexModel.Lock;
 import io.ashlar.testkit.history.MutexModel.TryLock;
 import io.ashlar.testkit.history.MutexModel.Unlock;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ModelsTest {
@@ -70,25 +68,6 @@ class ModelsTest {
     assertThat(new TryLock("a")).hasToString("tryLock(a)");
     assertThat(Reply.value(3)).hasToString("3");
     assertThat(Reply.done()).hasToString("done");
-  }
-
-  @Test
-  void anOperationOnSeveralKeysIsAllOrNothing() {
-    Model<Map<String, String>, List<KeyValueModel.Input>, List<Reply<String>>> model =
-        KeyValueModel.ofSeveralKeys(key -> key.charAt(0));
-    List<KeyValueModel.Input> rejected =
-        List.of(new KeyValueModel.Put("a1", "x"), new KeyValueModel.CompareAndSet("a2", "y", "z"));
-    Map<String, String> state = Map.of("a3", "w");
-
-    assertThat(model.next(state, rejected)).isEqualTo(state);
-    assertThat(model.output(state, rejected)).containsExactly(Reply.done(), Reply.rejected());
-    assertThat(model.next(state, List.of(new KeyValueModel.Delete("a3")))).isEmpty();
-    assertThat(model.stateBytes(state)).isPositive();
-    assertThat(model.partition(rejected)).isEqualTo('a');
-    assertThatThrownBy(
-            () -> model.partition(List.of(new KeyValueModel.Get("a"), new KeyValueModel.Get("b"))))
-        .hasMessageContaining("[get(a), get(b)] uses keys of several groups");
-    assertThatThrownBy(() -> model.partition(List.of())).hasMessageContaining("at least one");
   }
 
   @Test

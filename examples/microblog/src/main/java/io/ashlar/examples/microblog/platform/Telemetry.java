@@ -1,7 +1,6 @@
 package io.ashlar.examples.microblog.platform;
 
 import io.ashlar.examples.launcher.Settings;
-import io.ashlar.logging.LoggingMetrics;
 import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.metrics.MessagingTracing;
 import io.ashlar.rpc.RpcTracing;
@@ -86,7 +85,7 @@ public final class Telemetry implements AutoCloseable {
                 new PropagatingSenderTracingObservationHandler<>(tracer, propagator),
                 new PropagatingReceiverTracingObservationHandler<>(tracer, propagator),
                 new DefaultTracingObservationHandler(tracer)));
-    bind(new JvmMemoryMetrics(), new ProcessorMetrics(), new LoggingMetrics());
+    bind(new JvmMemoryMetrics(), new ProcessorMetrics());
   }
 
   /** {@return the registry for meters} */

@@ -20,7 +20,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -141,7 +140,7 @@ public final class Deployment implements AutoCloseable {
     FileSystemUtils.deleteRecursively(data.resolve("registry"));
     startPlain("registry", Registry.class, settings.with("REGISTRY", registry));
     startProxy(registry);
-    common.put("ashlar.coordination.raft.members", registry);
+    common.put("shop.registry.members", registry);
     startDatabases();
     if (!chosen.containsKey(KAFKA)) {
       progress.accept("starting Kafka");
@@ -338,14 +337,6 @@ public final class Deployment implements AutoCloseable {
   /** {@return the URLs of the metrics, by the names of their processes} */
   public Map<String, URI> metrics() {
     return new TreeMap<>(metrics);
-  }
-
-  /** Returns the time that the services, the proxy and the registry have used so far. */
-  Duration cpuTime() {
-    return jvms.stream()
-        .flatMap(name -> ProcessHandle.of(launcher.pid(name)).stream())
-        .flatMap(process -> process.info().totalCpuDuration().stream())
-        .reduce(Duration.ZERO, Duration::plus);
   }
 
   public Path logs() {

@@ -2,7 +2,6 @@ package io.ashlar.examples.shop.telemetry;
 
 import static java.util.Objects.requireNonNull;
 
-import io.ashlar.logging.LoggingMetrics;
 import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.observation.MeterObservationHandler;
 import io.micrometer.observation.Observation;
@@ -21,10 +20,6 @@ import org.springframework.util.function.SingletonSupplier;
 @Configuration(proxyBeanMethods = false)
 @Profile("observe")
 public class Telemetry {
-  @Bean
-  LoggingMetrics loggingMetrics() {
-    return new LoggingMetrics();
-  }
 
   @Bean
   ExemplarSource exemplarSource() {

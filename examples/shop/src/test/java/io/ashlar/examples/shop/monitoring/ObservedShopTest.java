@@ -67,7 +67,7 @@ class ObservedShopTest {
     servers = own(new Observatory(data.resolve("observe"), FreePorts::next));
     servers.start(System.out::println);
     Map<String, String> properties = new HashMap<>(servers.properties());
-    properties.put("ashlar.coordination.timeout", "60s");
+    properties.put("shop.registry.timeout", "60s");
     Deployment shop = own(Deployment.in(data.resolve("shop"), FreePorts.next(), properties));
     shop.start(Deployment.Layout.SPLIT);
     incidents = own(new Incidents(shop, servers.collectors()));

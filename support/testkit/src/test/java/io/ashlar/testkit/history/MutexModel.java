@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * that expires. Such a lock can appear to have two holders, and relies on fencing tokens for
  * safety.
  */
-public final class MutexModel implements Model<String, MutexModel.Input, Reply<String>> {
+final class MutexModel implements Model<String, MutexModel.Input, Reply<String>> {
   /** The state of a free lock. No owner has this name. */
   public static final String FREE = "";
 

@@ -1,0 +1,140 @@
+package io.ashlar.logging;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import io.ashlar.testkit.random.Seeds;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.event.KeyValuePair;
+import tools.jackson.databind.JsonNode;
+
+/** Encodes random events, and compares what a JSON parser reads with the expected tree. */
+class RandomEventsTest {
+  private static final List<String> SECRET_KEYS =
+      List.of(
+          "password",
+          "DB_PASSWD",
+          "passphrase",
+          "pwd",
+          "clientSecret",
+          "card-token",
+          "credentials",
+          "X-Api-Key",
+          "access_key",
+          "privateKey",
+          "session.id",
+          "Authorization",
+          "Set-Cookie",
+          "newCardNumber",
+          "PINCode");
+  private static final List<String> PLAIN_KEYS =
+      List.of("user", "shipping", "fencingToken", "a\"b\n", "订单");
+  private static final List<String> PIECES =
+      List.of(
+          "a",
+          " ",
+          "\"",
+          "\\",
+          "\n",
+          "\r",
+          "\t",
+          "\0",
+          "\u0085",
+          "" + (char) 0x2028,
+          "é",
+          "😀",
+          "}",
+          "password=x");
+
+  private final Set<String> sampled = new TreeSet<>();
+
+  /** A logged value, and the value that must appear in the line. */
+  private record Value(Object logged, Object expected) {}
+
+  @Seeds(5)
+  void eventIsOneLineWithExactlyTheListedKeysMasked(RandomGenerator random) {
+    JsonLineEncoder encoder = new JsonLineEncoder();
+    List.of("card_number", "PIN").forEach(encoder::addSecret);
+    for (int i = 0; i < 300; i++) {
+      LoggerContext context = Logs.context();
+      String message = text(random);
+      String traceId = Long.toHexString(random.nextLong());
+      context.getMDCAdapter().put("traceId", traceId);
+      LoggingEvent event =
+          new LoggingEvent(
+              "", context.getLogger("a"), Level.INFO, message, new Error(message), null);
+      Map<String, Object> expected =
+          new HashMap<>(Map.of("message", message, "error.message", message, "trace.id", traceId));
+      Value fields = map(random, 0);
+      ((Map<?, ?>) fields.logged())
+          .forEach((key, value) -> {
+            if (value instanceof String text && random.nextBoolean()) {
+              sampled.add("MDC");
+              context.getMDCAdapter().put((String) key, text);
+            } else {
+              event.addKeyValuePair(new KeyValuePair((String) key, value));
+            }
+          });
+      ((Map<?, ?>) fields.expected()).forEach((key, value) -> expected.put((String) key, value));
+
+      String line = new String(encoder.encode(event), UTF_8);
+
+      assertThat(line.split("\\R", -1)).hasSize(2).endsWith("");
+      JsonNode parsed = Logs.JSON.readTree(line);
+      expected.forEach((key, value) ->
+          assertThat(parsed.get(key)).as(line).isEqualTo(Logs.JSON.valueToTree(value)));
+    }
+    assertThat(sampled)
+        .containsAll(SECRET_KEYS)
+        .containsAll(PLAIN_KEYS)
+        .contains("MDC", "list", "array", "nested secret");
+  }
+
+  private Value map(RandomGenerator random, int depth) {
+    Map<String, Object> logged = new HashMap<>();
+    Map<String, Object> expected = new HashMap<>();
+    for (int i = random.nextInt(5); i > 0; i--) {
+      boolean isSecret = random.nextBoolean();
+      List<String> keys = isSecret ? SECRET_KEYS : PLAIN_KEYS;
+      String key = keys.get(random.nextInt(keys.size()));
+      Value value = value(random, depth + 1);
+      logged.put(key, value.logged());
+      expected.put(key, isSecret ? "***" : value.expected());
+      sampled.add(isSecret && depth > 0 ? "nested secret" : key);
+    }
+    return new Value(logged, expected);
+  }
+
+  private Value value(RandomGenerator random, int depth) {
+    int kind = random.nextInt(depth < 4 ? 6 : 3);
+    if (kind < 3) {
+      Object scalar = List.of(text(random), random.nextInt(), random.nextBoolean()).get(kind);
+      return new Value(scalar, scalar);
+    } else if (kind == 3) {
+      return map(random, depth);
+    }
+    List<Value> elements =
+        Stream.generate(() -> value(random, depth + 1)).limit(random.nextInt(3)).toList();
+    List<Object> logged = elements.stream().map(Value::logged).toList();
+    sampled.add(kind == 4 ? "list" : "array");
+    return new Value(
+        kind == 4 ? logged : logged.toArray(), elements.stream().map(Value::expected).toList());
+  }
+
+  private static String text(RandomGenerator random) {
+    return random
+        .ints(random.nextInt(6), 0, PIECES.size())
+        .mapToObj(PIECES::get)
+        .collect(Collectors.joining());
+  }
+}
