@@ -1,0 +1,86 @@
+package io.ashlar.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.simulation.SimulationCheck;
+import io.ashlar.testkit.simulation.SimulationResult;
+import io.ashlar.testkit.simulation.SweepResult;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** The calls of {@link SimulatedCalls} with many seeds. */
+class RpcSimulationTest {
+  private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.ashlar");
+  private static final long FIRST = SeededRandom.of(0).fork("rpc").seed();
+
+  private final Level level = LOG.getLevel();
+  private final SimulationCheck check =
+      SimulationCheck.of(SimulatedCalls::run)
+          .demanding(
+              "success",
+              "DEADLINE_EXCEEDED",
+              "UNAVAILABLE",
+              "UNAUTHENTICATED",
+              "end after opening",
+              "end after the preface",
+              "end after reading",
+              "end after responding",
+              "never got a slot",
+              "took a freed slot",
+              "handler failed",
+              "nested call cancelled",
+              "rolling restart",
+              "outlasted the drainTime",
+              "slow control thread",
+              "interceptor",
+              "client interceptor",
+              "shedder",
+              "nonBlocking",
+              "checksums",
+              "failFast",
+              "hedge",
+              "maxAge");
+
+  /** Handlers and endpoints fail on purpose, thousands of times. */
+  @BeforeEach
+  void silenceTheLog() {
+    LOG.setLevel(Level.OFF);
+  }
+
+  @AfterEach
+  void restoreTheLog() {
+    LOG.setLevel(level);
+  }
+
+  @Test
+  void guaranteesHoldUnderFaults() {
+    SweepResult result =
+        check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", Tier.select(14, 40, 300)));
+    System.out.println(result);
+  }
+
+  /** The same on each JDK. A change of what is sent, or when, changes the number. */
+  @Test
+  @Tag("jdk")
+  @Tag("ci")
+  void sameSeedGivesTheSameTrace() {
+    SimulationResult result = check.checkReproducible(FIRST);
+
+    System.out.println(result);
+    assertThat(result.traceHash()).isEqualTo(0x7013e9829992a68cL);
+  }
+
+  @Seeds(1)
+  @Tag("soak")
+  void guaranteesHoldUnderFaultsInALongRun(long seed) {
+    System.out.println(check.sweep(seed, 10_000));
+  }
+}

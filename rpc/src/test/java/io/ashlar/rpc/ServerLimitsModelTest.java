@@ -6,6 +6,7 @@ import io.ashlar.network.Connection;
 import io.ashlar.network.ConnectionHandler;
 import io.ashlar.network.buffer.UnreadBytes;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.rpc.call.Traced;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
@@ -21,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -86,6 +88,13 @@ class ServerLimitsModelTest {
   private SeededRandom random;
   private boolean hasThreads = true;
 
+  private record RecordingSpan(Throwable failure) implements Executor {
+    @Override
+    public void execute(Runnable task) {
+      task.run();
+    }
+  }
+
   private static final class Handler implements Store {
     int waiting;
     int streams;
@@ -104,7 +113,11 @@ class ServerLimitsModelTest {
 
     @Override
     public int find(byte[] id) {
-      throw new RpcException(StatusCode.NOT_FOUND, "no item " + "x".repeat(id.length));
+      RpcException failure =
+          new RpcException(StatusCode.NOT_FOUND, "no item " + "x".repeat(id.length));
+      // Like the span of a tracer, this one keeps the exception.
+      ((Traced) RpcServer.currentCall()).setSpan(new RecordingSpan(failure), false);
+      throw failure;
     }
 
     @Override

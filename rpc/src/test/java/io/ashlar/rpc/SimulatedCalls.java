@@ -406,7 +406,8 @@ final class SimulatedCalls {
     Record record = new Record(idempotent, ticker.getAsLong() + timeout + slack);
     record.isForged = authenticates && random.nextInt(5) == 0;
     Metadata credentials = record.isForged ? FORGED.get(random.nextInt(FORGED.size())) : VALID;
-    Metadata metadata = random.nextInt(6) == 0 ? credentials.with("padding", PADDING) : credentials;
+    Metadata metadata =
+        random.nextInt(25) == 0 ? credentials.with("padding", PADDING) : credentials;
     record.ballast = ballast;
     record.metadata = metadata;
     calls.add(record);

@@ -209,6 +209,7 @@ public abstract class CallContext extends CallScope implements Traced {
   }
 
   final void notifyListeners() {
+    span = null; // It records the failure, and must not keep it while the response waits.
     CompletableFuture<@Nullable Failure> listeners = outcome;
     if (listeners != null) {
       listeners.complete(failure);

@@ -313,7 +313,9 @@ public final class Inbound {
   }
 
   private void reject(StatusCode code, String problem, @Nullable Throwable cause) {
-    Failure reason = Failure.of(code, "message " + (count + 1) + " " + problem, cause);
+    Failure complete = Failure.of(code, "message " + (count + 1) + " " + problem, cause);
+    // A long text quotes the message, and so does its cause. No budget would count them.
+    Failure reason = problem.length() > Failure.MAX_MESSAGE ? complete.asSent() : complete;
     abort(reason);
     receiver.onMalformed(reason);
   }

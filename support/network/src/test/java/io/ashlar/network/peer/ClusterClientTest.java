@@ -139,6 +139,32 @@ class ClusterClientTest {
     }
   }
 
+  /** The one seed names two more members. Their machines change clusters at random. */
+  @Seeds(value = 10, quick = 3)
+  void clientUsesADiscoveredAddressOnlyWhileItBelongsToItsCluster(SeededRandom random) {
+    Map<String, String> members =
+        Map.of("one", "one:7000", "two", "two:7000", "three", "three:7000");
+    Map<String, Long> ids = new TreeMap<>();
+    for (String name : new TreeSet<>(members.keySet())) {
+      ids.put(name, name.equals("one") || random.nextBoolean() ? 7L : 8L);
+      serve(name, name, new ClusterView(ids.get(name), ids.get(name), members));
+    }
+    connect(Cluster.ofClient("one:7000"));
+
+    for (int step = 0; step < 10; step++) {
+      assertThat(connected)
+          .as("the members have %s", ids)
+          .containsExactlyElementsOf(
+              ids.keySet().stream().filter(name -> ids.get(name) == 7).toList());
+      assertThat(everConnected).as("connected in between").isSubsetOf(connected);
+      everConnected.clear();
+
+      String name = random.nextBoolean() ? "two" : "three";
+      ids.put(name, random.nextBoolean() ? 7L : 8L);
+      advertise(name, new ClusterView(ids.get(name), ids.get(name), members));
+    }
+  }
+
   private void waitUntilUp(String machine) {
     Peers before = machines.get(machine);
     simulation.runUntil(() -> machines.get(machine) != before, Duration.ofMinutes(1));

@@ -1,8 +1,13 @@
 package io.ashlar.network.codec;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
 import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -88,6 +93,12 @@ public final class JsonCodec implements Codec {
 
     @Override
     public @Nullable Object read(ByteInput in) {
+      try {
+        // Jackson would replace invalid bytes without an error.
+        UTF_8.newDecoder().decode(ByteBuffer.wrap(in.array(), in.position(), in.remaining()));
+      } catch (CharacterCodingException e) {
+        throw new CodecException("JSON: the text is not valid UTF-8", e);
+      }
       return new JsonTreeReader("the value", writer, 0).read(shape, trees.read(in));
     }
 

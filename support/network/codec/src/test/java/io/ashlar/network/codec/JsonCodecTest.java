@@ -44,6 +44,14 @@ class JsonCodecTest {
   }
 
   @Test
+  void textInAnotherEncodingIsRejected() {
+    byte[] latin1 = {'"', 'M', (byte) 0xFC, 'l', 'l', 'e', 'r', '"'};
+
+    assertThatThrownBy(() -> JsonCodec.ofDefaults().format(String.class).decode(latin1))
+        .hasMessageContaining("UTF-8");
+  }
+
+  @Test
   void everyTypeOfTheCompactCodecArrivesUnchanged() {
     assertThat(convert(codec, Samples.EVERYTHING, Samples.Everything.class))
         .usingRecursiveComparison()

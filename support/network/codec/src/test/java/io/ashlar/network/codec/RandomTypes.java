@@ -161,7 +161,10 @@ final class RandomTypes {
             "Ā",
             "\ufffd",
             "\ud83d\ude00");
-    int length = random.nextInt(8) == 0 ? pick(List.of(42, 63, 124, 125, 126, 127, 16_382)) : 0;
+    int length =
+        random.nextInt(8) > 0
+            ? 0
+            : pick(List.of(42, 63, 16_382, 115 + random.nextInt(15), 115 + random.nextInt(15)));
     String filler = pick(List.of("x", "x", "é", "✓")).repeat(length);
     return random.nextBoolean() ? filler + pick(pieces) : pick(pieces) + filler + pick(pieces);
   }
@@ -197,6 +200,56 @@ final class RandomTypes {
           };
     } while (!type.isValid());
     return type;
+  }
+
+  /**
+   * Returns pairs of versions that random types rarely form: scalars at the root, narrower numbers,
+   * and keys that merge.
+   */
+  List<RandomType> rarePairs() {
+    List<RandomType> types = new ArrayList<>();
+    for (String name : scalars.keySet()) {
+      RandomType scalar = new RandomType(Kind.SCALAR, name, List.of());
+      RandomType holder =
+          new RandomType(
+              Kind.RECORD,
+              "Holder",
+              List.of(
+                  new Member("first", scalar, false),
+                  new Member("last", RandomType.scalar(int.class), false)));
+      types.addAll(
+          List.of(
+              scalar,
+              changed(scalar),
+              holder,
+              new RandomType(Kind.RECORD, "Holder", holder.members().subList(1, 2))));
+    }
+    for (Class<?> primitive : List.of(byte.class, short.class, int.class, long.class)) {
+      types.add(RandomType.container(Kind.ARRAY, RandomType.scalar(Long.class)));
+      types.add(
+          RandomType.container(
+              Kind.ARRAY, RandomType.scalar(primitive == byte.class ? Byte.class : primitive)));
+    }
+    List<Member> fields =
+        List.of(
+            new Member("a", RandomType.scalar(boolean.class), false),
+            new Member("b", RandomType.scalar(long.class), false));
+    List<Member> constants = List.of(new Member("A", null, true), new Member("B", null, false));
+    for (Kind kind : List.of(Kind.RECORD, Kind.ENUM)) {
+      List<Member> members = kind == Kind.RECORD ? fields : constants;
+      RandomType key = new RandomType(kind, "Key", members);
+      RandomType coarser = new RandomType(kind, "Key", members.subList(0, 1));
+      RandomType value = RandomType.scalar(String.class);
+      types.addAll(
+          List.of(
+              RandomType.container(Kind.MAP, key, value),
+              RandomType.container(Kind.MAP, coarser, value)));
+      types.addAll(
+          List.of(RandomType.container(Kind.SET, key), RandomType.container(Kind.SET, coarser)));
+      types.addAll(
+          List.of(RandomType.container(Kind.LIST, key), RandomType.container(Kind.SET, key)));
+    }
+    return types;
   }
 
   private RandomType anyType(int depth) {

@@ -47,11 +47,11 @@ import org.junit.jupiter.api.io.TempDir;
 class RandomTypesTest {
   private static final int TYPES = 150;
   private static final int VALUES = 12;
-  private static final int CORRUPTIONS = Tier.select(4, 20, 60);
+  private static final int CORRUPTIONS = Tier.select(1, 10, 60);
   private static final List<String> OUTSIDERS =
       List.of(
           ("Object Number CharSequence Runnable StringBuilder Date Locale OptionalInt BitSet Exception Enum<?> Record"
-                  + " Collection<String> ArrayList<String> TreeSet<String> HashMap<String,String> Deque<String>"
+                  + " Collection<String> ArrayList<String> TreeSet<String> HashMap<String,String> Deque<String> SortedSet<String> SortedMap<String,String> HashSet<String>"
                   + " List List<?> List<Object> Object[] Set<Set<String>> Set<List<Set<String>>>"
                   + " Map<Set<String>,String> Map<Map<String,String>,String> Set<Optional<Set<String>>>"
                   + " Optional<Optional<String>> java.util.concurrent.atomic.AtomicLong java.sql.Timestamp")
@@ -59,7 +59,7 @@ class RandomTypesTest {
 
   private static final CompactCodec COMPACT =
       CompactCodec.ofDefaults().withConverter(Path.class, String.class, Path::toString, Path::of);
-  private static final List<Codec> CODECS =
+  static final List<Codec> CODECS =
       List.of(COMPACT, JsonCodec.of(COMPACT), new JsonCodec(COMPACT, Jackson2Formats.ofTrees()));
 
   /** The outcomes that have occurred: a delivery, or why the model predicted a failure. */
@@ -95,6 +95,8 @@ class RandomTypesTest {
       Object unused = generator.value(type);
     }
 
+    types.addAll(generator.rarePairs());
+
     try (URLClassLoader loader = compile(types)) {
       for (int i = 0; i < types.size(); i++) {
         Version writer = new Version(types.get(i), loader.loadClass("V" + i));
@@ -104,14 +106,19 @@ class RandomTypesTest {
         for (Codec codec : CODECS) {
           send(codec, values, writer, writer);
           send(codec, values, writer, other);
-          corrupt(codec, values.get(0), writer, other, random);
+          corrupt(
+              codec,
+              values.stream().filter(Objects::nonNull).findFirst().orElse(null),
+              writer,
+              other,
+              random);
         }
       }
     }
 
     assertThat(outcomes)
         .contains("delivered", "another type", "null", "too large", "unknown name", "missing")
-        .contains("corrupt");
+        .contains("duplicate", "corrupt");
   }
 
   private void send(Codec codec, List<Object> values, Version writer, Version reader)
@@ -156,11 +163,14 @@ class RandomTypesTest {
     Format<Object> other = codec.format(reader.javaType());
     byte[] bytes = format.encode(create(writer.type, writer.javaType(), value));
     byte[] description = format.description();
-    for (int i = 0; i < CORRUPTIONS; i++) {
+    // JSON is slower, and its parser rejects most damage in the same way.
+    int times = codec.equals(COMPACT) ? 10 * CORRUPTIONS : CORRUPTIONS;
+    for (int i = 0; i < times; i++) {
       try {
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(5)) {
           case 0 -> other.decoderOf(damaged(description, random)).decode(bytes);
-          case 1 -> other.decoderOf(description).decode(damaged(bytes, random));
+          case 1 -> format.decoderOf(damaged(description, random)).decode(bytes);
+          case 2 -> other.decoderOf(description).decode(damaged(bytes, random));
           default -> format.decode(damaged(bytes, random));
         }
       } catch (CodecException expected) {
@@ -175,7 +185,7 @@ class RandomTypesTest {
     int place = random.nextInt(bytes.length);
     ByteOutput out = new ByteOutput(bytes.length);
     out.writeBytes(bytes, 0, place);
-    switch (random.nextInt(6)) {
+    switch (random.nextInt(8)) {
       case 0 -> {
         return out.toByteArray();
       }
@@ -183,6 +193,11 @@ class RandomTypesTest {
       case 2 -> out.writeVarint(random.nextLong() >> random.nextInt(40));
       case 3 -> out.writeByte("0-9eE.[{\"".charAt(random.nextInt(9)));
       case 4 -> out.writeByte(bytes[place] + random.nextInt(5) - 2);
+      case 5 -> out.writeByte(random.nextInt(3));
+      case 6 -> {
+        out.writeByte(random.nextInt(3));
+        return out.toByteArray();
+      }
       default -> out.writeByte(random.nextInt(256));
     }
     // Overwriting instead of inserting keeps the enclosing lengths valid.
@@ -224,79 +239,6 @@ class RandomTypesTest {
               .isInstanceOf(IllegalArgumentException.class)
               .hasMessageContaining("field0");
         }
-      }
-    }
-  }
-
-  record Pair<A, B>(A left, B right) {}
-
-  static class Animal {
-    String name = "";
-
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Animal animal
-          && getClass() == other.getClass()
-          && name.equals(animal.name);
-    }
-
-    @Override
-    public int hashCode() {
-      return name.hashCode();
-    }
-  }
-
-  static final class Dog extends Animal {}
-
-  /** Has what random types lack: type variables, and itself as a part. */
-  record Tree(
-      Pair<String, Long> label,
-      Pair<Long, String> mirrored,
-      Map<String, byte[]> files,
-      Optional<Animal> pet,
-      List<Tree> children) {}
-
-  /** Values at the limits must arrive. Values beyond them must fail, and never arrive changed. */
-  @Seeds(1)
-  void valueAtALimitArrivesAndOneBeyondItFails(long seed) throws Exception {
-    Random random = new Random(seed);
-    RandomTypes generator = new RandomTypes(random);
-    List<String> halves = List.of("\ud83d", "\ude00", "\ude00\ud83d");
-    for (int i = 0; i < 70; i++) {
-      int flaw = i % 7;
-      String half =
-          generator.text() + "x" + halves.get(random.nextInt(3)) + (i % 2 == 0 ? "" : "x");
-      String key = flaw == 1 ? half : i == 0 ? "k".repeat(60_000) : generator.text();
-      // The base 64 text of this array exceeds Jackson's default limit.
-      byte[] file = new byte[i == 0 && Tier.select(0, 1, 1) == 1 ? 16 << 20 : random.nextInt(200)];
-      Tree tree =
-          new Tree(
-              new Pair<>(flaw == 2 ? half : generator.text(), random.nextLong()),
-              new Pair<>(random.nextLong(), generator.text()),
-              Map.of(key, file),
-              flaw == 3 ? null : Optional.of(flaw == 4 ? new Dog() : new Animal()),
-              List.of());
-      // The innermost tree and its parts are two levels.
-      int parents =
-          flaw == 5 ? 63 + random.nextInt(3) * 2_000 : i % 2 == 0 ? random.nextInt(5) : 62;
-      for (int depth = 0; depth < parents; depth++) {
-        tree = new Tree(null, null, Map.of(), Optional.empty(), List.of(tree));
-      }
-
-      for (Codec codec : CODECS) {
-        Format<Tree> format = codec.format(Tree.class);
-        Tree received;
-        try {
-          byte[] bytes = format.encode(tree);
-          assertThat(flaw).as("the flaw of a value that %s has encoded", codec).isNotIn(3, 4, 5);
-          received = format.decode(bytes);
-        } catch (CodecException e) {
-          assertThat(flaw).as("%s rejects a valid value: %s", codec, e).isBetween(1, 5);
-          continue;
-        }
-        assertThat(Objects.equals(contentOf(received), contentOf(tree)))
-            .as("%s delivers an equal value with flaw %d", codec, flaw)
-            .isTrue();
       }
     }
   }
@@ -492,7 +434,7 @@ class RandomTypesTest {
   }
 
   /** Replaces arrays and beans by lists, and makes the order of sets and maps count. */
-  private static Object contentOf(Object value) throws ReflectiveOperationException {
+  static Object contentOf(Object value) throws ReflectiveOperationException {
     List<Object> parts = new ArrayList<>();
     if (value instanceof Optional<?> optional) {
       Collections.addAll(parts, "optional", optional.orElse(null));
