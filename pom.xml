@@ -44,6 +44,7 @@
     <module>rpc</module>
     <module>rpc/grpc</module>
     <module>raft</module>
+    <module>raft/map</module>
     <module>raft/tool</module>
     <module>distributed-kv</module>
     <module>distributed-kv/tool</module>

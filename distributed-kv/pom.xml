@@ -66,6 +66,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Shares a port with a node in one example. -->
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-raft-map</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>

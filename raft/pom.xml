@@ -85,7 +85,7 @@
               <excludes>
                 <exclude>**/*Test*.class</exclude>
                 <exclude>**/ScenarioCluster*.class</exclude>
-                <exclude>**/MapClients*.class</exclude>
+                <exclude>**/HistoryClients*.class</exclude>
                 <exclude>**/Mutant*.class</exclude>
                 <exclude>**/ChecksumStateMachine*.class</exclude>
               </excludes>

@@ -39,7 +39,7 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv) {
     MapStateMachine state = new MapStateMachine();
     try (Peers peers = Peers.open(cluster);
         RaftNode raft = RaftNode.builder(peers).stateMachine(state).timeout(TIMEOUT).build();
-        ReplicatedMap map = ReplicatedMap.of(raft, state);
+        ReplicatedMap map = ReplicatedMap.of(raft.client());
         KvNode kv = KvNode.builder(peers).timeout(TIMEOUT).build()) {
       new UpgradeNode(raft, map, kv).serve(Integer.parseInt(arguments[3]));
     }

@@ -37,6 +37,11 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-raft-map</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-loadbalancer-proxy</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -42,7 +42,7 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-raft</artifactId>
+      <artifactId>ashlar-raft-map</artifactId>
       <version>${project.version}</version>
       <optional>true</optional>
     </dependency>

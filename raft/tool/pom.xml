@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-raft</artifactId>
+      <artifactId>ashlar-raft-map</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

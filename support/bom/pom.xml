@@ -105,6 +105,11 @@
       </dependency>
       <dependency>
         <groupId>io.ashlar</groupId>
+        <artifactId>ashlar-raft-map</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ashlar</groupId>
         <artifactId>ashlar-raft-tool</artifactId>
         <version>${project.version}</version>
       </dependency>

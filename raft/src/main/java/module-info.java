@@ -4,6 +4,7 @@
  * <p>Begin with {@link io.ashlar.raft.RaftNode}. {@link io.ashlar.raft.core} is the algorithm
  * alone, without I/O, threads or clocks. Micrometer is optional.
  */
+@SuppressWarnings("module") // The map is compiled after this module.
 module io.ashlar.raft {
   requires transitive io.ashlar.network;
   requires transitive io.ashlar.resilience;
@@ -14,5 +15,8 @@ module io.ashlar.raft {
 
   exports io.ashlar.raft;
   exports io.ashlar.raft.core;
-  exports io.ashlar.raft.map;
+  exports io.ashlar.raft.client to
+      io.ashlar.raft.map;
+  exports io.ashlar.raft.wire to
+      io.ashlar.raft.map;
 }

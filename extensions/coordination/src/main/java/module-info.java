@@ -9,7 +9,7 @@ module io.ashlar.coordination {
   requires transitive java.net.http;
   requires io.ashlar.network.codec;
   requires org.slf4j;
-  requires static io.ashlar.raft;
+  requires static io.ashlar.raft.map;
   requires static micrometer.core;
   requires static org.jspecify;
 

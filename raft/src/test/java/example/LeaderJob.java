@@ -1,6 +1,6 @@
 package example;
 
-// snippet: program
+// snippet: job
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.Leadership;
 import io.ashlar.raft.RaftNode;

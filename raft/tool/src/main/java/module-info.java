@@ -1,7 +1,7 @@
 /** The command-line tool of the replicated map. See {@link io.ashlar.raft.tool.RaftTool}. */
 module io.ashlar.raft.tool {
   requires info.picocli;
-  requires io.ashlar.raft;
+  requires io.ashlar.raft.map;
   requires static org.jspecify;
 
   exports io.ashlar.raft.tool;

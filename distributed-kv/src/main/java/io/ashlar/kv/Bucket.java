@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Asynchronous calls are concurrent until their futures complete, even if one thread makes them.
  * If two writes to the same key are in flight, either may win.
  *
- * <p>A fake for tests needs only the abstract methods.
+ * <p>In tests, use a single {@link KvNode} without a directory.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -115,9 +115,7 @@ public interface Bucket<K, V> {
    * @param timeToLive at least a millisecond
    * @throws KvException as {@link #put(Object, Object)} does
    */
-  default void put(K key, V value, Duration timeToLive) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no expiry");
-  }
+  void put(K key, V value, Duration timeToLive);
 
   /**
    * Sets the value of a key for a limited time, without waiting for it.
@@ -169,9 +167,7 @@ public interface Bucket<K, V> {
    * @return a few hundred entries, or fewer if they are large
    * @throws IllegalArgumentException if the cursor is malformed
    */
-  default Page<K, V> scan(String cursor) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no scans");
-  }
+  Page<K, V> scan(String cursor);
 
   /**
    * {@return all entries, which are read {@linkplain #scan(String) page by page} as the stream
@@ -197,9 +193,7 @@ public interface Bucket<K, V> {
    * @throws UnknownWriteOutcomeException if the bucket was dropped, but most replicas of a
    *     partition have not confirmed that. If they are cut off, they serve it until they reconnect
    */
-  default void drop() {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot be dropped");
-  }
+  void drop();
 
   /**
    * Explains what a read of a key would return, and why. Asks all replicas, and changes nothing.
@@ -207,7 +201,5 @@ public interface Bucket<K, V> {
    * @param key the key
    * @return the versions of all replicas
    */
-  default Explanation explain(K key) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no replicas");
-  }
+  Explanation explain(K key);
 }

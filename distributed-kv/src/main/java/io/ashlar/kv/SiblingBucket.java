@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys are compared by their encoded bytes, as in a {@link Bucket}.
  *
- * <p>A fake for tests needs only the abstract methods.
+ * <p>In tests, use a single {@link KvNode} without a directory.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -68,9 +68,7 @@ public interface SiblingBucket<K, V> {
    * @param key the key
    * @return a context for this key
    */
-  default Context emptyContext(K key) {
-    return new Context() {};
-  }
+  Context emptyContext(K key);
 
   /**
    * Writes a value that replaces what a read has seen.
@@ -141,9 +139,7 @@ public interface SiblingBucket<K, V> {
    * @return a few hundred entries, or fewer if they are large
    * @throws IllegalArgumentException if the cursor is malformed
    */
-  default Page<K, Versions<V>> scan(String cursor) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no scans");
-  }
+  Page<K, Versions<V>> scan(String cursor);
 
   /**
    * {@return all entries, which are read {@linkplain #scan(String) page by page} as the stream
@@ -169,9 +165,7 @@ public interface SiblingBucket<K, V> {
    * @throws UnknownWriteOutcomeException if the bucket was dropped, but most replicas of a
    *     partition have not confirmed that. If they are cut off, they serve it until they reconnect
    */
-  default void drop() {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot be dropped");
-  }
+  void drop();
 
   /**
    * Explains what a read of a key would return, and why. Asks all replicas, and changes nothing.
@@ -179,7 +173,5 @@ public interface SiblingBucket<K, V> {
    * @param key the key
    * @return the versions of all replicas
    */
-  default Explanation explain(K key) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no replicas");
-  }
+  Explanation explain(K key);
 }

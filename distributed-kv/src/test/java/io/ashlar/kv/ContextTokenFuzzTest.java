@@ -50,13 +50,11 @@ public class ContextTokenFuzzTest {
   public static void fuzzerTestOneInput(byte[] input) {
     Scripts script = CLUSTER.next();
     Context genuine = script.call("n0", at -> at.all().getAsync("eve")).context();
+    Context forged = Context.parse(UntrustedInputTest.forge(genuine, input));
     try {
-      Context forged = Context.parse(UntrustedInputTest.forge(genuine, input));
       script.call("n0", at -> at.all().putAsync("eve", "nuts", forged));
-    } catch (IllegalArgumentException e) {
-      return;
     } catch (CompletionException e) {
-      assertThat(e).hasMessageContaining("rejects the context");
+      assertThat(e.getMessage()).containsAnyOf("rejects the context", "not the token");
     }
 
     String key = "customer " + (Arrays.hashCode(input) & 15);

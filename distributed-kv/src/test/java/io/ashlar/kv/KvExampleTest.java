@@ -101,6 +101,7 @@ class KvExampleTest {
     Versions<Cart> read = carts.get("eve");
     carts.put("eve", new Cart(Set.of("tea")), read.context()); // the phone
     carts.put("eve", new Cart(Set.of("nuts")), read.context()); // the laptop, at the same time
+    System.out.println(carts.explain("eve"));
 
     Cart cart =
         carts.merge(
@@ -112,6 +113,8 @@ class KvExampleTest {
             });
     // end
 
+    assertThat(carts.explain("eve").toString())
+        .containsPattern("values .ada=(\\d+\\.3)., version vector .ada=\\1");
     assertThat(cart.items()).containsExactly("nuts", "tea");
     assertThat(carts.get("eve").values()).containsExactly(cart);
     node.close();

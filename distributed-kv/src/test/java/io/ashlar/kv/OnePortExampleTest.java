@@ -29,9 +29,8 @@ class OnePortExampleTest {
   private Process start(String name, String members, Path home) {
     // snippet: one port
     Peers peers = Peers.open(Cluster.of(name, members).withDirectory(home));
-    MapStateMachine state = new MapStateMachine();
-    RaftNode raft = RaftNode.builder(peers).stateMachine(state).build();
-    ReplicatedMap settings = ReplicatedMap.of(raft, state);
+    RaftNode raft = RaftNode.builder(peers).stateMachine(new MapStateMachine()).build();
+    ReplicatedMap settings = ReplicatedMap.of(raft.client());
     KvNode kv = KvNode.builder(peers).build();
     // end
     Stream.of(peers, raft, settings, kv).forEach(open::push);

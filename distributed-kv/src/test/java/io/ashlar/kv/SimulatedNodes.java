@@ -11,7 +11,6 @@ import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.raft.RaftNodeBuilder;
 import io.ashlar.raft.engine.EngineObserver;
-import io.ashlar.raft.engine.Internals;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
@@ -46,6 +45,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * The processes of a simulated cluster: nodes named n0, n1 and so on, and a client. They run the
@@ -239,7 +239,13 @@ final class SimulatedNodes implements NodeProgram {
   /** Ticks less often and with smaller files, which makes a run several times cheaper. */
   private RaftNodeBuilder tuned(RaftNodeBuilder group, SimulatedNode node) {
     Tuning tuning = new Tuning(UnaryOperator.identity(), 1 << 14, 1 << 20, 1 << 20, Long.MAX_VALUE);
-    Internals.get().instrument(group, tuning, EngineObserver.NONE);
+    ReflectionSupport.invokeMethod(
+        ReflectionSupport.findMethod(
+                RaftNodeBuilder.class, "instrument", Tuning.class, EngineObserver.class)
+            .orElseThrow(),
+        group,
+        tuning,
+        EngineObserver.NONE);
     return group.executors(purpose ->
         task -> (isReopening ? (Executor) Runnable::run : node.executor(purpose)).execute(task));
   }

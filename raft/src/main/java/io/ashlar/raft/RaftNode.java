@@ -2,11 +2,8 @@ package io.ashlar.raft;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
-import io.ashlar.raft.engine.EngineObserver;
-import io.ashlar.raft.engine.Internals;
 import io.ashlar.raft.engine.NodeRuntime;
 import io.ashlar.raft.engine.RaftSettings;
-import io.ashlar.raft.engine.Tuning;
 import io.ashlar.resilience.Deadline;
 import java.util.List;
 import java.util.Objects;
@@ -33,21 +30,6 @@ import java.util.function.Supplier;
  * <p>Thread-safe.
  */
 public final class RaftNode implements AutoCloseable {
-  static {
-    Internals.install(
-        new Internals() {
-          @Override
-          public NodeRuntime runtimeOf(RaftNode node) {
-            return node.runtime;
-          }
-
-          @Override
-          public void instrument(RaftNodeBuilder builder, Tuning tuning, EngineObserver observer) {
-            builder.instrument(tuning, observer);
-          }
-        });
-  }
-
   private final NodeRuntime runtime;
   private final RaftClient client;
 

@@ -254,6 +254,7 @@ public final class RaftNodeBuilder {
     return this;
   }
 
+  // Simulations call this by reflection.
   void instrument(Tuning tuning, EngineObserver observer) {
     this.tuning = tuning;
     this.observer = observer;

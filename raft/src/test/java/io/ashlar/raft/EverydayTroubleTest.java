@@ -8,10 +8,6 @@ import static org.awaitility.Awaitility.await;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.engine.NoState;
-import io.ashlar.raft.map.MapStateMachine;
-import io.ashlar.raft.map.Operation;
-import io.ashlar.raft.map.ReplicatedMap;
-import io.ashlar.raft.map.Transaction;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -123,7 +119,7 @@ class EverydayTroubleTest {
   }
 
   @Test
-  void leaderRejectsMalformedCommandsOfTheMap() {
+  void leaderRejectsMalformedCommands() {
     VirtualGroup group = new VirtualGroup();
     RaftNode follower = group.node(group.followers().get(0));
 
@@ -134,8 +130,6 @@ class EverydayTroubleTest {
     assertThatThrownBy(() -> group.result(follower.client().queryAsync(new byte[] {99})))
         .hasMessageContaining("the query has failed");
     group.put(follower.name(), "the session", "continues");
-    assertThatThrownBy(() -> new MapStateMachine().apply(1, new byte[] {99}))
-        .hasMessageContaining("of a newer release");
   }
 
   @Test
@@ -318,7 +312,7 @@ class EverydayTroubleTest {
       assertThat(TestCluster.result(failure)).hasMessageContaining("no state machine");
     }
     try (RaftNode node = RaftNode.builder(alone).inMemory().build()) {
-      assertThatThrownBy(() -> ReplicatedMap.of(node.client()).put("key", new byte[1]))
+      assertThatThrownBy(() -> new KeyValueStore.Client(node.client()).put("key", "value"))
           .hasMessageContaining("no state machine");
     }
   }
@@ -347,36 +341,6 @@ class EverydayTroubleTest {
           .asString()
           .contains("has no state machine");
     }
-  }
-
-  @Test
-  void mapThatIsUsedAgainDoesNotApplyTheLogTwice() {
-    MapStateMachine store = new MapStateMachine();
-    VirtualGroup group =
-        new VirtualGroup((node, options) ->
-            options.stateMachine(node.name().equals("alpha") ? store : new MapStateMachine()));
-    group.put("alpha", "key", "value");
-    group.get("alpha", "key");
-
-    group.restart("alpha");
-
-    group.await(() -> group.node("alpha").failure().isPresent());
-    assertThat(group.describe("alpha")).contains("create a new MapStateMachine");
-  }
-
-  @Test
-  void chainedTransactionBranchesAccumulateOperations() {
-    VirtualGroup group = new VirtualGroup();
-
-    group.result(
-        group
-            .map("alpha")
-            .transactAsync(
-                Transaction.when()
-                    .then(Operation.put("first", new byte[] {'1'}))
-                    .then(Operation.put("second", new byte[] {'2'}))));
-
-    assertThat(group.get("beta", "first") + group.get("beta", "second")).isEqualTo("12");
   }
 
   @Test

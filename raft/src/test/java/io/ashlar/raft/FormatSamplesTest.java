@@ -4,17 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.FormatSample;
 import io.ashlar.network.Cluster;
-import io.ashlar.raft.map.MapStateMachine;
-import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads data that an earlier build has written; see {@code docs/compatibility.md}. */
-@Tag("soak")
 class FormatSamplesTest {
   @TempDir Path directory;
 
@@ -23,24 +19,24 @@ class FormatSamplesTest {
     FormatSample.extract("member-0.1.zip", directory, this::record);
 
     RaftRecovery.restore(directory.resolve("backup"), cluster("restored"));
-    try (RaftNode node = start(cluster("restored"));
-        ReplicatedMap map = ReplicatedMap.of(node.client())) {
-      assertThat(map.get("in the snapshot")).containsExactly(1);
+    try (RaftNode node = start(cluster("restored"))) {
+      KeyValueStore.Client map = new KeyValueStore.Client(node.client());
+      assertThat(map.get("in the snapshot")).isEqualTo("1");
     }
-    try (RaftNode node = start(cluster("member"));
-        ReplicatedMap map = ReplicatedMap.of(node.client())) {
-      assertThat(map.get("in the snapshot")).containsExactly(1);
-      assertThat(map.get("in the log")).containsExactly(2);
+    try (RaftNode node = start(cluster("member"))) {
+      KeyValueStore.Client map = new KeyValueStore.Client(node.client());
+      assertThat(map.get("in the snapshot")).isEqualTo("1");
+      assertThat(map.get("in the log")).isEqualTo("2");
     }
   }
 
   private void record() throws Exception {
-    try (RaftNode node = start(cluster("member").withBootstrap());
-        ReplicatedMap map = ReplicatedMap.of(node.client())) {
-      map.put("in the snapshot", new byte[] {1});
+    try (RaftNode node = start(cluster("member").withBootstrap())) {
+      KeyValueStore.Client map = new KeyValueStore.Client(node.client());
+      map.put("in the snapshot", "1");
       node.snapshot().join();
       node.client().backup(directory.resolve("backup"));
-      map.put("in the log", new byte[] {2});
+      map.put("in the log", "2");
     }
   }
 
@@ -51,7 +47,7 @@ class FormatSamplesTest {
 
   private static RaftNode start(Cluster cluster) {
     return RaftNode.builder(cluster)
-        .stateMachine(new MapStateMachine())
+        .stateMachine(new KeyValueStore())
         .timeout(Duration.ofMinutes(1))
         .build();
   }

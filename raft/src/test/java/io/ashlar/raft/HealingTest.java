@@ -3,7 +3,6 @@ package io.ashlar.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
@@ -60,7 +59,7 @@ class HealingTest {
     long index = group.result(group.node("beta").snapshot());
 
     assertHeals(
-        "beta", directory -> flipBit(directory.resolve("snapshots/" + index + "/state/map")));
+        "beta", directory -> flipBit(directory.resolve("snapshots/" + index + "/state/values")));
 
     assertThat(group.directory("beta").resolveSibling("raft.corrupt")).isDirectory();
   }
@@ -127,8 +126,7 @@ class HealingTest {
     int id = group.id(name);
     group.simulation.network().partition(List.of(leader), List.of(name));
     group.simulation.addNode(
-        "twin",
-        node -> VirtualNodes.member(node, name).stateMachine(new MapStateMachine()).build());
+        "twin", node -> VirtualNodes.member(node, name).stateMachine(new KeyValueStore()).build());
 
     group.run(20_000);
 
@@ -143,7 +141,7 @@ class HealingTest {
     group.kill(away);
     fill(leader, 60);
     long index = group.result(group.node(leader).snapshot());
-    flipBit(group.directory(leader).resolve("snapshots/" + index + "/state/map"));
+    flipBit(group.directory(leader).resolve("snapshots/" + index + "/state/values"));
 
     group.restart(away);
 

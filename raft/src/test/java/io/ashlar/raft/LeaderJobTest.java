@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's job in three processes, whose leader is killed. */
+/** The guide's job in three processes, whose leader is killed. */
 @Tag("ci")
 class LeaderJobTest {
   private static final String[] NAMES = {"alpha", "beta", "gamma"};

@@ -7,16 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.client.Caller;
-import io.ashlar.raft.map.KeyValue;
-import io.ashlar.raft.map.Lease;
-import io.ashlar.raft.map.LeaseExpiredException;
-import io.ashlar.raft.map.LeaseStatus;
-import io.ashlar.raft.map.MapStateMachine;
-import io.ashlar.raft.map.Operation;
-import io.ashlar.raft.map.ReplicatedMap;
-import io.ashlar.raft.map.Transaction;
-import io.ashlar.raft.map.Watch;
-import io.ashlar.raft.map.WatchLaggedException;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.wire.MessageFormat;
 import io.ashlar.raft.wire.Request;
@@ -42,7 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The procedures of {@code docs/operations.md}. */
 @Tag("ci")
 class OperationsTest {
-  private static final byte[] VALUE = {1};
+  private static final String VALUE = "1";
+  private static final String LARGE = "x".repeat(900_000);
 
   @TempDir Path directory;
 
@@ -70,7 +61,7 @@ class OperationsTest {
     nodes.put(
         name,
         RaftNode.builder(cluster(name, names))
-            .stateMachine(new MapStateMachine())
+            .stateMachine(new KeyValueStore())
             .serveClients()
             .build());
     return nodes.get(name);
@@ -100,7 +91,7 @@ class OperationsTest {
   @Test
   void oneMemberGrowsToThreeAndFive() {
     RaftNode first = start("a", "a");
-    ReplicatedMap.of(first.client()).put("key", VALUE);
+    new KeyValueStore.Client(first.client()).put("key", VALUE);
 
     for (String name : List.of("b", "c", "d", "e")) {
       start(name, "a " + name);
@@ -110,14 +101,14 @@ class OperationsTest {
     stop("b");
 
     assertThat(nodes.get("e").client().members()).hasSize(5).allMatch(GroupMember::isVoter);
-    assertThat(ReplicatedMap.of(nodes.get("e").client()).get("key")).isEqualTo(VALUE);
+    assertThat(new KeyValueStore.Client(nodes.get("e").client()).get("key")).isEqualTo(VALUE);
   }
 
   @Test
   void clientOutlivesTheReplacementOfAllMembers() {
     startAll();
     try (RaftClient client = connect("a")) {
-      ReplicatedMap.of(client).put("key", VALUE);
+      new KeyValueStore.Client(client).put("key", VALUE);
       for (String pair : List.of("a x", "b y", "c z")) {
         String[] names = pair.split(" ");
         start(names[1], String.join(" ", nodes.keySet()) + " " + names[1]);
@@ -126,7 +117,7 @@ class OperationsTest {
       }
       client.transferLeadership("y");
 
-      assertThat(ReplicatedMap.of(client).get("key")).isEqualTo(VALUE);
+      assertThat(new KeyValueStore.Client(client).get("key")).isEqualTo(VALUE);
       assertThat(client.members()).extracting(GroupMember::name).containsExactly("x", "y", "z");
       assertThat(client.describe()).contains("is connected: y");
     }
@@ -146,23 +137,6 @@ class OperationsTest {
             assertThat(moved.members())
                 .extracting(member -> member.name() + "=" + member.address())
                 .containsExactly(member("a")));
-  }
-
-  @Test
-  void outsideWatcherIsToldOfARevisionThatIsTooLargeForIt() {
-    ReplicatedMap inside = ReplicatedMap.of(start("a", "a").client());
-    try (RaftClient client = connect("a");
-        ReplicatedMap outside = ReplicatedMap.of(client);
-        Watch watch = outside.watch("", outside.list("").revision())) {
-      byte[] large = new byte[600_000];
-
-      inside.transact(
-          Transaction.when().then(Operation.put("first", large), Operation.put("second", large)));
-
-      assertThatThrownBy(() -> watch.next(Duration.ofMinutes(1)))
-          .isInstanceOf(WatchLaggedException.class)
-          .hasMessageContaining("too large for one response");
-    }
   }
 
   @Test
@@ -259,8 +233,8 @@ class OperationsTest {
   void statefulSetRollsWithoutAFailedCommand() throws IOException {
     startAll();
     try (RaftClient client = connect("a b c")) {
-      ReplicatedMap map = ReplicatedMap.of(client);
-      List<CompletableFuture<Boolean>> writes = new ArrayList<>();
+      KeyValueStore.Client map = new KeyValueStore.Client(client);
+      List<CompletableFuture<String>> writes = new ArrayList<>();
       for (String name : List.of("c", "b", "a")) {
         List.of("a", "b", "c").forEach(this::awaitReady);
         for (int i = 0; i < 200; i++) {
@@ -282,7 +256,7 @@ class OperationsTest {
       cluster.write("first");
       RaftNode leader = cluster.awaitLeader();
       List<CompletableFuture<ProposalResult>> open =
-          Stream.generate(() -> leader.propose(VALUE)).limit(500).toList();
+          Stream.generate(() -> leader.propose(new byte[] {1})).limit(500).toList();
 
       cluster.stop(leader.name());
 
@@ -298,15 +272,12 @@ class OperationsTest {
   void restoredGroupHasTheBackupAndANewEpoch() throws IOException {
     startAll();
     Path file = directory.resolve("backup");
-    try (RaftClient client = connect("a b c");
-        ReplicatedMap map = ReplicatedMap.of(client)) {
-      map.put("kept", new byte[900_000]);
-      map.put("leased", VALUE, map.lease(Duration.ofHours(1)));
+    try (RaftClient client = connect("a b c")) {
+      KeyValueStore.Client map = new KeyValueStore.Client(client);
+      map.put("kept", LARGE);
       client.backup(file);
       map.put("lost", VALUE);
-      long revision = map.entry("lost").revision();
-      long token = map.lock("door").acquire().join().token();
-      Watch watch = map.watch("", revision);
+      long term = nodes.get("a").status().term();
       long clusterId = nodes.get("a").status().clusterId();
       stopAll();
       assertThatThrownBy(() -> RaftRecovery.restore(file, cluster("b", "a b c")))
@@ -318,12 +289,10 @@ class OperationsTest {
       RaftRecovery.restore(file, cluster("b", "a b c"));
       startAll();
 
-      assertThat(map.list("").entries()).extracting(KeyValue::key).containsExactly("kept");
-      assertThatThrownBy(() -> watch.next(Duration.ofMinutes(1)))
-          .isInstanceOf(WatchLaggedException.class);
-      ReplicatedMap inside = ReplicatedMap.of(nodes.get("c").client());
-      assertThat(inside.lock("door").acquire().join().token()).isGreaterThan(token);
-      assertThat(inside.list("").revision()).isGreaterThan(revision);
+      assertThat(map.get("kept")).isEqualTo(LARGE);
+      assertThat(map.get("lost")).isEmpty();
+      nodes.get("c").awaitLeader();
+      await().until(() -> nodes.get("c").status().term() > term);
       assertThat(nodes.get("c").status().clusterId()).isNotEqualTo(clusterId);
     }
   }
@@ -331,22 +300,24 @@ class OperationsTest {
   @Test
   void survivorRecoversAGroupThatHasLostItsMajority() throws IOException {
     startAll();
-    ReplicatedMap map = ReplicatedMap.of(nodes.get("c").client());
+    KeyValueStore.Client map = new KeyValueStore.Client(nodes.get("c").client());
     map.put("in the snapshot", VALUE);
-    assertThat(map.get("in the snapshot")).isNotNull();
+    assertThat(map.get("in the snapshot")).isEqualTo(VALUE);
     nodes.get("c").snapshot().join();
     map.put("in the log", VALUE);
-    assertThat(map.get("in the log")).isNotNull();
+    assertThat(map.get("in the log")).isEqualTo(VALUE);
     stopAll();
     SnapshotStore.delete(directory.resolve("a"));
     SnapshotStore.delete(directory.resolve("b"));
-    assertThatThrownBy(() -> RaftRecovery.recover(cluster("a", "a b c"), new MapStateMachine()))
+    assertThatThrownBy(() -> RaftRecovery.recover(cluster("a", "a b c"), new KeyValueStore()))
         .hasMessageContaining("has no log");
 
-    RaftRecovery.recover(cluster("c", "a b c"), new MapStateMachine());
+    RaftRecovery.recover(cluster("c", "a b c"), new KeyValueStore());
     startAll();
 
-    assertThat(ReplicatedMap.of(nodes.get("a").client()).list("in the").entries()).hasSize(2);
+    assertThat(List.of("in the snapshot", "in the log"))
+        .map(new KeyValueStore.Client(nodes.get("a").client())::get)
+        .containsOnly(VALUE);
   }
 
   /** The waiting call once added the member again, a moment after its removal. */
@@ -382,8 +353,8 @@ class OperationsTest {
   @Test
   void backupKeepsItsSnapshotWhileAnotherBackupMakesANewOne() throws IOException {
     RaftClient client = start("a", "a").client();
-    ReplicatedMap map = ReplicatedMap.of(client);
-    map.put("large", new byte[900_000]);
+    KeyValueStore.Client map = new KeyValueStore.Client(client);
+    map.put("large", LARGE);
     SnapshotPiece first = fetch(client, 0, 0);
 
     map.put("later", VALUE);
@@ -426,70 +397,16 @@ class OperationsTest {
     start("a", "a");
     try (RaftClient client =
         RaftClient.builder(Cluster.ofClient(member("a"))).timeout(Duration.ofMinutes(1)).build()) {
-      ReplicatedMap map = ReplicatedMap.of(client);
+      KeyValueStore.Client map = new KeyValueStore.Client(client);
       map.put("owner", VALUE);
-      Watch watch = map.watch("", map.list("").revision());
 
       stop("a");
       SnapshotStore.delete(directory.resolve("a"));
       start("a", "a");
 
-      assertThatThrownBy(() -> watch.next(Duration.ofMinutes(1)))
-          .hasMessageContaining("withFollowReplacement");
-      assertThatThrownBy(() -> map.compareAndSet("owner", null, VALUE))
+      assertThatThrownBy(() -> map.get("owner"))
           .isInstanceOf(NoLeaderException.class)
           .hasMessageContaining("withFollowReplacement");
-    }
-  }
-
-  @Test
-  void operatorFreesTheQuotaThatAnAbandonedLeaseHolds() {
-    ReplicatedMap map = ReplicatedMap.of(start("a", "a").client());
-    map.setQuota(1_000);
-    map.lock("door", Duration.ofDays(366)).acquire().join();
-    assertThatThrownBy(() -> map.put("key", new byte[500]))
-        .hasMessageContaining("revoke abandoned leases");
-
-    LeaseStatus abandoned = map.leases().get(0);
-    assertThat(abandoned.lockRequests()).isOne();
-    assertThat(map.revokeLease(abandoned.id())).isTrue();
-
-    assertThat(map.put("key", new byte[500])).isFalse();
-    assertThat(map.revokeLease(abandoned.id())).isFalse();
-    map.setQuota(10_000);
-    assertThat(map.lock("door", Duration.ofDays(366)).acquire().join()).isNotNull();
-  }
-
-  /** The transaction had copied the id, and attached its key to the lease of another client. */
-  @Test
-  void transactionThatOutlivesItsGroupDoesNotUseAnotherLeaseWithTheSameId() throws IOException {
-    start("a", "a");
-    try (RaftClient client = connect("a")) {
-      ReplicatedMap map = ReplicatedMap.of(client);
-      Lease old = map.lease(Duration.ofHours(1));
-      Transaction prepared = Transaction.when().then(Operation.put("key", VALUE, old));
-      stop("a");
-      SnapshotStore.delete(directory.resolve("a"));
-      ReplicatedMap.of(start("a", "a").client()).lease(Duration.ofHours(1));
-      await().atMost(Duration.ofMinutes(1)).until(() -> !old.isAlive());
-
-      assertThatThrownBy(() -> map.transact(prepared)).isInstanceOf(LeaseExpiredException.class);
-    }
-  }
-
-  @Test
-  void leaseOfAReplacedGroupDoesNotStandForAnotherLeaseWithItsId() throws IOException {
-    start("a", "a");
-    try (RaftClient client = connect("a")) {
-      ReplicatedMap map = ReplicatedMap.of(client);
-      Lease old = map.lease(Duration.ofHours(1));
-      stop("a");
-      SnapshotStore.delete(directory.resolve("a"));
-      ReplicatedMap.of(start("a", "a").client()).lease(Duration.ofHours(1));
-      await().atMost(Duration.ofMinutes(1)).until(() -> !old.isAlive());
-
-      assertThatThrownBy(() -> map.put("key", VALUE, old))
-          .isInstanceOf(LeaseExpiredException.class);
     }
   }
 }

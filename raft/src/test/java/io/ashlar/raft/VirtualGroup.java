@@ -1,10 +1,7 @@
 package io.ashlar.raft;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.raft.map.MapStateMachine;
-import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.simulation.CrashKind;
@@ -24,12 +21,15 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Members with a map in virtual time, which a test starts, damages and calls by hand. */
+/**
+ * Members with a {@link KeyValueStore} in virtual time, which a test starts, damages and calls by
+ * hand.
+ */
 public final class VirtualGroup {
   public final Simulation simulation =
       Simulation.builder(1).disk(node -> CrashFileSystem.create()).build();
   private final Map<String, RaftNode> nodes = new TreeMap<>();
-  private final Map<String, ReplicatedMap> maps = new TreeMap<>();
+  private final Map<String, KeyValueStore.Client> maps = new TreeMap<>();
   private final Map<String, FileChange> changes = new HashMap<>();
   private final BiConsumer<SimulatedNode, RaftNodeBuilder> options;
 
@@ -52,17 +52,17 @@ public final class VirtualGroup {
   private void start(SimulatedNode node) throws IOException {
     changes.getOrDefault(node.name(), directory -> {}).apply(directory(node.name()));
     changes.remove(node.name());
-    RaftNodeBuilder builder = VirtualNodes.member(node).stateMachine(new MapStateMachine());
+    RaftNodeBuilder builder = VirtualNodes.member(node).stateMachine(new KeyValueStore());
     options.accept(node, builder);
     nodes.put(node.name(), builder.build());
-    maps.put(node.name(), ReplicatedMap.of(node(node.name()).client()));
+    maps.put(node.name(), new KeyValueStore.Client(node(node.name()).client()));
   }
 
   public RaftNode node(String name) {
     return nodes.get(name);
   }
 
-  public ReplicatedMap map(String name) {
+  public KeyValueStore.Client map(String name) {
     return maps.get(name);
   }
 
@@ -124,11 +124,11 @@ public final class VirtualGroup {
   }
 
   public void put(String member, String key, String value) {
-    result(map(member).putAsync(key, value.getBytes(UTF_8)));
+    result(map(member).putAsync(key, value));
   }
 
   public String get(String member, String key) {
-    return new String(result(map(member).getAsync(key)), UTF_8);
+    return result(map(member).getAsync(key));
   }
 
   public String describe(String name) {

@@ -12,6 +12,7 @@ import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.SiblingSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -60,12 +61,15 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
     List<V> values =
         set.values().stream().map(payload -> access.decodeValue(Fields.input(payload))).toList();
     return new Versions<>(
-        values, KeyContext.of(access.name(), encodedKey, access.scanner.bound(), set));
+        values,
+        Context.parse(
+            KeyContext.of(access.name(), encodedKey, access.scanner.bound(), set).token()));
   }
 
   @Override
   public Context emptyContext(K key) {
-    return KeyContext.of(access.name(), access.key(key), null, SiblingSet.EMPTY);
+    return Context.parse(
+        KeyContext.of(access.name(), access.key(key), null, SiblingSet.EMPTY).token());
   }
 
   @Override
@@ -94,7 +98,8 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
         access.runtime.coordinator(),
         access.binding,
         encoded,
-        KeyContext.require(context, access.name(), encoded),
+        KeyContext.parse(
+            Objects.requireNonNull(context, "context").token(), access.name(), encoded),
         value,
         writeQuorum);
   }

@@ -1,7 +1,4 @@
-/**
- * Logical clocks: hybrid timestamps that order all writes, and vector clocks that detect concurrent
- * events.
- */
+/** Hybrid logical clocks, whose timestamps order all writes. */
 @NullMarked
 package io.ashlar.kv.clock;
 

@@ -135,14 +135,20 @@ public final class InspectOperation extends Operation<Explanation> {
 
   private static String version(Binding.Bound bound, Cell cell) {
     if (cell.hasSiblings()) {
-      return SiblingSet.of(cell).toString();
+      return SiblingSet.of(cell)
+          .describe(
+              (actor, counter) -> nameOf(bound, actor) + "=" + Topology.formatCounter(counter));
     }
     String counter =
         bound.bucket().model() == Model.LINEARIZABLE
             ? "version " + Topology.formatCounter(cell.counter())
             : HybridLogicalClock.toString(cell.counter());
-    String writer = bound.topology().nameOf((int) (cell.writer() >>> Cell.MEMBER_SHIFT));
+    String writer = nameOf(bound, cell.writer());
     return counter + " by " + writer + (cell.isTombstone() ? ", a tombstone" : "");
+  }
+
+  private static String nameOf(Binding.Bound bound, long writer) {
+    return bound.topology().nameOf((int) (writer >>> Cell.MEMBER_SHIFT));
   }
 
   private String reason(Binding.Bound present, Cell newest) {

@@ -1,6 +1,5 @@
 package io.ashlar.kv.coordinator;
 
-import io.ashlar.kv.Context;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.loadbalancer.hash.Murmur3;
@@ -8,11 +7,10 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import java.util.Base64;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The siblings that a read of one key has seen. Immutable. */
-public final class KeyContext implements Context {
+/** The siblings that a read of one key has seen: the content of a context's token. Immutable. */
+public final class KeyContext {
   private static final int FORMAT = 1;
 
   /** Enough for thousands of actors, and small enough to parse without a risk. */
@@ -49,16 +47,6 @@ public final class KeyContext implements Context {
     return bound.topology().clusterId() + bound.bucket().id();
   }
 
-  /** Returns a context as one of a key, or throws an {@link IllegalArgumentException}. */
-  public static KeyContext require(Context context, String bucket, byte[] encodedKey) {
-    if (Objects.requireNonNull(context, "context") instanceof KeyContext read
-        && read.subject == subjectOf(bucket, encodedKey)) {
-      return read;
-    }
-    throw new IllegalArgumentException(
-        "the context comes from a read of another key or bucket: read this key first");
-  }
-
   /**
    * Returns what was seen in a bucket. A read of an earlier bucket of its name has seen nothing.
    */
@@ -66,7 +54,7 @@ public final class KeyContext implements Context {
     return origin == originOf(bound) ? seen : SiblingSet.EMPTY;
   }
 
-  @Override
+  /** Returns this context as a URL-safe string with a checksum. */
   public String token() {
     ByteOutput out = new ByteOutput(64);
     out.writeByte(FORMAT);
@@ -77,38 +65,45 @@ public final class KeyContext implements Context {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
   }
 
-  /** Implements {@link Context#parse}. */
-  public static KeyContext parse(String token) {
+  /** Returns the context in a token of a key, or throws an {@link IllegalArgumentException}. */
+  public static KeyContext parse(String token, String bucket, byte[] encodedKey) {
+    ByteInput in = requireIntact(token);
+    KeyContext context;
+    try {
+      context = new KeyContext(in.readLong(), in.readLong(), SiblingSet.read(in).context());
+    } catch (CodecException e) {
+      throw notAToken(e);
+    }
+    if (context.subject != subjectOf(bucket, encodedKey)) {
+      throw new IllegalArgumentException(
+          "the context comes from a read of another key or bucket: read this key first");
+    }
+    return context;
+  }
+
+  /** Checks the version and the checksum of a token, and returns the bytes between them. */
+  public static ByteInput requireIntact(String token) {
     try {
       if (token.length() > MAX_TOKEN_LENGTH) {
         throw new CodecException("it has more than " + MAX_TOKEN_LENGTH + " characters");
       }
-      ByteInput in = Fields.input(Base64.getUrlDecoder().decode(token));
-      Fields.requireVersion(in, FORMAT, "it");
-      KeyContext context =
-          new KeyContext(in.readLong(), in.readLong(), SiblingSet.read(in).context());
-      if (!context.token().equals(token)) {
+      byte[] bytes = Base64.getUrlDecoder().decode(token);
+      int length = bytes.length - Integer.BYTES;
+      if (length < 1
+          || new ByteInput(bytes, length, Integer.BYTES).readInt()
+              != (int) Murmur3.hash64(bytes, 0, length)) {
         throw new CodecException("its checksum is wrong");
       }
-      return context;
+      ByteInput in = new ByteInput(bytes, 0, length);
+      Fields.requireVersion(in, FORMAT, "it");
+      return in;
     } catch (CodecException | IllegalArgumentException e) {
-      throw new IllegalArgumentException(
-          "the string is not the token of a context: " + e.getMessage(), e);
+      throw notAToken(e);
     }
   }
 
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof KeyContext context && token().equals(context.token());
-  }
-
-  @Override
-  public int hashCode() {
-    return token().hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return token();
+  private static IllegalArgumentException notAToken(RuntimeException cause) {
+    return new IllegalArgumentException(
+        "the string is not the token of a context: " + cause.getMessage(), cause);
   }
 }

@@ -1,16 +1,16 @@
 package io.ashlar.kv.placement;
 
+import io.ashlar.kv.allocation.Allocation;
+import io.ashlar.kv.allocation.Quotas;
 import io.ashlar.loadbalancer.hash.KeyOwner;
 import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.loadbalancer.hash.Placement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -75,29 +75,8 @@ public final class PartitionTable implements Placement<Host> {
       throw new IllegalArgumentException(
           "partitions=" + partitions + ", must be from 1 to " + MAX_PARTITIONS);
     }
-    int[] slots = new int[partitions * replicas];
-    Arrays.fill(slots, Allocation.NOBODY);
-    Allocation allocation =
-        new Allocation(new Quotas(sorted, partitions, replicas), replicas, slots);
-    allocation.fill();
-    allocation.orderRows();
-    return new PartitionTable(sorted, replicas, slots);
-  }
-
-  /**
-   * {@return the table with given hosts for each partition} It restores one that was stored.
-   *
-   * @param rows the {@link #hosts} of each partition; all have the same length
-   */
-  public static PartitionTable ofRows(List<List<Host>> rows) {
-    int replicas = rows.isEmpty() ? 0 : rows.get(0).size();
-    List<Host> sorted = checked(rows.stream().flatMap(List::stream).distinct().toList(), replicas);
-    if (rows.stream()
-        .anyMatch(row -> row.size() != replicas || Set.copyOf(row).size() != replicas)) {
-      throw new IllegalArgumentException("each row must have " + replicas + " different hosts");
-    }
-    return new PartitionTable(
-        sorted, replicas, rows.stream().flatMap(List::stream).mapToInt(sorted::indexOf).toArray());
+    Quotas quotas = new Quotas(sorted, Host::zone, Host::weight, partitions, replicas);
+    return new PartitionTable(sorted, replicas, Allocation.create(quotas));
   }
 
   private static List<Host> checked(Collection<Host> hosts, int replicas) {
@@ -132,14 +111,9 @@ public final class PartitionTable implements Placement<Host> {
         hosts.stream()
             .mapToInt(host -> indices.getOrDefault(host.name(), Allocation.NOBODY))
             .toArray();
-    int[] moved = IntStream.of(slots).map(host -> renamed[host]).toArray();
-    Allocation allocation =
-        new Allocation(new Quotas(sorted, partitions(), replicas), replicas, moved);
-    if (!allocation.rebalance()) {
-      return of(newHosts, partitions(), replicas);
-    }
-    allocation.orderRows();
-    return new PartitionTable(sorted, replicas, moved);
+    int[] earlier = IntStream.of(slots).map(host -> renamed[host]).toArray();
+    Quotas quotas = new Quotas(sorted, Host::zone, Host::weight, partitions(), replicas);
+    return new PartitionTable(sorted, replicas, Allocation.adapt(quotas, earlier));
   }
 
   /**

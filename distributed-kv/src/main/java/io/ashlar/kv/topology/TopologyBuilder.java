@@ -2,6 +2,8 @@ package io.ashlar.kv.topology;
 
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.KvException;
+import io.ashlar.kv.allocation.Allocation;
+import io.ashlar.kv.allocation.Quotas;
 import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.placement.PartitionTable;
 import io.ashlar.kv.protocol.Message;
@@ -9,7 +11,7 @@ import io.ashlar.network.Addresses;
 import io.ashlar.network.name.Names;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -354,23 +356,28 @@ public final class TopologyBuilder {
               .formatted(present, present, holders()));
     }
     List<List<Integer>> targets =
-        present < Math.min(replicas, holders())
-            ? newRows(replicas)
-            : rowsOf(currentOf(table).with(stayingHosts()));
+        present < Math.min(replicas, holders()) ? newRows(replicas) : adaptedRows(table, present);
     return IntStream.range(0, table.size())
         .mapToObj(
             partition -> new ReplicaSet(table.get(partition).current(), targets.get(partition)))
         .toList();
   }
 
-  private PartitionTable currentOf(List<ReplicaSet> table) {
-    Map<Integer, Host> hosts = new HashMap<>();
-    members.values().forEach(member -> hosts.put(member.id(), member.host()));
-    return PartitionTable.ofRows(
+  /** Returns the rows that {@link PartitionTable#with} would compute for the staying members. */
+  private List<List<Integer>> adaptedRows(List<ReplicaSet> table, int replicas) {
+    List<Host> hosts = stayingHosts().stream().sorted(Comparator.comparing(Host::name)).toList();
+    List<Integer> ids = hosts.stream().map(this::idOf).toList();
+    int[] earlier =
         table.stream()
-            .map(set ->
-                set.current().stream().map(id -> Objects.requireNonNull(hosts.get(id))).toList())
-            .toList());
+            .flatMap(set -> set.current().stream())
+            .mapToInt(id -> ids.contains(id) ? ids.indexOf(id) : Allocation.NOBODY)
+            .toArray();
+    Quotas quotas = new Quotas(hosts, Host::zone, Host::weight, table.size(), replicas);
+    List<Integer> slots =
+        IntStream.of(Allocation.adapt(quotas, earlier)).mapToObj(ids::get).toList();
+    return IntStream.range(0, table.size())
+        .mapToObj(row -> List.copyOf(slots.subList(row * replicas, (row + 1) * replicas)))
+        .toList();
   }
 
   private List<List<Integer>> rowsOf(PartitionTable table) {

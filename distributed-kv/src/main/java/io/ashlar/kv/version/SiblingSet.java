@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,6 +160,16 @@ public final class SiblingSet {
       throw new CodecException("counter=" + counter + " of a sibling set is out of range");
     }
     return counter;
+  }
+
+  /** Returns the dots of the values and the version vector, each entry in the given format. */
+  public String describe(BiFunction<Long, Long, String> format) {
+    return "values %s, version vector %s"
+        .formatted(
+            values.keySet().stream().map(dot -> format.apply(dot.actor, dot.counter)).toList(),
+            vector.entrySet().stream()
+                .map(entry -> format.apply(entry.getKey(), entry.getValue()))
+                .toList());
   }
 
   @Override

@@ -95,7 +95,7 @@ public final class Caller {
     this.session = new Session(route, settings.maxBytes, this::pause);
   }
 
-  /** Gives the package {@code map} access to the caller of a client, without a public method. */
+  /** Gives the replicated map access to the caller of a client, without a public method. */
   public static void install(Function<Object, Caller> function) {
     accessor = function;
   }

@@ -2,10 +2,9 @@ package io.ashlar.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.raft.KeyValueStore;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.engine.Tuning;
-import io.ashlar.raft.map.MapStateMachine;
-import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.storage.MemberStorage;
 import io.ashlar.testkit.Tier;
@@ -51,7 +50,7 @@ class KeyValueScenariosTest {
             simulation,
             new ClusterPlan(
                 servers,
-                MapStateMachine::new,
+                KeyValueStore::new,
                 Duration.ofMillis(300),
                 0,
                 snapshots ? MAX_LOG_BYTES : Long.MAX_VALUE,
@@ -95,7 +94,7 @@ class KeyValueScenariosTest {
       simulation.network().conditions(slow);
       cluster.setConditions(slow.withLoss(0.1));
     }
-    MapClients all = new MapClients(simulation, cluster, clients, 100 * clients);
+    HistoryClients all = new HistoryClients(simulation, cluster, clients, 100 * clients);
 
     for (int round = 0; round < Tier.select(1, 3, 3); round++) {
       for (int second = 0; second < 5; second++) {
@@ -128,9 +127,9 @@ class KeyValueScenariosTest {
     all.assertLinearizable();
   }
 
-  private ReplicatedMap client(String name) {
-    List<ReplicatedMap> map = new ArrayList<>();
-    simulation.addNode(name, node -> map.add(MapClients.connect(node, cluster.names())));
+  private KeyValueStore.Client client(String name) {
+    List<KeyValueStore.Client> map = new ArrayList<>();
+    simulation.addNode(name, node -> map.add(HistoryClients.connect(node, cluster.names())));
     simulation.runFor(Duration.ofSeconds(1));
     return map.get(0);
   }
@@ -145,11 +144,11 @@ class KeyValueScenariosTest {
   @Tag("ci")
   void operationsDoNotWaitForHeartbeats(String name) {
     start(3, name.startsWith("4C"));
-    ReplicatedMap map = client("client");
+    KeyValueStore.Client map = client("client");
     Duration begin = simulation.elapsed();
 
     for (int i = 0; i < 1_000; i++) {
-      result(map.putAsync("key", new byte[1]));
+      result(map.putAsync("key", "1"));
     }
 
     assertThat(simulation.elapsed().minus(begin)).isLessThan(Duration.ofMillis(33_300));
@@ -159,8 +158,8 @@ class KeyValueScenariosTest {
   @DisplayName("4B OnePartition")
   void onlyTheMajorityMakesProgressUntilThePartitionHeals() {
     start(5, false);
-    ReplicatedMap majority = client("many");
-    ReplicatedMap minority = client("few");
+    KeyValueStore.Client majority = client("many");
+    KeyValueStore.Client minority = client("few");
     List<String> few = List.of(cluster.leaderName(), "member5", "few");
     List<String> many =
         Stream.concat(cluster.names().stream(), Stream.of("many"))
@@ -168,33 +167,33 @@ class KeyValueScenariosTest {
             .toList();
     simulation.network().partition(few, many);
 
-    CompletableFuture<Boolean> write = minority.putAsync("key", new byte[] {2});
-    CompletableFuture<byte[]> read = minority.getAsync("key");
-    result(majority.putAsync("key", new byte[] {1}));
+    CompletableFuture<String> write = minority.putAsync("key", "2");
+    CompletableFuture<String> read = minority.getAsync("key");
+    result(majority.putAsync("key", "1"));
     simulation.runFor(Duration.ofSeconds(1));
     assertThat(List.of(write, read)).noneMatch(CompletableFuture::isDone);
     simulation.network().heal();
 
-    assertThat(result(write)).isTrue();
-    assertThat(result(read)).isNotNull();
-    assertThat(result(majority.getAsync("key"))).containsExactly(2);
+    assertThat(result(write)).isEqualTo("1");
+    assertThat(result(read)).isNotEmpty();
+    assertThat(result(majority.getAsync("key"))).isEqualTo("2");
   }
 
   @Test
   @DisplayName("4C SnapshotRPC")
   void laggingServerGetsASnapshotAndFormsAMajority() {
     start(3, true);
-    ReplicatedMap map = client("client");
+    KeyValueStore.Client map = client("client");
     simulation.network().partition(List.of("member3"), List.of("member1", "member2"));
     simulation.runFor(Duration.ofSeconds(5)); // until the connections are given up
     for (int i = 0; i < 50; i++) {
-      result(map.putAsync("key" + i, new byte[1]));
+      result(map.putAsync("key" + i, "1"));
     }
 
     simulation.network().heal();
     simulation.node("member2").crash(CrashKind.POWER_LOSS);
 
-    assertThat(result(map.putAsync("key49", new byte[1]))).isTrue();
+    assertThat(result(map.putAsync("key49", "1"))).isEqualTo("1");
     assertThat(simulation.reached()).containsKey("a snapshot replaced a log");
   }
 
@@ -202,9 +201,9 @@ class KeyValueScenariosTest {
   @DisplayName("4C SnapshotSize")
   void logAndSnapshotStaySmall() throws IOException {
     start(3, true);
-    ReplicatedMap map = client("client");
+    KeyValueStore.Client map = client("client");
     for (int i = 0; i < 400; i++) {
-      result(map.putAsync("key", new byte[1]));
+      result(map.putAsync("key", "1"));
     }
     simulation.runFor(Duration.ofMillis(100));
     simulation.node("member1").crash(CrashKind.PROCESS_KILL);

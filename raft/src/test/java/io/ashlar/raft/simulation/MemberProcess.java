@@ -13,8 +13,8 @@ import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
 import io.ashlar.raft.engine.EngineObserver;
-import io.ashlar.raft.engine.Internals;
 import io.ashlar.raft.engine.ReplicatedState;
+import io.ashlar.raft.engine.Tuning;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.storage.MemberRecord;
 import io.ashlar.raft.storage.MemberStorage;
@@ -29,6 +29,7 @@ import io.ashlar.testkit.simulation.LinkConditions;
 import io.ashlar.testkit.simulation.NodeProgram;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +112,7 @@ final class MemberProcess implements NodeProgram {
             .executors(started::executor)
             .ticker(node.clock().ticker())
             .random(node.random());
-    Internals.get().instrument(builder, plan.tuning(), started);
+    instrument(builder, started);
     try {
       started.raft = builder.build();
     } catch (StorageException e) {
@@ -127,6 +128,18 @@ final class MemberProcess implements NodeProgram {
         && node.fileSystem() instanceof CrashFileSystem disk) {
       started.hasFaultyDisk = true;
       disk.injectAt(1 + random.nextInt(300), FileFault.ioError(), OperationKind.FORCE);
+    }
+  }
+
+  /** Shrinks the member's buffers and audits it, through a hook that is not part of the API. */
+  private void instrument(RaftNodeBuilder builder, EngineObserver observer) {
+    try {
+      Method hook =
+          RaftNodeBuilder.class.getDeclaredMethod("instrument", Tuning.class, EngineObserver.class);
+      hook.setAccessible(true);
+      hook.invoke(builder, plan.tuning(), observer);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("the simulation must have the same version as ashlar-raft", e);
     }
   }
 

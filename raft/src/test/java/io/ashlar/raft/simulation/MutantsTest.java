@@ -378,13 +378,6 @@ public class MutantsTest {
             "changedIndex, false, sessions);",
             "changedIndex, false, new Sessions());",
             "DurableStateMachineTest.restartNeitherRestoresNorReplays"),
-        // Two clients hold a lock after a restart.
-        new Mutant(
-            "a snapshot lacks the locks",
-            "map/MapStateMachine",
-            "    locks.write(head);",
-            "    new Locks().write(head);",
-            "map.LockTest.lockSurvivesARestartFromASnapshot"),
         // Entries vanish that the follower has confirmed (paper, 7).
         new Mutant(
             "a snapshot discards entries that follow it",

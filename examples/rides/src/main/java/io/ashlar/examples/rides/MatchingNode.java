@@ -55,7 +55,7 @@ final class MatchingNode implements Node, Dispatch {
             .withDirectory(settings.directory());
     MapStateMachine state = new MapStateMachine();
     raft = RaftNode.builder(cluster).stateMachine(state).timeout(settings.timeout()).build();
-    ledger = ReplicatedMap.of(raft, state);
+    ledger = ReplicatedMap.of(raft.client());
     phones =
         RpcClient.builder()
             .address("127.0.0.1", settings.number("PHONES_PORT", 8407, 65_535))

@@ -33,7 +33,7 @@ class MatchmakerTest {
           .stateMachine(state)
           .timeout(LONG)
           .build();
-  private final ReplicatedMap ledger = ReplicatedMap.of(raft, state);
+  private final ReplicatedMap ledger = ReplicatedMap.of(raft.client());
   private final Phones accepts = (driver, token) -> Phones.Reply.ACCEPTED;
   private long now = 1_000_000;
   private final InstantSource clock = () -> Instant.ofEpochMilli(now);
@@ -61,7 +61,7 @@ class MatchmakerTest {
   /** Red when the assignment does not check {@code Condition.isHeld}. */
   @Test
   void nodeThatWakesUpWithoutItsLeaseCannotAssignTheDriver() {
-    ReplicatedMap leases = ReplicatedMap.of(raft, state);
+    ReplicatedMap leases = ReplicatedMap.of(raft.client());
     ReplicatedMap withOwnLeases =
         (ReplicatedMap)
             Proxy.newProxyInstance(

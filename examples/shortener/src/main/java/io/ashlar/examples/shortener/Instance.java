@@ -69,7 +69,7 @@ final class Instance implements Node {
             .serveClients()
             .build();
     store = KvNode.builder(peers).partitions(64).timeout(timeout).serveClients().build();
-    map = ReplicatedMap.of(raft, state);
+    map = ReplicatedMap.of(raft.client());
     awaitGroup();
     coordinator = RaftCoordinator.of(map, coordination(settings));
 

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.coordination.SnowflakeId;
 import io.ashlar.kv.Bucket;
+import io.ashlar.kv.Explanation;
+import io.ashlar.kv.Page;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -55,6 +57,26 @@ class LinksTest {
     @Override
     public void delete(String key) {
       values.remove(key);
+    }
+
+    @Override
+    public void put(String key, V value, Duration timeToLive) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Page<String, V> scan(String cursor) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void drop() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Explanation explain(String key) {
+      throw new UnsupportedOperationException();
     }
   }
 

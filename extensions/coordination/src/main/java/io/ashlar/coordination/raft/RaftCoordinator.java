@@ -8,7 +8,7 @@ import io.ashlar.raft.map.ReplicatedMap;
 
 /**
  * Coordination on a {@link ReplicatedMap}, inside a member of the group or outside. Needs {@code
- * ashlar-raft}.
+ * ashlar-raft-map}.
  *
  * <p>Locks are granted in the order of the requests, and have fencing tokens. Leases are paused
  * while the group has no leader, so an election never makes one expire.

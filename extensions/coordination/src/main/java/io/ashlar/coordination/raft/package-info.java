@@ -1,4 +1,4 @@
-/** Coordination without a server, on the replicated map of {@code ashlar-raft}. */
+/** Coordination without a server, on the replicated map of {@code ashlar-raft-map}. */
 @NullMarked
 package io.ashlar.coordination.raft;
 

@@ -56,7 +56,7 @@ final class Membership implements AutoCloseable {
             .timeout(timeouts.read())
             .serveClients()
             .build();
-    map = ReplicatedMap.of(raft, state);
+    map = ReplicatedMap.of(raft.client());
     Startup.await("the Raft group", raft::awaitLeader);
     coordinator = RaftCoordinator.of(map, options(timeouts));
   }

@@ -1,13 +1,12 @@
 package io.ashlar.raft.simulation;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
+import io.ashlar.raft.KeyValueStore;
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.RaftClient;
-import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.KeyValueModel;
 import io.ashlar.testkit.history.LinearizabilityChecker;
@@ -18,8 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Outside clients of the map in a simulation, which record their history. */
-final class MapClients {
+/** Outside clients of a {@link KeyValueStore} in a simulation, which record their history. */
+final class HistoryClients {
   private final Simulation simulation;
   private final HistoryRecorder<KeyValueModel.Input, Reply<String>> recorder =
       new HistoryRecorder<>();
@@ -28,7 +27,7 @@ final class MapClients {
   private int completed;
   private boolean isStopped;
 
-  MapClients(Simulation simulation, SimulatedCluster cluster, int count, int maxPauseMillis) {
+  HistoryClients(Simulation simulation, SimulatedCluster cluster, int count, int maxPauseMillis) {
     this.cluster = cluster;
     List<String> members = cluster.names().subList(0, 3);
     this.simulation = simulation;
@@ -39,8 +38,8 @@ final class MapClients {
     }
   }
 
-  static ReplicatedMap connect(SimulatedNode node, List<String> members) {
-    return ReplicatedMap.of(
+  static KeyValueStore.Client connect(SimulatedNode node, List<String> members) {
+    return new KeyValueStore.Client(
         RaftClient.builder(
                 Cluster.ofClient(members.stream().map(ClusterPlan::member).toArray(String[]::new)))
             .transport(SimulatedTransport.of(node))
@@ -50,7 +49,7 @@ final class MapClients {
             .build());
   }
 
-  private void next(SimulatedNode node, ReplicatedMap map, int process, String seen) {
+  private void next(SimulatedNode node, KeyValueStore.Client map, int process, String seen) {
     String key = "key" + node.random().nextInt(4);
     String value = process + "." + completed + ";";
     KeyValueModel.Input input =
@@ -64,7 +63,7 @@ final class MapClients {
     var call = recorder.invoke(process, input);
     String[] read = {seen};
     Object unused =
-        send(map, input, value.getBytes(UTF_8), read)
+        send(map, input, value, read)
             .whenComplete((reply, failure) -> {
               if (failure == null) {
                 completed++;
@@ -88,22 +87,18 @@ final class MapClients {
   }
 
   private static CompletableFuture<Reply<String>> send(
-      ReplicatedMap map, KeyValueModel.Input input, byte[] value, String[] read) {
+      KeyValueStore.Client map, KeyValueModel.Input input, String value, String[] read) {
     String key = input.key();
     if (input instanceof KeyValueModel.Get) {
-      return map.getAsync(key)
-          .thenApply(found -> Reply.value(read[0] = found == null ? "" : new String(found, UTF_8)));
+      return map.getAsync(key).thenApply(found -> Reply.value(read[0] = found));
     } else if (input instanceof KeyValueModel.CompareAndSet swap) {
-      return map.compareAndSetAsync(
-              key, swap.expected().isEmpty() ? null : swap.expected().getBytes(UTF_8), value)
-          .thenApply(Reply::doneIf);
-    } else if (input instanceof KeyValueModel.Delete) {
-      return map.deleteAsync(key).thenApply(existed -> Reply.done());
+      return map.compareAndSetAsync(key, swap.expected(), value)
+          .thenApply(previous -> Reply.doneIf(previous.equals(swap.expected())));
     }
-    return (input instanceof KeyValueModel.Put
-            ? map.putAsync(key, value)
-            : map.appendAsync(key, value))
-        .thenApply(existed -> Reply.done());
+    return (input instanceof KeyValueModel.Append
+            ? map.appendAsync(key, value)
+            : map.putAsync(key, input instanceof KeyValueModel.Delete ? "" : value))
+        .thenApply(previous -> Reply.done());
   }
 
   int completed() {

@@ -1,10 +1,12 @@
-package io.ashlar.kv.placement;
+package io.ashlar.kv.allocation;
 
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.DoubleUnaryOperator;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -13,13 +15,13 @@ import java.util.stream.IntStream;
  * <p>A partition's replicas are spread across zones, so a heavily weighted zone may not get its
  * full share. The excess is divided among the other zones.
  */
-final class Quotas {
+public final class Quotas {
   private static final int BISECTIONS = 100;
   private static final double ROUNDING = 1e-6;
 
   private final double[] weights;
-  private final int partitions;
-  private final int replicas;
+  final int partitions;
+  final int replicas;
 
   /** The zone of each host, as a number from 0. */
   final int[] zones;
@@ -29,14 +31,20 @@ final class Quotas {
 
   private final int zoneCount;
 
-  Quotas(List<Host> hosts, int partitions, int replicas) {
+  /** Creates the quotas of hosts, which are numbered by their position in the list. */
+  public <H> Quotas(
+      List<H> hosts,
+      Function<H, String> zoneOf,
+      ToDoubleFunction<H> weightOf,
+      int partitions,
+      int replicas) {
     this.partitions = partitions;
     this.replicas = replicas;
-    weights = hosts.stream().mapToDouble(Host::weight).toArray();
+    weights = hosts.stream().mapToDouble(weightOf).toArray();
     TreeMap<String, Integer> numbers = new TreeMap<>();
-    hosts.forEach(host -> numbers.put(host.zone(), 0));
+    hosts.forEach(host -> numbers.put(zoneOf.apply(host), 0));
     numbers.replaceAll((zone, number) -> numbers.headMap(zone).size());
-    zones = hosts.stream().mapToInt(host -> numbers.get(host.zone())).toArray();
+    zones = hosts.stream().mapToInt(host -> numbers.get(zoneOf.apply(host))).toArray();
     zoneCount = numbers.size();
     int limit = 1;
     while (IntStream.of(zoneCaps(limit)).sum() < partitions * replicas) {

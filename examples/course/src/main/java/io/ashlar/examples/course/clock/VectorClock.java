@@ -1,4 +1,4 @@
-package io.ashlar.kv.clock;
+package io.ashlar.examples.course.clock;
 
 import java.util.Collections;
 import java.util.Map;
@@ -23,8 +23,8 @@ import java.util.TreeMap;
  * is greater and at least one is less. If each clock has a greater counter, the events are
  * concurrent.
  *
- * <p>The store itself keeps dotted version vectors, which do the same for the values of a key and
- * do not grow with the number of clients.
+ * <p>Ashlar's key-value store keeps dotted version vectors, which do the same for the values of a
+ * key and do not grow with the number of clients.
  *
  * <p>C. Fidge, <i>Timestamps in Message-Passing Systems That Preserve the Partial Ordering</i>,
  * 1988; F. Mattern, <i>Virtual Time and Global States of Distributed Systems</i>, 1989.

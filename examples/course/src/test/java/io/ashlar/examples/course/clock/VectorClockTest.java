@@ -1,8 +1,8 @@
-package io.ashlar.kv.clock;
+package io.ashlar.examples.course.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.kv.clock.VectorClock.Order;
+import io.ashlar.examples.course.clock.VectorClock.Order;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.raft.MembershipChange;
 import io.ashlar.raft.RaftException;
-import io.ashlar.raft.VirtualGroup;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;

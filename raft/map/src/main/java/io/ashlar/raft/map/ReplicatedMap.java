@@ -4,7 +4,6 @@ import io.ashlar.network.Cluster;
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.RaftNode;
-import io.ashlar.raft.engine.Internals;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,30 +21,15 @@ import org.jspecify.annotations.Nullable;
  * IllegalArgumentException}. A call that would grow the map beyond its quota fails with a {@link
  * QuotaExceededException}. Neither has any effect.
  *
- * <p>Thread-safe. A fake for tests needs only the abstract methods. Keys are strings, and values
- * are copied.
+ * <p>Thread-safe. Keys are strings, and values are copied. In tests, use a group of one member that
+ * runs {@linkplain io.ashlar.raft.RaftNodeBuilder#inMemory in memory}.
  */
 public interface ReplicatedMap extends AutoCloseable {
   /**
-   * {@return a client inside a member}
-   *
-   * @param node a member
-   * @param store the state machine of this member
-   * @throws IllegalArgumentException if the member has another state machine
-   */
-  static ReplicatedMap of(RaftNode node, MapStateMachine store) {
-    if (Internals.get().runtimeOf(node).settings().stateMachine() != store) {
-      throw new IllegalArgumentException(
-          "store must be the state machine with which " + node.name() + " was built");
-    }
-    return of(node.client());
-  }
-
-  /**
    * {@return a map that uses a client, inside or outside the group}
    *
-   * @param client a client of a group that runs a {@link MapStateMachine}; the map does not close
-   *     it
+   * @param client a client of a group that runs a {@link MapStateMachine}, for example {@link
+   *     RaftNode#client}. The map does not close it
    */
   static ReplicatedMap of(RaftClient client) {
     return new MapClient(client, () -> {});
@@ -76,9 +60,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param key as for {@link #get}
    * @return a future of the result or the exception
    */
-  default CompletableFuture<byte @Nullable []> getAsync(String key) {
-    return CompletableFuture.supplyAsync(() -> get(key), Runnable::run);
-  }
+  CompletableFuture<byte @Nullable []> getAsync(String key);
 
   /**
    * Sets a value.
@@ -96,9 +78,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param value as for {@link #put}
    * @return a future of the result or the exception
    */
-  default CompletableFuture<Boolean> putAsync(String key, byte[] value) {
-    return CompletableFuture.supplyAsync(() -> put(key, value), Runnable::run);
-  }
+  CompletableFuture<Boolean> putAsync(String key, byte[] value);
 
   /**
    * Removes a value.
@@ -114,9 +94,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param key as for {@link #delete}
    * @return a future of the result or the exception
    */
-  default CompletableFuture<Boolean> deleteAsync(String key) {
-    return CompletableFuture.supplyAsync(() -> delete(key), Runnable::run);
-  }
+  CompletableFuture<Boolean> deleteAsync(String key);
 
   /**
    * Adds bytes to the end of a value, or sets it if there is none.
@@ -134,9 +112,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param value as for {@link #append}
    * @return a future of the result or the exception
    */
-  default CompletableFuture<Boolean> appendAsync(String key, byte[] value) {
-    return CompletableFuture.supplyAsync(() -> append(key, value), Runnable::run);
-  }
+  CompletableFuture<Boolean> appendAsync(String key, byte[] value);
 
   /**
    * Replaces a value if it is the expected one.
@@ -156,22 +132,15 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param value as for {@link #compareAndSet}
    * @return a future of the result or the exception
    */
-  default CompletableFuture<Boolean> compareAndSetAsync(
-      String key, byte @Nullable [] expected, byte @Nullable [] value) {
-    return CompletableFuture.supplyAsync(() -> compareAndSet(key, expected, value), Runnable::run);
-  }
+  CompletableFuture<Boolean> compareAndSetAsync(
+      String key, byte @Nullable [] expected, byte @Nullable [] value);
 
   /**
    * {@return a value with its revisions, or null if there is none}
    *
    * @param key the key
    */
-  default @Nullable KeyValue entry(String key) {
-    return list(key).entries().stream()
-        .filter(entry -> entry.key().equals(key))
-        .findFirst()
-        .orElse(null);
-  }
+  @Nullable KeyValue entry(String key);
 
   /**
    * Returns the entries with a prefix, as they were at one revision. A listing above 1 MB is read
@@ -182,18 +151,14 @@ public interface ReplicatedMap extends AutoCloseable {
    * @throws RevisionExpiredException if about 16 MiB of changes happen between its first and its
    *     last page
    */
-  default Listing list(String prefix) {
-    throw unsupported("listings");
-  }
+  Listing list(String prefix);
 
   /**
    * {@return a future of {@link #list}}
    *
    * @param prefix as for {@link #list}
    */
-  default CompletableFuture<Listing> listAsync(String prefix) {
-    return CompletableFuture.supplyAsync(() -> list(prefix), Runnable::run);
-  }
+  CompletableFuture<Listing> listAsync(String prefix);
 
   /**
    * Applies a transaction.
@@ -202,18 +167,14 @@ public interface ReplicatedMap extends AutoCloseable {
    * @return which branch was applied, and what it has read
    * @throws LeaseExpiredException if that branch uses a lease that has ended
    */
-  default TransactionResult transact(Transaction transaction) {
-    throw unsupported("transactions");
-  }
+  TransactionResult transact(Transaction transaction);
 
   /**
    * {@return a future of {@link #transact}}
    *
    * @param transaction as for {@link #transact}
    */
-  default CompletableFuture<TransactionResult> transactAsync(Transaction transaction) {
-    return CompletableFuture.supplyAsync(() -> transact(transaction), Runnable::run);
-  }
+  CompletableFuture<TransactionResult> transactAsync(Transaction transaction);
 
   /**
    * Sets a value that is deleted when a lease ends.
@@ -233,9 +194,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param timeToLive how long its keys survive after the client stops renewing it, from 1 second
    *     to 366 days
    */
-  default Lease lease(Duration timeToLive) {
-    throw unsupported("leases");
-  }
+  Lease lease(Duration timeToLive);
 
   /**
    * {@return a new watch, which must be closed}
@@ -243,9 +202,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param prefix empty for all keys
    * @param afterRevision the last revision that the caller knows, usually that of a {@link Listing}
    */
-  default Watch watch(String prefix, long afterRevision) {
-    throw unsupported("watches");
-  }
+  Watch watch(String prefix, long afterRevision);
 
   /**
    * {@return a lock with a lease of ten seconds, which is not taken yet}
@@ -263,9 +220,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param timeToLive how long the lock stays held after its holder stops renewing the lease, from
    *     1 second to 366 days
    */
-  default FencedLock lock(String name, Duration timeToLive) {
-    throw unsupported("locks");
-  }
+  FencedLock lock(String name, Duration timeToLive);
 
   /**
    * Sets how much memory the keys, values, leases and lock requests may use on each member. The
@@ -276,14 +231,10 @@ public interface ReplicatedMap extends AutoCloseable {
    *     deletes nothing
    * @throws IllegalArgumentException if the quota is negative or too large
    */
-  default void setQuota(long bytes) {
-    throw unsupported("quota");
-  }
+  void setQuota(long bytes);
 
   /** {@return the leases of all clients, oldest first} The list ends after 10,000 leases. */
-  default List<LeaseStatus> leases() {
-    throw unsupported("leases");
-  }
+  List<LeaseStatus> leases();
 
   /**
    * Ends the lease of a client that is gone, which deletes its keys and releases its locks. A
@@ -293,18 +244,12 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param id from {@link #leases}
    * @return whether the lease existed
    */
-  default boolean revokeLease(long id) {
-    throw unsupported("leases");
-  }
-
-  private UnsupportedOperationException unsupported(String feature) {
-    return new UnsupportedOperationException(getClass().getName() + " has no " + feature);
-  }
+  boolean revokeLease(long id);
 
   /**
    * Ends the watches, leases and locks of this map. Close it before its node, or they remain until
    * they expire. Idempotent.
    */
   @Override
-  default void close() {}
+  void close();
 }

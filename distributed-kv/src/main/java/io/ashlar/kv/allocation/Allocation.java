@@ -1,4 +1,4 @@
-package io.ashlar.kv.placement;
+package io.ashlar.kv.allocation;
 
 import io.ashlar.loadbalancer.hash.Murmur3;
 import java.util.Arrays;
@@ -17,9 +17,9 @@ import java.util.Arrays;
  * those that have left. If none of these slots is allowed, the algorithm searches for a chain of
  * swaps through other hosts.
  */
-final class Allocation {
+public final class Allocation {
   /** In place of a host: the slot is free. */
-  static final int NOBODY = -1;
+  public static final int NOBODY = -1;
 
   private final int replicas;
   private final int[] zones;
@@ -28,15 +28,33 @@ final class Allocation {
   private final int[] quotas;
   private final int[] held;
 
+  /** Returns the host of each slot in a new table. The slots of a partition are adjacent. */
+  public static int[] create(Quotas shares) {
+    int[] slots = new int[shares.partitions * shares.replicas];
+    Arrays.fill(slots, NOBODY);
+    Allocation allocation = new Allocation(shares, slots);
+    allocation.fill();
+    allocation.orderRows();
+    return slots;
+  }
+
   /**
-   * Begins an allocation.
+   * Returns the host of each slot in a table that differs as little as possible from an earlier
+   * one.
    *
-   * @param shares the quotas
-   * @param replicas how many replicas each partition has
-   * @param slots the host of each slot, or {@link #NOBODY}; changed
+   * @param earlier the host of each slot, or {@link #NOBODY} if that host has left
    */
-  Allocation(Quotas shares, int replicas, int[] slots) {
-    this.replicas = replicas;
+  public static int[] adapt(Quotas shares, int[] earlier) {
+    Allocation allocation = new Allocation(shares, earlier.clone());
+    if (!allocation.rebalance()) {
+      return create(shares);
+    }
+    allocation.orderRows();
+    return allocation.slots;
+  }
+
+  private Allocation(Quotas shares, int[] slots) {
+    this.replicas = shares.replicas;
     this.zones = shares.zones;
     this.zoneLimit = shares.zoneLimit;
     this.slots = slots;
@@ -62,7 +80,7 @@ final class Allocation {
   }
 
   /** Fills all slots from nothing. */
-  void fill() {
+  private void fill() {
     int partitions = slots.length / replicas;
     int next = 0;
     int lastZone = Arrays.stream(zones).max().orElse(0);
@@ -95,7 +113,7 @@ final class Allocation {
    *
    * @return false if no way was found; the slots are useless then
    */
-  boolean rebalance() {
+  private boolean rebalance() {
     int missing = 0;
     for (int host = 0; host < held.length; host++) {
       missing += Math.max(0, quotas[host] - held[host]);
@@ -202,7 +220,7 @@ final class Allocation {
    * Orders the replicas of each partition so that each host has its part of the first ones, which
    * are asked first. No copy moves.
    */
-  void orderRows() {
+  private void orderRows() {
     int[] first = new int[held.length];
     for (int start = 0; start < slots.length; start += replicas) {
       first[slots[start]]++;

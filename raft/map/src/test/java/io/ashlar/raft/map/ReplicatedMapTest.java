@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.FencedResource;
-import io.ashlar.raft.LocalMembers;
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.RaftNode;
@@ -17,8 +16,7 @@ import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.LinearizabilityChecker;
 import io.ashlar.testkit.history.RegisterModel;
 import io.ashlar.testkit.history.Reply;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
+import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,10 +43,10 @@ class ReplicatedMapTest {
 
   @TempDir Path directory;
 
-  private final String[] members = LocalMembers.members(NAMES);
+  private final String[] members =
+      Stream.of(NAMES).map(name -> name + "=localhost:" + FreePorts.next()).toArray(String[]::new);
   private final Map<String, RaftNode> nodes = new TreeMap<>();
   private final Map<String, ReplicatedMap> clients = new TreeMap<>();
-  private final Map<String, MapStateMachine> stores = new TreeMap<>();
 
   @BeforeEach
   void startAll() {
@@ -58,16 +57,14 @@ class ReplicatedMapTest {
 
   private void start(String name) {
     // snippet: kv
-    MapStateMachine store = new MapStateMachine();
     RaftNode node =
         RaftNode.builder(Cluster.of(name, members).withDirectory(directory.resolve(name)))
-            .stateMachine(store)
+            .stateMachine(new MapStateMachine())
             .build();
-    ReplicatedMap client = ReplicatedMap.of(node, store);
+    ReplicatedMap client = ReplicatedMap.of(node.client());
     // end
     nodes.put(name, node);
     clients.put(name, client);
-    stores.put(name, store);
   }
 
   private void stop(String name) {
@@ -108,9 +105,7 @@ class ReplicatedMapTest {
   }
 
   @Test
-  void rejectsAnotherStateMachineAndMalformedKeys() {
-    assertThatThrownBy(() -> ReplicatedMap.of(nodes.get("alpha"), stores.get("beta")))
-        .hasMessage("store must be the state machine with which alpha was built");
+  void rejectsMalformedKeys() {
     assertThatThrownBy(() -> clients.get("alpha").put("u\ud800", new byte[1]))
         .hasMessageEndingWith("must have no unpaired surrogate");
   }
@@ -270,7 +265,7 @@ class ReplicatedMapTest {
     stop("beta");
     stop("gamma");
     await().until(() -> nodes.get("alpha").leadership().leader().isEmpty());
-    ReplicatedMap fresh = ReplicatedMap.of(nodes.get("alpha"), stores.get("alpha"));
+    ReplicatedMap fresh = ReplicatedMap.of(nodes.get("alpha").client());
     Duration time = Duration.ofMillis(300);
 
     assertThatThrownBy(() -> Deadline.after(time).call(() -> fresh.delete("color")))
@@ -291,35 +286,6 @@ class ReplicatedMapTest {
   }
 
   @Test
-  void fakeNeedsOnlyTheBlockingMethods() {
-    ReplicatedMap fake =
-        (ReplicatedMap)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {ReplicatedMap.class},
-                (proxy, method, arguments) ->
-                    method.isDefault()
-                        ? InvocationHandler.invokeDefault(proxy, method, arguments)
-                        : method.getName().equals("get") ? new byte[1] : true);
-
-    assertThat(fake.getAsync("key").join()).hasSize(1);
-    assertThat(
-            List.of(
-                fake.putAsync("key", new byte[0]),
-                fake.deleteAsync("key"),
-                fake.appendAsync("key", new byte[0]),
-                fake.compareAndSetAsync("key", null, null)))
-        .allMatch(CompletableFuture::join);
-    assertThat(fake.listAsync("")).isCompletedExceptionally();
-    assertThat(fake.transactAsync(Transaction.when())).isCompletedExceptionally();
-    assertThatThrownBy(() -> fake.entry("key")).hasMessageContaining("has no listings");
-    assertThatThrownBy(() -> fake.watch("", 0)).hasMessageContaining("has no watches");
-    assertThatThrownBy(() -> fake.lease(Duration.ZERO)).hasMessageContaining("has no leases");
-    assertThatThrownBy(() -> fake.lock("door")).hasMessageContaining("has no locks");
-    fake.close();
-  }
-
-  @Test
   void transactionDoesNotChangeWithTheCallersArray() {
     ReplicatedMap map = clients.get("alpha");
     byte[] buffer = {1};
@@ -335,7 +301,7 @@ class ReplicatedMapTest {
   @Test
   void watchKeepsTheChangesOfAFutureThatIsCancelledDuringItsDelivery() throws InterruptedException {
     BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
-    String[] alone = LocalMembers.members("alone");
+    String alone = "alone=localhost:" + FreePorts.next();
     try (RaftNode node =
             RaftNode.builder(Cluster.of("alone", alone))
                 .inMemory()

@@ -36,9 +36,8 @@ import org.jspecify.annotations.Nullable;
  * The replicated state behind a {@link ReplicatedMap}: keys, leases and locks.
  *
  * <pre>{@code
- * MapStateMachine store = new MapStateMachine();
- * RaftNode node = RaftNode.builder(cluster).stateMachine(store).build();
- * ReplicatedMap map = ReplicatedMap.of(node, store);
+ * RaftNode node = RaftNode.builder(cluster).stateMachine(new MapStateMachine()).build();
+ * ReplicatedMap map = ReplicatedMap.of(node.client());
  * }</pre>
  *
  * <p>The state is in memory, so it suits configuration and coordination, not bulk data. A revision

@@ -3,8 +3,6 @@ package io.ashlar.raft.map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.raft.VirtualGroup;
-import io.ashlar.raft.VirtualNodes;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,8 +36,8 @@ class MapLimitsTest {
 
   private void restartAllFromSnapshots() {
     group.run(500);
-    VirtualNodes.NAMES.forEach(name -> group.result(group.node(name).snapshot()));
-    VirtualNodes.NAMES.forEach(group::restart);
+    VirtualGroup.NAMES.forEach(name -> group.result(group.node(name).snapshot()));
+    VirtualGroup.NAMES.forEach(group::restart);
   }
 
   /** A request of 30 KB once built a result of 2.7 GB on each member, and again at each start. */
@@ -52,8 +50,8 @@ class MapLimitsTest {
             transact(Collections.nCopies(reads, Operation.get("config")).toArray(Operation[]::new)))
         .hasCauseInstanceOf(IllegalArgumentException.class);
 
-    VirtualNodes.NAMES.forEach(group::restart);
-    assertThat(VirtualNodes.NAMES)
+    VirtualGroup.NAMES.forEach(group::restart);
+    assertThat(VirtualGroup.NAMES)
         .allSatisfy(name -> assertThat(group.get(name, "config")).hasSize(900_000));
   }
 

@@ -1,8 +1,5 @@
 package io.ashlar.raft.map;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.ashlar.raft.simulation.MutantsTest;
 import io.ashlar.raft.simulation.RaftSimulation;
 import io.ashlar.testkit.Tier;
 import java.util.random.RandomGenerator;
@@ -36,14 +33,7 @@ class MapSimulationTest {
   }
 
   @Test
-  void firstSeeds() {
-    for (long seed = 1; seed <= Tier.select(1, 5, 5); seed++) {
-      assertThat(MutantsTest.Trial.failureOf(simulation(), seed)).isEmpty();
-    }
-  }
-
-  @Test
   void membersAgreeOnAllResults() {
-    System.out.println(simulation().sweep(11, 20));
+    System.out.println(simulation().sweep(1, Tier.select(1, 4, 1_000)));
   }
 }

@@ -1,8 +1,9 @@
 package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.kv.coordinator.KeyContext;
+import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.resilience.FailureKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,9 +13,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The interfaces as an application's tests use them, and what the exceptions say to a guard. */
-class FakeBucketsTest {
+class DefaultMethodsTest {
   @Test
-  void fakeBucketNeedsThreeMethods() {
+  void asynchronousMethodsOfABucketDefaultToTheBlockingOnes() {
     Map<String, String> map = new HashMap<>();
     Bucket<String, String> fake =
         new Bucket<>() {
@@ -32,6 +33,26 @@ class FakeBucketsTest {
           public void delete(String key) {
             map.remove(key);
           }
+
+          @Override
+          public void put(String key, String value, Duration timeToLive) {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public Page<String, String> scan(String cursor) {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public void drop() {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public Explanation explain(String key) {
+            throw new UnsupportedOperationException();
+          }
         };
 
     fake.withQuorums(1, 1).putAsync("k", "v").join();
@@ -39,11 +60,10 @@ class FakeBucketsTest {
     fake.deleteAsync("k").join();
 
     assertThat(map).isEmpty();
-    assertThatThrownBy(() -> fake.explain("k")).hasMessageContaining("no replicas");
   }
 
   @Test
-  void fakeSiblingBucketNeedsThreeMethods() {
+  void asynchronousMethodsOfASiblingBucketDefaultToTheBlockingOnes() {
     List<String> values = new ArrayList<>();
     SiblingBucket<String, String> fake =
         new SiblingBucket<>() {
@@ -61,13 +81,33 @@ class FakeBucketsTest {
           public void delete(String key, Context context) {
             values.clear();
           }
+
+          @Override
+          public Context emptyContext(String key) {
+            return Context.parse(
+                KeyContext.of("fake", new byte[0], null, SiblingSet.EMPTY).token());
+          }
+
+          @Override
+          public Page<String, Versions<String>> scan(String cursor) {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public void drop() {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public Explanation explain(String key) {
+            throw new UnsupportedOperationException();
+          }
         };
 
     fake.withQuorums(1, 1).putAsync("k", "v", fake.emptyContext("k")).join();
     fake.deleteAsync("k", fake.getAsync("k").join().context()).join();
 
     assertThat(fake.merge("k", List::toString)).isEqualTo("[]");
-    assertThatThrownBy(() -> fake.explain("k")).hasMessageContaining("no replicas");
   }
 
   @Test

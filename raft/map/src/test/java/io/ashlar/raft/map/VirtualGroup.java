@@ -1,0 +1,114 @@
+package io.ashlar.raft.map;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.network.simulation.SimulatedTransport;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.simulation.CrashKind;
+import io.ashlar.testkit.simulation.SimulatedNode;
+import io.ashlar.testkit.simulation.Simulation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** Three members with a map in virtual time, which a test restarts and calls by hand. */
+final class VirtualGroup {
+  static final List<String> NAMES = List.of("alpha", "beta", "gamma");
+
+  final Simulation simulation;
+  private final Map<String, RaftNode> nodes = new TreeMap<>();
+  private final Map<String, ReplicatedMap> maps = new TreeMap<>();
+
+  VirtualGroup() {
+    this(name -> new MapStateMachine());
+  }
+
+  VirtualGroup(Function<String, MapStateMachine> machines) {
+    this(Simulation.builder(1).disk(node -> CrashFileSystem.create()).build(), machines);
+  }
+
+  /** Starts the members, and waits until all vote. */
+  VirtualGroup(Simulation simulation, Function<String, MapStateMachine> machines) {
+    this.simulation = simulation;
+    NAMES.forEach(name -> simulation.addNode(name, node -> start(node, machines.apply(name))));
+    await(() ->
+        !nodes.isEmpty() && nodes.values().stream().allMatch(node -> node.status().isVoter()));
+  }
+
+  private void start(SimulatedNode node, MapStateMachine machine) {
+    Cluster cluster = Cluster.of(node.name(), "alpha=alpha:7100,beta=beta:7100,gamma=gamma:7100");
+    RaftNode member =
+        RaftNode.builder(cluster.withDirectory(node.fileSystem().getPath("/")))
+            .stateMachine(machine)
+            .transport(SimulatedTransport.of(node))
+            .executors(node::executor)
+            .ticker(node.clock().ticker())
+            .random(node.random())
+            .build();
+    nodes.put(node.name(), member);
+    maps.put(node.name(), ReplicatedMap.of(member.client()));
+  }
+
+  RaftNode node(String name) {
+    return nodes.get(name);
+  }
+
+  ReplicatedMap map(String name) {
+    return maps.get(name);
+  }
+
+  void kill(String name) {
+    simulation.node(name).crash(CrashKind.PROCESS_KILL);
+    nodes.remove(name);
+  }
+
+  void restart(String name) {
+    kill(name);
+    simulation.node(name).restart();
+    run(0);
+  }
+
+  void run(long millis) {
+    simulation.runFor(Duration.ofMillis(millis));
+  }
+
+  void await(BooleanSupplier condition) {
+    assertThat(simulation.runUntil(condition, Duration.ofSeconds(90)))
+        .as("%s", nodes.values())
+        .isTrue();
+  }
+
+  <T> T result(CompletableFuture<T> future) {
+    await(future::isDone);
+    return future.join();
+  }
+
+  String leader() {
+    await(() -> NAMES.stream().anyMatch(this::leads));
+    return NAMES.stream().filter(this::leads).findFirst().orElseThrow();
+  }
+
+  private boolean leads(String name) {
+    return nodes.containsKey(name) && node(name).leadership().token().isPresent();
+  }
+
+  List<String> followers() {
+    String leader = leader();
+    return NAMES.stream().filter(name -> !name.equals(leader)).toList();
+  }
+
+  void put(String member, String key, String value) {
+    result(map(member).putAsync(key, value.getBytes(UTF_8)));
+  }
+
+  String get(String member, String key) {
+    return new String(result(map(member).getAsync(key)), UTF_8);
+  }
+}
