@@ -69,8 +69,9 @@ public final class Rebalancer {
   }
 
   /**
-   * Gives each configured shard the same number of buckets, and moves as few as possible. A new
-   * shard needs the schema of the others, which {@link ShardedDatabase#migrate} gives it.
+   * Gives each configured shard the same number of the buckets that keys can have, and moves as few
+   * as possible. A new shard needs the schema of the others, which {@link ShardedDatabase#migrate}
+   * gives it.
    *
    * @return a summary of the moves
    * @throws SQLException if a group fails; that group is undone, and earlier ones stay
@@ -105,24 +106,28 @@ public final class Rebalancer {
     });
   }
 
+  /** The buckets that no key can have are spread separately, so that they displace no others. */
   private MoveReport distribute(Job job, List<String> shards) throws SQLException {
+    int used = cluster.usedBuckets();
+    return distribute(job, shards, 0, used)
+        .plus(distribute(job, shards, used, Partitioning.BUCKETS));
+  }
+
+  private MoveReport distribute(Job job, List<String> shards, int from, int to)
+      throws SQLException {
     Map<String, Integer> quotas = new HashMap<>();
     List<String> fullestFirst = new ArrayList<>(shards);
-    fullestFirst.sort(
-        Comparator.comparingInt(shard -> -cluster.map().bucketsOf(shard).cardinality()));
+    fullestFirst.sort(Comparator.comparingInt(shard -> -bucketsOf(shard, from, to).cardinality()));
     for (int i = 0; i < shards.size(); i++) {
-      quotas.put(
-          fullestFirst.get(i), (Partitioning.BUCKETS + shards.size() - 1 - i) / shards.size());
+      quotas.put(fullestFirst.get(i), (to - from + shards.size() - 1 - i) / shards.size());
     }
     Deque<Integer> surplus = new ArrayDeque<>();
     for (String shard : cluster.map().shards()) {
-      cluster.map().bucketsOf(shard).stream()
-          .skip(quotas.getOrDefault(shard, 0))
-          .forEach(surplus::add);
+      bucketsOf(shard, from, to).stream().skip(quotas.getOrDefault(shard, 0)).forEach(surplus::add);
     }
     MoveReport report = MoveReport.NONE;
     for (String shard : shards) {
-      BitSet wanted = cluster.map().bucketsOf(shard);
+      BitSet wanted = bucketsOf(shard, from, to);
       while (wanted.cardinality() < requireNonNull(quotas.get(shard))) {
         wanted.set(surplus.remove());
       }
@@ -178,6 +183,13 @@ public final class Rebalancer {
       recovery.settle();
       return operation.run(new Job(catalog, schema, recovery));
     }
+  }
+
+  private BitSet bucketsOf(String shard, int from, int to) {
+    BitSet buckets = cluster.map().bucketsOf(shard);
+    buckets.clear(0, from);
+    buckets.clear(to, Partitioning.BUCKETS);
+    return buckets;
   }
 
   private MoveReport move(Job job, BitSet wanted, String target) throws SQLException {

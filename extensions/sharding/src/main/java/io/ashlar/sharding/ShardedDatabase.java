@@ -3,7 +3,9 @@ package io.ashlar.sharding;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.sharding.cluster.Cluster;
 import io.ashlar.sharding.cluster.ClusterLock;
+import io.ashlar.sharding.cluster.Fence;
 import io.ashlar.sharding.cluster.ShardMap;
+import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.jdbc.LifeCycle;
 import io.ashlar.sharding.sql.Statements;
 import java.sql.Connection;
@@ -104,7 +106,8 @@ public final class ShardedDatabase implements AutoCloseable {
    * keys. Other queries run on all shards in parallel. <b>Each shard takes its own snapshot</b>, so
    * a query sees all commits that were complete when it began, but of two concurrent commits it can
    * see the later one and miss the earlier. A move neither hides nor repeats a row. The query obeys
-   * the current {@link Deadline}, rounded up to seconds.
+   * the current {@link Deadline}, rounded up to seconds for each statement that it sends. The wait
+   * for a connection is limited by the pool's own timeout.
    *
    * @param sql the query
    * @param mapper converts each row, in the calling thread
@@ -139,7 +142,8 @@ public final class ShardedDatabase implements AutoCloseable {
    * <p><b>A migration is not atomic.</b> A failure leaves the earlier shards migrated, so the work
    * must be repeatable, and compatible with the code that is running. After the work on each shard,
    * its tables are checked as in {@link ShardedDatabaseBuilder#build}. The call occupies one
-   * connection of each pool, in addition to those that the work borrows.
+   * connection of each pool, in addition to those that the work borrows. If the work widens the
+   * type of the shard key, writes to that shard can fail until the work has returned.
    *
    * @param work for example, {@code shard -> Flyway.configure().dataSource(shard).load().migrate()}
    * @param <X> the type of the work's own checked exception
@@ -155,6 +159,7 @@ public final class ShardedDatabase implements AutoCloseable {
       cluster.requireSettled();
       for (String shard : cluster.configured()) {
         work.run(cluster.pool(shard));
+        Jdbc.transaction(cluster.pool(shard), Fence::recompile);
         cluster.checkAndFence(shard);
       }
       cluster.announceSchema();

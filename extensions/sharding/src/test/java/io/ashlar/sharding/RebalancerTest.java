@@ -172,6 +172,23 @@ class RebalancerTest {
   }
 
   @Test
+  void rebalanceSharesTheRangesAndNotJustUnusedBuckets() throws Exception {
+    start(1);
+    List<HikariDataSource> fresh = databases.create(2);
+    try (ShardedDatabase small =
+        Databases.shards(fresh.subList(0, 1)).byRange(10).table("plan", "id").build()) {
+      small.migrate(shard -> update(shard, "create table plan(id int primary key)"));
+    }
+    try (ShardedDatabase grown = Databases.shards(fresh).byRange(10).table("plan", "id").build()) {
+      grown.migrate(shard -> update(shard, "create table if not exists plan(id int primary key)"));
+
+      Databases.rebalancer(grown, fresh).bucketsPerGroup(1_024).build().rebalance();
+
+      assertThat(grown.shardOf(5)).isNotEqualTo(grown.shardOf(15));
+    }
+  }
+
+  @Test
   void instancesWithAnOldMapFindTheNewShard() throws Exception {
     start(1);
     int id = 0;

@@ -21,6 +21,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -311,7 +312,9 @@ class ShardedDatabaseTest {
   @Test
   void keysCannotChangeTheirBuckets() throws SQLException {
     migrate("create table other(id int references account, n int, primary key (id, n))");
+    writeOnEveryConnection("insert into other values (0, 1)");
     migrate("alter table other alter id type bigint");
+    writeOnEveryConnection("insert into other values (0, 1)");
 
     assertRejected(builder(pools).byModulo(8)::build, "another key, key type or strategy");
     assertRejected(Databases.shards(pools).table("account", "cents")::build, "another key");
@@ -326,6 +329,38 @@ class ShardedDatabaseTest {
           () -> hashed.migrate(shard -> update(shard, "alter table a alter id type text")),
           "another key");
     }
+  }
+
+  /** Each connection keeps its own plan of the fence. The writes are rolled back. */
+  private void writeOnEveryConnection(String sql) throws SQLException {
+    HikariDataSource pool = pools.get(0);
+    List<Connection> connections = new ArrayList<>();
+    try {
+      while (connections.size() < pool.getMaximumPoolSize()) {
+        Connection connection = pool.getConnection();
+        connections.add(connection);
+        connection.setAutoCommit(false);
+        Jdbc.update(connection, sql);
+        connection.rollback();
+      }
+    } finally {
+      for (Connection connection : connections) {
+        connection.close();
+      }
+    }
+  }
+
+  @Test
+  void binaryValuesCanBeListed() throws SQLException {
+    migrate("create table other(id int, digest bytea)");
+    db.insert("insert into other (id, digest) values (1, ?)", (Object) new byte[] {7});
+
+    assertThat(
+            value(
+                db,
+                "select id from other where digest = any(?)",
+                List.of(new byte[] {7}, new byte[0])))
+        .isEqualTo("1");
   }
 
   @Test

@@ -278,6 +278,11 @@ public final class Cluster {
     return bucket;
   }
 
+  /** Returns how many buckets keys can have. */
+  public int usedBuckets() {
+    return declarations.partitioning().usedBuckets();
+  }
+
   /** Checks the declared tables of a shard, and if it is in the map, fences those that are new. */
   public void checkAndFence(String shard) throws SQLException {
     Jdbc.transaction(

@@ -65,6 +65,22 @@ public final class Fence {
     return Errors.state(failure).equals("AS002");
   }
 
+  /**
+   * Makes all connections compile the triggers again. Each remembers the type of the key, and would
+   * fail after a migration has widened it.
+   */
+  public static boolean recompile(Connection connection) throws SQLException {
+    String changes =
+        """
+        SELECT format('ALTER FUNCTION %s VOLATILE', oid::regprocedure) FROM pg_proc
+        WHERE oid IN (SELECT tgfoid FROM pg_trigger WHERE tgname = 'ashlar_fence') AND pg_has_role(proowner, 'USAGE')
+        """;
+    for (String change : Jdbc.list(connection, changes, row -> row.getString(1))) {
+      Jdbc.execute(connection, change);
+    }
+    return true;
+  }
+
   /** Adds the trigger to a table in the caller's transaction, unless its rows are misplaced. */
   static void install(Table table, String shard, Connection connection) throws SQLException {
     String name = table.qualifiedName();

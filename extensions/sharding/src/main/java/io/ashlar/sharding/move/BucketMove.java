@@ -201,16 +201,21 @@ public final class BucketMove {
       String own = MoveRecovery.SUBSCRIPTION + " AND ";
       while (Jdbc.exists(
           to, own + "s.oid IN (SELECT srsubid FROM pg_subscription_rel WHERE srsubstate <> 'r')")) {
-        if (Jdbc.exists(to, own + "NOT subenabled")) {
-          throw Errors.invalid(
-              "Shard " + target + " cannot apply the rows. Its log has the reason.", "55000");
-        }
+        requireReplication(to);
         activity = "copying to " + target + "; check its log and max_logical_replication_workers";
         requireTime();
         SqlWaits.sleep(SLOW_POLL);
         // A table is ready only when the stream has passed the end of its copy.
         Jdbc.with(cluster.pool(source), BucketMove::mark);
       }
+    }
+  }
+
+  /** An error or a lost connection disables the subscription for good. */
+  private void requireReplication(Connection to) throws SQLException {
+    if (Jdbc.exists(to, MoveRecovery.SUBSCRIPTION + " AND NOT subenabled")) {
+      throw Errors.invalid(
+          "Shard " + target + " cannot apply the rows. Its log has the reason.", "55000");
     }
   }
 
@@ -262,6 +267,7 @@ public final class BucketMove {
         }
         requireTime();
         schema.requireOn(source, marker); // A difference would stop the replication for good.
+        requireReplication(to);
         SqlWaits.sleep(maxPause);
       }
     }

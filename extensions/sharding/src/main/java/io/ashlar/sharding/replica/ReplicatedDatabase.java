@@ -79,8 +79,9 @@ public final class ReplicatedDatabase implements AutoCloseable {
 
   /**
    * Returns a position that includes everything that a connection has committed, even with {@code
-   * synchronous_commit = off}. Call it <em>after</em> the commit. It runs one query, which begins
-   * the next transaction if auto-commit is off.
+   * synchronous_commit = off}, although a crash of the primary can then still lose the commit. Call
+   * it <em>after</em> the commit. It runs one query, which begins the next transaction if
+   * auto-commit is off.
    *
    * @param connection the connection to the primary that has committed
    * @return the token for {@link #replica}

@@ -16,8 +16,16 @@ public sealed interface Partitioning {
   /** Returns the same function as an SQL expression. */
   String sql(String column, KeyType type);
 
+  /** Returns how many buckets keys can have. These are the first ones. */
+  int usedBuckets();
+
   /** Spreads keys of any type evenly. */
   record Hash() implements Partitioning {
+    @Override
+    public int usedBuckets() {
+      return BUCKETS;
+    }
+
     @Override
     public int bucketOf(Object key) {
       return KeyType.hash(key) & (BUCKETS - 1);
@@ -32,6 +40,11 @@ public sealed interface Partitioning {
   /** Uses the non-negative remainder of an integer. */
   record Modulo(int modulus) implements Partitioning {
     @Override
+    public int usedBuckets() {
+      return modulus;
+    }
+
+    @Override
     public int bucketOf(Object key) {
       return Math.floorMod((Long) key, modulus);
     }
@@ -44,6 +57,11 @@ public sealed interface Partitioning {
 
   /** Counts the ascending bounds that are at most as large as an integer. */
   record Range(List<Long> bounds) implements Partitioning {
+    @Override
+    public int usedBuckets() {
+      return bounds.size() + 1;
+    }
+
     @Override
     public int bucketOf(Object key) {
       return Math.abs(Collections.binarySearch(bounds, (Long) key) + 1);

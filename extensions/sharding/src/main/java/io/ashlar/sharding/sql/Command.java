@@ -51,7 +51,13 @@ final class Command {
     for (int i = 0; i < parameters.size(); i++) {
       Object parameter = parameters.get(i);
       if (parameter instanceof Elements array) {
-        parameter = statement.getConnection().createArrayOf(array.type(), array.values().toArray());
+        boolean isBinary =
+            array.type().equals("bytea")
+                && array.values().stream()
+                    .allMatch(value -> value == null || value instanceof byte[]);
+        Object[] values =
+            isBinary ? array.values().toArray(new byte[0][]) : array.values().toArray();
+        parameter = statement.getConnection().createArrayOf(array.type(), values);
       }
       statement.setObject(i + 1, parameter);
     }

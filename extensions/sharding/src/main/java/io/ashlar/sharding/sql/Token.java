@@ -77,6 +77,6 @@ record Token(Kind kind, String text, int position) {
   SQLException reject(String problem) {
     return Errors.rejected(
         "At position " + position + ": " + problem,
-        "Use transaction(key, ...) for SQL outside the grammar of ShardedDatabase");
+        "Use transaction(key, ...) for other SQL, which then sees only the shard of that key");
   }
 }
