@@ -4,18 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -61,6 +69,108 @@ class BackgroundCheckpointTest {
       mayFinish.complete(null);
       await().until(() -> store.stats().checkpoints() == 2);
     }
+  }
+
+  /** Whoever has started the checkpoint, and whoever waits for it, every kind of commit ends. */
+  @Seeds(3)
+  void commitsContinueWhateverWaitsForACheckpoint(SeededRandom random) throws Exception {
+    List<Consumer<BTreeStore>> calls =
+        List.of(
+            store -> Stores.put(store, 0, 1, "starts one in the background"),
+            BTreeStore::checkpoint,
+            BTreeStore::check,
+            BTreeStore::compact);
+    for (Consumer<BTreeStore> first : calls) {
+      for (Consumer<BTreeStore> second : calls) {
+        commitDuringCheckpoint(first, second, random);
+      }
+    }
+  }
+
+  private static void commitDuringCheckpoint(
+      Consumer<BTreeStore> first, Consumer<BTreeStore> second, SeededRandom random)
+      throws Exception {
+    CompletableFuture<Void> stalled = new CompletableFuture<>();
+    CompletableFuture<Void> mayFinish = new CompletableFuture<>();
+    CrashFileSystem slow =
+        CrashFileSystem.builder()
+            .sleeper(nanos -> {
+              stalled.complete(null);
+              mayFinish.join();
+            })
+            .build();
+    List<FutureTask<Boolean>> callers = new ArrayList<>();
+    try (BTreeStore store = BTreeStore.open(Stores.directory(slow), options().build())) {
+      fillLog(store, LOG_BYTES + 1);
+      slow.injectAt(
+          1 + random.nextInt(3),
+          FileFault.delay(Duration.ofSeconds(1)),
+          OperationKind.FORCE.and(operation -> operation.path().endsWith("pages")));
+      try {
+        callers.add(startUntilBlocked(() -> first.accept(store)));
+        stalled.get(20, TimeUnit.SECONDS);
+        callers.add(startUntilBlocked(() -> second.accept(store)));
+        for (int conflicts = 0; conflicts <= 3; conflicts++) {
+          int count = conflicts;
+          String value = "value " + random.nextInt();
+          startUntilBlocked(() -> updateAfterConflicts(store, count, () -> {}, value))
+              .get(20, TimeUnit.SECONDS);
+          assertThat(Stores.content(store)).containsEntry(1, value);
+          assertThat(Stores.afterCrash(slow, CrashPolicy.LOSE_UNSYNCED)).containsEntry(1, value);
+        }
+        assertThat(store.stats().exclusiveRuns()).isEqualTo(1);
+      } finally {
+        mayFinish.complete(null);
+      }
+      for (FutureTask<Boolean> caller : callers) {
+        caller.get(20, TimeUnit.SECONDS);
+      }
+      assertThat(store.check().entries()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void commitThatHasWaitedForMaxWaitWritesNothing() {
+    try (BTreeStore store =
+        BTreeStore.open(Stores.directory(disk), options().maxWait(Duration.ofMillis(1)).build())) {
+      Runnable rival =
+          () ->
+              assertThatThrownBy(
+                      CompletableFuture.runAsync(() -> Stores.put(store, 2, 3, "late"))::join)
+                  .hasCauseInstanceOf(StorageException.class)
+                  .hasMessageContaining("maxWait");
+
+      updateAfterConflicts(store, 3, rival, "alone");
+
+      assertThat(Stores.afterCrash(disk, CrashPolicy.LOSE_UNSYNCED)).containsOnlyKeys(1);
+    }
+  }
+
+  /** After three conflicts, the last attempt runs alone. */
+  private static void updateAfterConflicts(
+      BTreeStore store, int conflicts, Runnable inLastAttempt, String value) {
+    AtomicInteger attempts = new AtomicInteger();
+    store.update(tx -> {
+      Stores.tree(tx).getForUpdate(1);
+      int attempt = attempts.incrementAndGet();
+      if (attempt <= conflicts) {
+        CompletableFuture.runAsync(() -> Stores.put(store, 1, 2, value + attempt)).join();
+      } else {
+        inLastAttempt.run();
+      }
+      Stores.tree(tx).put(1, value);
+    });
+  }
+
+  private static FutureTask<Boolean> startUntilBlocked(Runnable call) {
+    FutureTask<Boolean> task = new FutureTask<>(call, true);
+    Thread thread = new Thread(task);
+    thread.setDaemon(true);
+    thread.start();
+    await()
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> thread.getState() != Thread.State.RUNNABLE);
+    return task;
   }
 
   @Test

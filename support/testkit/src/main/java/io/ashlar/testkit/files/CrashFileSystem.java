@@ -106,6 +106,7 @@ public final class CrashFileSystem extends FileSystem {
   private final List<MappedRegion> mappings = new ArrayList<>();
   private final Set<CrashFileChannel> channels = new LinkedHashSet<>();
   private Disk.@Nullable WriteInFlight inFlight;
+  private Predicate<? super String> failsLookup = path -> false;
   private volatile boolean open = true;
 
   private CrashFileSystem(
@@ -332,6 +333,7 @@ public final class CrashFileSystem extends FileSystem {
     lock.lock();
     try {
       interceptor.faults().clear();
+      failsLookup = path -> false;
     } finally {
       lock.unlock();
     }
@@ -371,6 +373,22 @@ public final class CrashFileSystem extends FileSystem {
     lock.lock();
     try {
       return channels.size();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Makes lookups of a path's existence or attributes fail with an I/O error, which {@code
+   * Files.exists} reports as false. Lookups are not counted as operations.
+   *
+   * @param when receives the absolute path of each lookup, and replaces the previous condition
+   */
+  public void failLookups(Predicate<? super String> when) {
+    Objects.requireNonNull(when, "when");
+    lock.lock();
+    try {
+      failsLookup = when;
     } finally {
       lock.unlock();
     }
@@ -481,6 +499,9 @@ public final class CrashFileSystem extends FileSystem {
     lock.lock();
     try {
       requireOpen();
+      if (failsLookup.test(path.toAbsolutePath().toString())) {
+        throw new FileSystemException(path.toString(), null, FileFault.ioError().reason);
+      }
       Inode inode = provider.existing(path);
       long size = inode instanceof Inode.OfFile file ? file.content.size() : 0;
       return new CrashFileAttributes(

@@ -6,7 +6,7 @@ import java.util.function.Predicate;
  * A kind of file system operation, and the predicate that holds for operations of that kind.
  *
  * <p>Reading attributes and sizes, moving a channel's position and closing are not operations: they
- * neither change the disk nor fail.
+ * do not change the disk. Only {@link CrashFileSystem#failLookups} can make one of them fail.
  */
 public enum OperationKind implements Predicate<FileOperation> {
   /** A file or directory that exists is opened. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the store
  * @param <S> the type of its content, which is never modified and has an {@code equals} method
  */
-@SuppressWarnings("NullAway.Init") // Each history sets the fields.
+@SuppressWarnings({"NullAway.Init", "try"}) // Each history sets the fields, and nothing interrupts.
 public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   /** The worst event that a write survives once it has returned. */
   public enum Survives {
@@ -53,6 +54,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   private enum Fault {
     IO_ERROR,
     FAILED_FSYNC,
+    FAILED_LOOKUP,
     FULL_DISK,
     OUT_OF_MEMORY,
     SHORT_TRANSFER,
@@ -65,6 +67,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   private record Image(CrashFileSystem disk, int killFloor, int powerFloor, String cause) {}
 
   private static final int RUNS = 6;
+  private static final int HISTORIES_PER_SWEEP = 20;
   private static final List<CrashPolicy> POWER_LOSSES =
       List.copyOf(EnumSet.complementOf(EnumSet.of(CrashPolicy.PROCESS_KILL)));
 
@@ -75,6 +78,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   private final List<String> trace = new ArrayList<>();
   private SeededRandom random;
   private CrashFileSystem disk;
+  private int finishedHistories;
   private int current;
   private int killFloor;
   private int powerFloor;
@@ -280,6 +284,9 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
       for (int run = 0; run < RUNS; run++) {
         start = run(start);
       }
+      if (finishedHistories++ % HISTORIES_PER_SWEEP == 0) {
+        sweepLookups(start);
+      }
       indexOf(inspect(directory(start.disk)), start.killFloor, start.cause);
     } catch (RuntimeException | AssertionError e) {
       List<String> last = trace.subList(Math.max(0, trace.size() - 40), trace.size());
@@ -366,6 +373,44 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
     inject(FileFault.outOfMemory(), Fault.OUT_OF_MEMORY);
     inject(FileFault.shortTransfer(7), Fault.SHORT_TRANSFER);
     inject(FileFault.interrupt(), Fault.INTERRUPT);
+    disk.failLookups(this::failsLookup);
+  }
+
+  private boolean failsLookup(String path) {
+    if (!isArmed || fault != Fault.FAILED_LOOKUP || countdown-- > 0) {
+      return false;
+    }
+    fault = null;
+    tally.count(Fault.FAILED_LOOKUP.name());
+    trace.add("failed lookup of " + path);
+    hasStepMetFault = true;
+    mayRefuseWrites = true; // The store cannot tell whether its files were replaced.
+    return true;
+  }
+
+  /** Fails each lookup of an opening in turn, because few of them decide whether a file exists. */
+  private void sweepLookups(Image start) {
+    tally.count("sweep of lookups");
+    AtomicInteger left = new AtomicInteger(-1);
+    for (int passing = 0; left.get() < 0; passing++) {
+      CrashFileSystem copy = start.disk.crash(CrashPolicy.PROCESS_KILL, random);
+      String cause = "an opening whose lookup " + passing + " has failed";
+      left.set(passing);
+      copy.failLookups(path -> left.getAndDecrement() == 0);
+      try (T store = open(directory(copy))) {
+        copy.clearFaults();
+        indexOf(read(store), start.killFloor, cause);
+      } catch (RuntimeException e) {
+        if (left.get() >= 0 || !reportsFault(e)) {
+          throw new AssertionError(cause, e);
+        }
+      } catch (Exception e) {
+        throw new AssertionError(cause, e);
+      }
+      copy.clearFaults();
+      check(copy.openChannelCount() == 0, cause + " has left a file open");
+      indexOf(inspect(directory(copy)), start.killFloor, cause);
+    }
   }
 
   private void inject(FileFault effect, Fault kind) {
