@@ -32,12 +32,12 @@ final class StoreFiles {
   /** Opens the data file, which is created if the directory has no store. */
   static PageFile open(StoreDirectory directory, BTreeOptions options) {
     Path path = directory.path();
-    if (!Files.exists(path.resolve(PAGES))) {
-      if (Files.exists(path.resolve(LOG))) {
+    if (!StoreDirectory.exists(path.resolve(PAGES))) {
+      if (StoreDirectory.exists(path.resolve(LOG))) {
         throw new CorruptionException(
             path.resolve(PAGES) + " is missing, although there is a log; restore a backup");
       }
-      if (Files.exists(path.resolve(UNFINISHED_BACKUP))) {
+      if (StoreDirectory.exists(path.resolve(UNFINISHED_BACKUP))) {
         throw new StorageException(
             path + " holds a backup that has failed; use an earlier one", null);
       }
@@ -68,7 +68,8 @@ final class StoreFiles {
   }
 
   static void requireNoStore(Path target) {
-    if (Files.exists(target.resolve(PAGES)) || Files.exists(target.resolve(LOG))) {
+    if (StoreDirectory.exists(target.resolve(PAGES))
+        || StoreDirectory.exists(target.resolve(LOG))) {
       throw new StorageException(target + " holds a store; choose a new directory", null);
     }
   }
@@ -109,6 +110,7 @@ final class StoreFiles {
 
   /** Returns whether a directory exists and is not empty. */
   static boolean hasFiles(Path directory) {
-    return Files.isDirectory(directory) && !StoreDirectory.readOnly(directory).files().isEmpty();
+    return StoreDirectory.exists(directory)
+        && !StoreDirectory.readOnly(directory).files().isEmpty();
   }
 }

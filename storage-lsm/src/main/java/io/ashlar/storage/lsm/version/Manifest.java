@@ -86,7 +86,7 @@ public final class Manifest implements AutoCloseable {
 
   /** Returns whether a directory contains a store. */
   public static boolean exists(StoreDirectory directory) {
-    return Files.exists(directory.current());
+    return StoreDirectory.exists(directory.current());
   }
 
   /**
@@ -183,7 +183,7 @@ public final class Manifest implements AutoCloseable {
 
   private static void read(StoreDirectory directory, long number, Consumer<VersionEdit> consumer) {
     Path path = directory.manifest(number);
-    if (!Files.exists(path)) {
+    if (!StoreDirectory.exists(path)) {
       throw new CorruptionException(path + " is missing");
     }
     int edits = 0;

@@ -61,7 +61,7 @@ final class ControlFile implements AutoCloseable {
     file = directory.resolve("OLDEST");
     // The caller acts on the file, but it may be known to the operating system's cache alone.
     directory.force();
-    boolean exists = Files.exists(file);
+    boolean exists = StoreDirectory.exists(file);
     if (exists && read()) {
       return;
     }

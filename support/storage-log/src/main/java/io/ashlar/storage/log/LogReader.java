@@ -5,7 +5,6 @@ import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.record.RecordReader;
 import io.ashlar.storage.log.record.SegmentHeader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -169,7 +168,7 @@ public final class LogReader implements AutoCloseable {
   /** Opens the segment of the position, or the next one if that segment was empty and is gone. */
   private ReadableFile openFirst() {
     Path path = directory.log(LogPosition.segment(position));
-    if (Files.exists(path)) {
+    if (StoreDirectory.exists(path)) {
       file = ReadableFile.open(path);
       return file;
     }

@@ -86,7 +86,8 @@ final class SegmentFiles {
   /** Opens a new segment in the reserve, or returns null if there is none. */
   @Nullable Segment openReserve(long number, LogOptions options, ByteBuffer gathered) {
     Path reserved = reserve.handOver();
-    if (!Files.exists(reserved) || (hasLinkCount(reserved) && !isOnlyLinkedHere(reserved))) {
+    if (!StoreDirectory.exists(reserved)
+        || (hasLinkCount(reserved) && !isOnlyLinkedHere(reserved))) {
       return null;
     }
     move(reserved, directory.log(number));

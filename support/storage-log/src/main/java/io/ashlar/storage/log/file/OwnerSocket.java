@@ -61,7 +61,7 @@ final class OwnerSocket {
     }
     try {
       Path file = fileIn(directory);
-      return Files.exists(file) && withAddress(file, OwnerSocket::hasListener);
+      return StoreDirectory.exists(file) && withAddress(file, OwnerSocket::hasListener);
     } catch (IOException e) {
       throw new StorageException(
           "cannot find out whether another process has opened " + directory, e);

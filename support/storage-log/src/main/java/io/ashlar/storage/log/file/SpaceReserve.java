@@ -54,7 +54,7 @@ public final class SpaceReserve {
 
   private void resize(Path file, long bytes) {
     try {
-      boolean exists = Files.exists(file);
+      boolean exists = StoreDirectory.exists(file);
       long size = exists ? Files.size(file) : 0;
       if (bytes > size && bytes - size > usableBytes()) {
         return;

@@ -2,9 +2,13 @@ package io.ashlar.storage.log.file;
 
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -79,7 +83,7 @@ public final class StoreDirectory implements AutoCloseable {
    */
   public static StoreDirectory lock(Path directory, StoreKind kind, boolean create) {
     kind.requireNoOtherIn(directory);
-    if (create && !Files.exists(directory.resolve(LOCK))) {
+    if (create && !exists(directory.resolve(LOCK))) {
       create(directory.toAbsolutePath());
     }
     DirectoryLock lock = DirectoryLock.acquire(directory, LOCK, false);
@@ -108,7 +112,7 @@ public final class StoreDirectory implements AutoCloseable {
    */
   public static StoreDirectory lockToRead(Path directory, StoreKind kind) {
     kind.requireNoOtherIn(directory);
-    return Files.exists(directory.resolve(LOCK))
+    return exists(directory.resolve(LOCK))
         ? new StoreDirectory(directory, DirectoryLock.acquire(directory, LOCK, true), true)
         : readOnly(directory);
   }
@@ -119,7 +123,7 @@ public final class StoreDirectory implements AutoCloseable {
     if (parent == null) {
       return;
     }
-    if (!Files.isDirectory(directory)) {
+    if (!exists(directory)) {
       create(parent);
       try {
         Files.createDirectory(directory);
@@ -128,13 +132,52 @@ public final class StoreDirectory implements AutoCloseable {
           throw new StorageException("cannot create the directory " + directory, e);
         }
       }
-    } else if (!Files.isWritable(parent) || !Files.isReadable(parent)) {
+    } else if (deniesAccess(parent)) {
       return; // A mount point, or a directory that an administrator has made.
     }
     if (!isWindows(parent)) {
       try (UninterruptibleChannel names = UninterruptibleChannel.openToForce(parent)) {
         names.force(true);
       }
+    }
+  }
+
+  private static boolean deniesAccess(Path directory) {
+    try {
+      directory
+          .getFileSystem()
+          .provider()
+          .checkAccess(directory, AccessMode.READ, AccessMode.WRITE);
+      return false;
+    } catch (IOException e) {
+      // A read-only volume has no exception type of its own, but it fails again, unlike a glitch.
+      return e instanceof AccessDeniedException
+          || (exists(directory) && !Files.isWritable(directory));
+    }
+  }
+
+  /**
+   * Returns whether a file exists. {@link Files#exists} also returns false after an I/O error, and
+   * a store that believed it would start empty, or skip a part of its data.
+   *
+   * @throws StorageException if the answer is unknown
+   */
+  public static boolean exists(Path file) {
+    return attributes(file) != null;
+  }
+
+  /** Returns null if the file does not exist. */
+  static @Nullable BasicFileAttributes attributes(Path file) {
+    try {
+      return Files.readAttributes(file, BasicFileAttributes.class);
+    } catch (NoSuchFileException e) {
+      return null;
+    } catch (IOException e) {
+      Path parent = file.getParent();
+      if (parent != null && Files.isRegularFile(parent)) {
+        return null; // "Not a directory" has no exception type of its own.
+      }
+      throw new StorageException("cannot find out whether " + file + " exists", e);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.ashlar.storage.log.file;
 
 import io.ashlar.storage.log.StorageException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -48,6 +47,8 @@ public enum StoreKind {
   }
 
   boolean isIn(Path directory) {
-    return signatures.stream().map(directory::resolve).anyMatch(Files::isRegularFile);
+    return signatures.stream()
+        .map(name -> StoreDirectory.attributes(directory.resolve(name)))
+        .anyMatch(found -> found != null && found.isRegularFile());
   }
 }

@@ -40,7 +40,7 @@ public final class UnfinishedCopy {
 
   /** Throws a {@link StorageException} if a directory has the marker. */
   public static void reject(Path directory) {
-    if (Files.exists(directory.resolve(MARKER))) {
+    if (StoreDirectory.exists(directory.resolve(MARKER))) {
       throw new StorageException(
           directory
               + " holds an unfinished copy of a store; delete the directory and repeat the repair",
