@@ -67,7 +67,7 @@ final class CheckpointScheduler {
   void beforeCommit() {
     double backlog = backlog();
     if (backlog >= 1) {
-      checkpointHereIfDue();
+      checkpointHereIfOverdue();
     } else if (backlog > 0) {
       schedule();
       long delayNanos = (long) (MAX_DELAY_NANOS * Math.pow(backlog, 6));
@@ -78,16 +78,32 @@ final class CheckpointScheduler {
   }
 
   /**
-   * Takes a checkpoint in the calling thread if one is due, and the running one does not suffice.
+   * Takes a checkpoint in the calling thread if commits have outrun the checkpoints, and the
+   * running one does not suffice. All commits wait meanwhile.
    */
-  void checkpointHereIfDue() {
-    if (isDue()) {
+  void checkpointHereIfOverdue() {
+    if (backlog() >= 1) {
       checkpointIf.accept(() -> {
         checkpoints.awaitIdle();
         return isDue();
       });
       isScheduled.set(false);
     }
+  }
+
+  /**
+   * Takes a checkpoint if a condition holds after the running one has ended. It never waits for
+   * that one under the commit lock, which would stop all commits.
+   */
+  void checkpointWhenIdle(BooleanSupplier isNeeded) {
+    AtomicBoolean wasOvertaken = new AtomicBoolean();
+    do {
+      checkpoints.awaitIdle();
+      checkpointIf.accept(() -> {
+        wasOvertaken.set(checkpoints.isBusy());
+        return !wasOvertaken.get() && isNeeded.getAsBoolean();
+      });
+    } while (wasOvertaken.get());
   }
 
   private boolean isDue() {
@@ -107,7 +123,8 @@ final class CheckpointScheduler {
     try {
       options.executor().execute(this::runInBackground);
     } catch (RejectedExecutionException e) {
-      checkpointHereIfDue();
+      checkpointWhenIdle(this::isDue);
+      isScheduled.set(false);
     }
   }
 
@@ -115,7 +132,7 @@ final class CheckpointScheduler {
     try {
       checkpoints.awaitIdle();
       log.prepare();
-      checkpointIf.accept(this::isDue);
+      checkpointWhenIdle(this::isDue);
       isScheduled.set(false);
     } catch (IllegalStateException closed) {
       LOG.debug("The store was closed before its checkpoint began", closed);

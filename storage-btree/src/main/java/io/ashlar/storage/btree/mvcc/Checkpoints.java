@@ -234,6 +234,11 @@ final class Checkpoints {
     lock.unlock();
   }
 
+  /** Returns whether a checkpoint may be running. None can start without the commit lock. */
+  boolean isBusy() {
+    return lock.isLocked();
+  }
+
   long count() {
     return meta.checkpoint();
   }

@@ -355,7 +355,7 @@ public final class Engine implements AutoCloseable {
 
   private void checkpointIfDue() {
     if (commitLock.isHeldByCurrentThread()) {
-      scheduler.checkpointHereIfDue(); // No other thread could get the lock.
+      scheduler.checkpointHereIfOverdue(); // No other thread could get the lock.
     } else {
       scheduler.beforeCommit();
     }
@@ -363,7 +363,7 @@ public final class Engine implements AutoCloseable {
 
   /** Makes all commits durable in the data file, and frees the log. */
   public void checkpoint() {
-    checkpointIf(() -> true);
+    scheduler.checkpointWhenIdle(() -> true);
   }
 
   private void checkpointIf(BooleanSupplier isNeeded) {
