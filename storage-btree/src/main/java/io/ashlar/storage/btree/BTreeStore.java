@@ -254,7 +254,9 @@ public final class BTreeStore implements AutoCloseable {
    *
    * @param target a directory without a store, which is created if necessary
    * @return the version that the backup contains
-   * @throws StorageException if the backup fails. The directory then cannot be opened
+   * @throws StorageException if the backup fails. The directory then refuses to open, or holds the
+   *     whole backup. If not even an empty file could be created in it, it holds no store, so
+   *     restore with {@code createIfMissing(false)}
    */
   public long backup(Path target) {
     return engine.backup(target);
@@ -277,7 +279,7 @@ public final class BTreeStore implements AutoCloseable {
     return engine.options().name();
   }
 
-  /** {@return the current statistics, also after closing} */
+  /** {@return the current statistics, also after closing} Waits while the data file is growing. */
   public BTreeStats stats() {
     return engine.stats();
   }

@@ -70,7 +70,7 @@ public final class Tree<K, V> extends TreeReader<K, V> {
   /**
    * Counts the entries in a range, and validates the count at commit time. If another transaction
    * has changed the count by then, the commit fails with a conflict, unless this transaction wrote
-   * nothing. Tables use this method to enforce constraints at every isolation level.
+   * nothing. Use this method to enforce constraints at every isolation level.
    *
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound

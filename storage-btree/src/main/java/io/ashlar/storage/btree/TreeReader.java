@@ -88,8 +88,8 @@ public sealed class TreeReader<K, V> permits Tree {
   }
 
   /**
-   * Counts the committed entries of a range, for a query planner. Unlike {@link #countRange}, this
-   * ignores the transaction's own writes, and never causes a conflict.
+   * Counts the committed entries of a range. Unlike {@link #countRange}, this ignores the
+   * transaction's own writes, and never causes a conflict.
    *
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound

@@ -12,6 +12,7 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.SeededRandom;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -275,6 +276,38 @@ class StoreFaultTest {
   private static List<Path> files(Path directory) throws IOException {
     try (Stream<Path> all = Files.walk(directory)) {
       return all.filter(path -> Files.isRegularFile(path) && !path.endsWith("LOCK")).toList();
+    }
+  }
+
+  @Test
+  void unfinishedBackupNeverOpensAsAnEmptyStore() {
+    try (BTreeStore store = Stores.inMemory()) {
+      Stores.put(store, 0, 20, "value");
+      for (int failing = 1; ; failing++) {
+        CrashFileSystem target = CrashFileSystem.create();
+        List<CrashFileSystem> images = new ArrayList<>();
+        target.onOperation(operation -> {
+          if (operation.kind() == OperationKind.FORCE && operation.path().endsWith("unfinished")) {
+            images.add(target.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(1)));
+          }
+        });
+        target.injectAt(failing, FileFault.ioError(), operation -> true);
+        try {
+          store.backup(Stores.directory(target));
+        } catch (StorageException e) {
+          images.add(target.crash(CrashPolicy.PROCESS_KILL, SeededRandom.of(1)));
+        }
+        for (CrashFileSystem image : images) {
+          try (BTreeStore restored = Stores.open(image)) {
+            assertThat(Stores.content(restored)).as("operation %s fails", failing).hasSize(20);
+          } catch (StorageException e) {
+            assertThat(e).hasMessageContaining("backup that has failed");
+          }
+        }
+        if (target.operationCount() < failing) {
+          return;
+        }
+      }
     }
   }
 }

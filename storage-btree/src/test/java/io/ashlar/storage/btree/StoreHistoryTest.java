@@ -1,6 +1,7 @@
 package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
@@ -23,6 +24,7 @@ import java.util.stream.IntStream;
 /** Random histories of a store, with commits that are larger than its memory. */
 class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Integer, String>> {
   private static final int KEYS = 300;
+  private static final int MAX_TRANSACTION_BYTES = 128 << 10;
 
   /** Snapshots of the current run, with the content that each must keep. */
   private final List<Map.Entry<Snapshot, NavigableMap<Integer, String>>> snapshots =
@@ -44,6 +46,8 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
             change(new TreeMap<>()).accept(Stores.tree(tx));
           }
         });
+    operation("commit after its read was overwritten", 3, this::conflict);
+    operation("transaction beyond its limit", 1, this::exceedLimit);
     operation("synced commit that changes nothing", 1, this::confirm);
     operation(
         "checkpoint",
@@ -118,6 +122,47 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
                 }));
   }
 
+  /** The read is validated even if the transaction has read more than it can remember. */
+  private void conflict(BTreeStore store) {
+    int key = random().nextInt(KEYS);
+    boolean isForUpdate = random().nextBoolean();
+    try (Transaction loser =
+        store.begin(isForUpdate ? Isolation.REPEATABLE_READ : Isolation.SERIALIZABLE)) {
+      Tree<Integer, String> tree = Stores.tree(loser);
+      int reads = random().nextInt(8) == 0 ? 2_000 : 1;
+      int decisive = random().nextInt(reads);
+      for (int i = 0; i < reads; i++) {
+        int read = i == decisive ? key : KEYS + 2 * i;
+        assertThat(isForUpdate ? tree.getForUpdate(read) : tree.get(read))
+            .isEqualTo(state().get(read));
+      }
+      tree.put(key + 1, "never committed");
+      NavigableMap<Integer, String> next = new TreeMap<>(state());
+      String value = ++lastValue + "w";
+      next.put(key, value);
+      write(
+          next,
+          durability == Durability.SYNC ? Survives.POWER_LOSS : Survives.KILL,
+          () -> store.update(tx -> Stores.tree(tx).put(key, value)));
+      try {
+        loser.commit();
+      } catch (ConflictException expected) {
+        return;
+      }
+      throw new AssertionError("a transaction has committed after its read was overwritten");
+    }
+  }
+
+  private void exceedLimit(BTreeStore store) {
+    String value = "v".repeat(MAX_TRANSACTION_BYTES / 3);
+    try {
+      store.update(tx -> IntStream.range(0, 3).forEach(key -> Stores.tree(tx).put(key, value)));
+    } catch (IllegalArgumentException expected) {
+      return;
+    }
+    throw new AssertionError("a transaction has exceeded maxTransactionBytes");
+  }
+
   private void confirm(BTreeStore store) {
     store.update(tx -> {
       tx.setDurability(Durability.SYNC);
@@ -144,6 +189,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
     options =
         Stores.tiny()
             .pageBytes(pageBytes)
+            .maxTransactionBytes(MAX_TRANSACTION_BYTES)
             .durability(durability)
             .memoryBytes(option("memoryBytes", List.of(16 << 10, 1 << 20)))
             .logBytes(option("logBytes", List.of(4_096, 1 << 17)))
@@ -181,6 +227,11 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
     try (BTreeStore store = open(directory)) {
       NavigableMap<Integer, String> content = read(store);
       assertThat(others).allMatch(content::equals);
+      if (random().nextInt(10) == 0) {
+        assertThatThrownBy(() -> open(directory)).hasMessageContaining("is open in");
+        assertThatThrownBy(() -> BTreeStore.open(directory, options.readOnly(true).build()))
+            .hasMessageContaining("is open in");
+      }
       assertThat(store.check().snapshotPages()).isZero();
       return content;
     }

@@ -16,6 +16,7 @@ import io.ashlar.storage.lsm.version.MergingCursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +97,9 @@ public final class LsmIterator implements AutoCloseable {
   private int decidedLength;
   private byte[] ownValue = NOTHING;
   private int ownValueLength;
+
+  /** While moving backward, the merge operands after the value of a key, oldest first. */
+  private final List<byte[]> newerOperands = new ArrayList<>();
 
   /**
    * Creates an iterator for a state that the caller has entered. The iterator leaves it when it is
@@ -398,12 +402,17 @@ public final class LsmIterator implements AutoCloseable {
     while (cursor.isValid() && !isBeforeLower()) {
       decide(cursor);
       boolean live = false;
+      newerOperands.clear();
       do {
         if (Trailer.sequence(cursor.trailer()) <= snapshot) {
           live = takeNewer(live);
         }
         cursor.previous();
       } while (cursor.isValid() && isDecided());
+      if (!newerOperands.isEmpty()) {
+        foldNewerOperands(live);
+        live = true;
+      }
       if (live) {
         showOwn(ownValue, ownValueLength);
         place = Place.BEFORE;
@@ -418,24 +427,30 @@ public final class LsmIterator implements AutoCloseable {
   }
 
   /**
-   * Applies the cursor's entry to the result of the older versions of its key. Returns whether the
-   * key then has a value.
+   * Adds the cursor's entry to the older versions of its key. Returns whether there is a value
+   * beneath the operands, which are folded last, because a newer version may overwrite them.
    */
   private boolean takeNewer(boolean live) {
     int kind = Trailer.kind(cursor.trailer());
     if (kind == Trailer.MERGE) {
-      byte[] older = live ? Arrays.copyOf(ownValue, ownValueLength) : null;
-      byte[] name = Arrays.copyOf(decided, decidedLength);
-      byte[] folded = OperandMerger.fold(merge, name, older, List.of(copyOfValue(0)));
-      keepValue(folded, 0, folded.length);
-      return true;
+      newerOperands.add(copyOfValue(0));
+      return live;
     }
+    newerOperands.clear();
     if (kind == Trailer.DELETE || (kind == Trailer.PUT_UNTIL && isOver())) {
       return false;
     }
     int skip = kind == Trailer.PUT_UNTIL ? Long.BYTES : 0;
     keepValue(cursor.value(), cursor.valueOffset() + skip, cursor.valueLength() - skip);
     return true;
+  }
+
+  private void foldNewerOperands(boolean hasValue) {
+    byte[] oldest = hasValue ? Arrays.copyOf(ownValue, ownValueLength) : null;
+    Collections.reverse(newerOperands);
+    byte[] folded =
+        OperandMerger.fold(merge, Arrays.copyOf(decided, decidedLength), oldest, newerOperands);
+    keepValue(folded, 0, folded.length);
   }
 
   /** Copies a value into the iterator's own array, which the next value overwrites. */

@@ -90,6 +90,9 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * Saves the readable data of a corrupted store into a new one. The corrupted store is not
    * changed. Neither its manifest nor its indexes are needed.
    *
+   * <p>A key whose newest entry is lost returns to an earlier value, even if that entry was a
+   * deletion.
+   *
    * <p>Without a usable manifest, tables that a crash has left behind cannot be distinguished from
    * current ones. Deleted keys can then reappear, and merge operands can be applied twice. The
    * returned list reports this case.
@@ -484,9 +487,10 @@ public final class LsmStore implements LsmView, AutoCloseable {
 
   /**
    * Closes the store and makes all writes durable, whatever their {@link Durability}. Waits for
-   * flushes and compactions in progress, but no longer than {@link LsmOptionsBuilder#closeTimeout}.
-   * Reads and iterators in progress either complete normally or throw {@link
-   * IllegalStateException}. Idempotent.
+   * flushes and compactions in progress, but no longer than {@link LsmOptionsBuilder#closeTimeout}
+   * in each of three steps: for the flush of unlogged writes, for background work, and for the
+   * background threads to end. Reads and iterators in progress either complete normally or throw
+   * {@link IllegalStateException}. Idempotent.
    *
    * @throws io.ashlar.storage.log.StorageException if some writes may not be durable. The store is
    *     closed nevertheless

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Snapshot}. All methods are thread-safe and take no lock. They throw {@link IllegalStateException}
  * once the view or its store is closed, and {@link io.ashlar.storage.log.CorruptionException} if
  * they would otherwise return corrupted data.
+ *
+ * <p>Expiry is judged for each value at the moment when it is read. A value can therefore expire
+ * within a snapshot, an iteration or a {@code multiGet}.
  */
 public interface LsmView {
   /**

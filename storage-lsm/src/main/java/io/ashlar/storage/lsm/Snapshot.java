@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A view of the store as it was when {@link LsmStore#snapshot} was called, regardless of later
- * writes. Creating a snapshot costs almost nothing, but an open snapshot prevents compactions from
- * dropping the old values it can see. It must be closed. Iterators created from a snapshot remain
- * usable after the snapshot is closed.
+ * writes. Only expiry still removes values from it. Creating a snapshot costs almost nothing, but
+ * an open snapshot prevents compactions from dropping the old values it can see. It must be closed.
+ * Iterators created from a snapshot remain usable after the snapshot is closed.
  */
 public final class Snapshot implements LsmView, AutoCloseable {
   private final Reads reads;

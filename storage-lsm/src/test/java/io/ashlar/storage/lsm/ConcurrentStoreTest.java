@@ -9,6 +9,7 @@ import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.recovery.ConcurrentWritesContract;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +23,10 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
   private static final byte[] TOTAL = {'t'};
 
   private static final StorageCodec<Integer> NUMBERS = StorageCodec.ints();
+
+  private static final List<StallPolicy> STALL_POLICIES =
+      List.of(
+          StallPolicy.block(), StallPolicy.failFast(), StallPolicy.maxWait(Duration.ofMillis(1)));
 
   /** The results of the atomic updates of the current store, which must all differ. */
   private final Set<Integer> tickets = ConcurrentHashMap.newKeySet();
@@ -76,9 +81,13 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
       WriteBatch batch =
           new WriteBatch().put(counter(writer), new byte[count]).put(row(writer, count), filler);
       if (isSynced || writer < 2) {
-        store.write(
-            batch.merge(TOTAL, new byte[1]),
-            isSynced ? WriteOptions.sync() : WriteOptions.ofDefaults());
+        WriteOptions options = isSynced ? WriteOptions.sync() : WriteOptions.ofDefaults();
+        batch.merge(TOTAL, new byte[1]);
+        try {
+          store.write(batch, options.with(STALL_POLICIES.get(count % STALL_POLICIES.size())));
+        } catch (WriteStallException e) {
+          store.write(batch, options); // TOTAL would show it if the rejected batch had any effect.
+        }
         return;
       }
       try (Snapshot before = store.snapshot()) {

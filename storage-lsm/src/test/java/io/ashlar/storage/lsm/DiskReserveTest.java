@@ -8,6 +8,7 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -108,6 +109,30 @@ class DiskReserveTest {
       assertThat(fill(store)).isGreaterThan(accepted / 2);
       assertThat(store.stats().isWritable()).isTrue();
     }
+  }
+
+  @Seeds(8)
+  void fullDiskOfAnySizeCanBeFreedWithOrWithoutARestart(SeededRandom random) {
+    capacity = random.nextInt(250 << 10, 500 << 10);
+    LsmOptions options =
+        options().compactionStyle(CompactionStyle.values()[random.nextInt(2)]).build();
+    LsmStore store = LsmStore.open(disk.getPath("/db"), options);
+    for (int cycle = 0; cycle < 3; cycle++) {
+      nanos += Duration.ofSeconds(10).toNanos();
+      int first = keys;
+      assertThat(fill(store)).as("entries in cycle %s", cycle).isGreaterThan(100);
+      for (int restarts = random.nextInt(3); restarts > 0; restarts--) {
+        store.close();
+        store = LsmStore.open(disk.getPath("/db"), options);
+      }
+      assertThat(store.get(key(first))).hasSize(400);
+
+      store.deleteRange(key(0), null);
+      store.compactMajor();
+
+      assertThat(store.stats().tableBytes()).isZero();
+    }
+    store.close();
   }
 
   /** Red when the reserve is freed only after the log was begun. */

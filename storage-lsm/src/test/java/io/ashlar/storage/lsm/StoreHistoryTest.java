@@ -1,22 +1,28 @@
 package io.ashlar.storage.lsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.files.OperationKind;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.recovery.FaultHistoryContract;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,11 +30,26 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Random histories of a store, with batches that are larger than its memtable. */
 class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<String, String>> {
   private static final int KEYS = 100;
   private static final StorageCodec<String> TEXT = StorageCodec.strings();
+
+  private static final KeyComparator DESCENDING =
+      new KeyComparator() {
+        @Override
+        public String name() {
+          return "descending.v1";
+        }
+
+        @Override
+        public int compare(byte[] a, int aOffset, int aLength, byte[] b, int bOffset, int bLength) {
+          return Arrays.compareUnsigned(
+              b, bOffset, bOffset + bLength, a, aOffset, aOffset + aLength);
+        }
+      };
 
   /** Snapshots of the current run, with the content that each must keep. */
   private final List<Map.Entry<Snapshot, NavigableMap<String, String>>> snapshots =
@@ -39,6 +60,8 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
 
   private LsmOptionsBuilder options;
   private Durability durability;
+  private boolean isDescending;
+  private long nowMillis;
   private int lastValue;
 
   StoreHistoryTest() {
@@ -61,7 +84,11 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
           store.flush();
           acknowledge(Survives.POWER_LOSS);
         });
-    operation("compactRange", 1, store -> store.compactRange(bytes("2"), bytes("6")));
+    operation(
+        "compactRange",
+        1,
+        store -> store.compactRange(bytes(isDescending ? "6" : "2"), bytes("4")));
+    operation("put that expires", 2, this::putAndExpire);
     operation("compactMajor", 1, LsmStore::compactMajor);
     operation("verifyChecksums", 1, LsmStore::verifyChecksums);
     operation("checkpoint", 1, store -> copy(store::checkpoint));
@@ -113,7 +140,10 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
       String key = key();
       String value = value();
       int kind = random().nextInt(40);
-      if (kind == 0) {
+      if (kind == 0 && isDescending) {
+        batch.deleteRange(bytes(key + "5"), bytes(key));
+        next.subMap(key, false, key + "5", true).clear();
+      } else if (kind == 0) {
         batch.deleteRange(bytes(key), bytes(key + "5"));
         next.subMap(key, key + "5").clear();
       } else if (kind < 8) {
@@ -145,6 +175,9 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
         action = () -> typed.delete(key);
       }
       case 1 -> {
+        if (isDescending) {
+          return; // Prefixes need the bytewise order.
+        }
         next.keySet().removeIf(each -> each.startsWith(key));
         action = () -> store.deletePrefix(bytes(key));
       }
@@ -173,6 +206,21 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
       }
     }
     write(next, guarantee(durability), action);
+  }
+
+  /** The value has expired before anything reads it, so it must hide the older values for good. */
+  private void putAndExpire(LsmStore store) {
+    NavigableMap<String, String> next = new TreeMap<>(state());
+    String key = key();
+    next.remove(key);
+    try {
+      write(
+          next,
+          guarantee(durability),
+          () -> store.put(bytes(key), bytes(value()), Duration.ofMillis(1)));
+    } finally {
+      nowMillis += 2;
+    }
   }
 
   /**
@@ -207,6 +255,14 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
       assertThat(text(view.get(bytes(keys.get(i))))).isEqualTo(value);
     }
     assertThat(scan(view)).isEqualTo(expected);
+    List<Map.Entry<String, String>> backward = new ArrayList<>();
+    try (LsmIterator iterator = view.iterator()) {
+      for (iterator.seekToLast(); iterator.isValid(); iterator.prev()) {
+        backward.add(Map.entry(text(iterator.key()), text(iterator.value())));
+      }
+    }
+    assertThat(backward)
+        .isEqualTo(List.copyOf((isDescending ? expected : expected.descendingMap()).entrySet()));
   }
 
   private static NavigableMap<String, String> scan(LsmView view) {
@@ -226,6 +282,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
 
   @Override
   protected NavigableMap<String, String> begin() {
+    isDescending = option("comparator", List.of(false, true));
     return new TreeMap<>();
   }
 
@@ -235,9 +292,18 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     durability = option("durability", List.of(Durability.values()));
     options =
         LsmOptions.builder()
-            .writeOptions(WriteOptions.ofDefaults().with(durability))
+            .writeOptions(
+                new WriteOptions(
+                    durability,
+                    option(
+                        "onStall",
+                        List.of(StallPolicy.block(), StallPolicy.maxWait(Duration.ofDays(1))))))
+            .comparator(isDescending ? DESCENDING : KeyComparator.bytewise())
             .compactionStyle(option("compactionStyle", List.of(CompactionStyle.values())))
-            .compression(option("compression", List.of(Compression.none(), Compression.lz4())))
+            .compression(
+                option(
+                    "compression",
+                    List.of(Compression.none(), Compression.lz4(), Compression.zstd(1))))
             .memTableBytes(option("memTableBytes", List.of(4_096, 32_768)))
             .tableBytes(option("tableBytes", List.of(4_096, 1 << 20)))
             .blockBytes(option("blockBytes", List.of(256, 4_096)))
@@ -250,7 +316,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
             .memoryBytes(option("memoryBytes", List.of(1 << 20, 2 << 20)))
             .mergeOperator(StoreModel.APPEND)
             .executor(Runnable::run)
-            .clock(() -> Instant.EPOCH)
+            .clock(() -> Instant.ofEpochMilli(nowMillis))
             .ticker(() -> ticker.addAndGet(Duration.ofMinutes(1).toNanos()))
             .random(SeededRandom.of(random().nextLong()));
   }
@@ -280,6 +346,12 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     try (LsmStore store = open(directory)) {
       content = scan(store);
       assertThat(readOnly).isIn(null, content);
+      if (random().nextInt(10) == 0) {
+        assertThatThrownBy(() -> open(directory)).hasMessageContaining("is open in");
+      }
+    }
+    if (random().nextInt(12) == 0) {
+      loseAFile(afterKill(directory));
     }
     if (random().nextInt(30) == 0) {
       Path copy = directory.resolveSibling("repaired");
@@ -289,6 +361,80 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
       }
     }
     return content;
+  }
+
+  private Path afterKill(Path directory) {
+    CrashFileSystem disk = (CrashFileSystem) directory.getFileSystem();
+    return disk.crash(CrashPolicy.PROCESS_KILL, random()).getPath(directory.toString());
+  }
+
+  /** A store that has lost a file with data does not open, and keeps its tables. */
+  private void loseAFile(Path directory) {
+    Path killed;
+    NavigableMap<String, String> content;
+    try (LsmStore store = open(directory)) {
+      store.put(bytes("in a table"), bytes("1"));
+      store.flush();
+      store.write(new WriteBatch().put(bytes("in the log"), bytes("2")), WriteOptions.sync());
+      content = scan(store);
+      killed = afterKill(directory);
+    }
+    Path damaged = random().nextBoolean() ? killed : directory;
+    try {
+      String loss = destroy(damaged);
+      List<Path> tables = files(damaged, ".sst");
+      try (LsmStore store = open(damaged)) {
+        assertThat(loss)
+            .as("only a loss without data may go unnoticed")
+            .isEqualTo("the end of the manifest");
+        assertThat(scan(store)).isEqualTo(content);
+      } catch (CorruptionException e) {
+        assertThat(files(damaged, ".sst")).as(loss).isEqualTo(tables);
+        assertThatThrownBy(() -> open(damaged)).as(loss).isInstanceOf(CorruptionException.class);
+        if (loss.equals("CURRENT")) {
+          Path copy = damaged.resolveSibling("rescued");
+          LsmStore.repair(damaged, copy, options.build());
+          try (LsmStore store = open(copy)) {
+            assertThat(scan(store)).containsKeys("in a table", "in the log");
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private String destroy(Path directory) throws IOException {
+    switch (random().nextInt(5)) {
+      case 0 -> {
+        for (Path log : files(directory, ".log")) {
+          Files.delete(log);
+        }
+        return "the log";
+      }
+      case 1 -> {
+        List<Path> tables = files(directory, ".sst");
+        Files.delete(tables.get(random().nextInt(tables.size())));
+        return "a table";
+      }
+      case 2 -> {
+        Files.delete(directory.resolve("CURRENT"));
+        return "CURRENT";
+      }
+      default -> {
+        Path manifest = files(directory, "MANIFEST").get(0);
+        byte[] bytes = Files.readAllBytes(manifest);
+        int lost = 1 + random().nextInt(Math.min(bytes.length, 400));
+        Files.write(manifest, Arrays.copyOf(bytes, bytes.length - lost));
+        return "the end of the manifest";
+      }
+    }
+  }
+
+  private static List<Path> files(Path directory, String part) throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.filter(file -> file.toString().contains(part)).sorted().toList();
+    }
   }
 
   @Override

@@ -50,7 +50,7 @@ final class CommitLock {
             return;
           }
           throw new StorageException(
-              "%s has held the commit lock for maxWait=%s. It runs a migration or a transaction alone, or the disk is slow; nothing was written"
+              "%s has held the commit lock for maxWait=%s. It runs a transaction alone, or the disk is slow; nothing was written"
                   .formatted(lock.owner(), maxWait),
               null);
         } catch (InterruptedException e) {

@@ -60,10 +60,35 @@ final class StoreFiles {
 
   /** Writes a version as a new store. It gets its own id, so that no other log is applied to it. */
   static void backup(Version version, Path target) {
+    StoreKind.BTREE.requireNoOtherIn(target);
     try (StoreDirectory directory = StoreDirectory.lock(target, StoreKind.BTREE, true)) {
       requireNoStore(target);
       int pageBytes = version.tree.pager().file().pageBytes();
-      create(directory, UNFINISHED_BACKUP, pageBytes, version.number, version.tree::copyTo);
+      create(
+          directory,
+          UNFINISHED_BACKUP,
+          pageBytes,
+          version.number,
+          pager -> {
+            directory.force(); // After a power loss, this name marks the backup as unfinished.
+            return version.tree.copyTo(pager);
+          });
+    } catch (StorageException e) {
+      markAsFailed(target, e);
+      throw e;
+    }
+  }
+
+  /** Without the marker, the directory of a failed backup would open as a new, empty store. */
+  private static void markAsFailed(Path target, StorageException failure) {
+    try {
+      Path marker = target.resolve(UNFINISHED_BACKUP);
+      if (!StoreDirectory.exists(target.resolve(PAGES)) && !StoreDirectory.exists(marker)) {
+        Files.createDirectories(target);
+        Files.createFile(marker);
+      }
+    } catch (IOException | StorageException e) {
+      failure.addSuppressed(e);
     }
   }
 

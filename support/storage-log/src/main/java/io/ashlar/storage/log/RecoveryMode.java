@@ -12,6 +12,8 @@ public enum RecoveryMode {
   /**
    * Recovers every valid record, whatever corruption lies in between. Use this mode to salvage
    * data. The records may not be a prefix of those appended, and a corrupt log is left unchanged.
+   * This mode treats a torn tail as corruption too, so use it only after the default mode has
+   * failed.
    */
   SKIP_CORRUPT
 }

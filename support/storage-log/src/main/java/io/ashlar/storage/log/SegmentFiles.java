@@ -91,8 +91,13 @@ final class SegmentFiles {
       return null;
     }
     move(reserved, directory.log(number));
-    UninterruptibleChannel file = UninterruptibleChannel.openToWrite(directory.log(number));
-
+    UninterruptibleChannel file;
+    try {
+      file = UninterruptibleChannel.openToWrite(directory.log(number));
+    } catch (StorageException e) {
+      move(directory.log(number), reserved); // The next attempt needs the segment's name.
+      throw e;
+    }
     MappedWindows windows = new MappedWindows(options.stepBytes());
     Segment segment = new Segment(number, directory, file, windows, options, gathered);
     segment.growInSmallSteps();

@@ -7,7 +7,10 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.recovery.ConcurrentWritesContract;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** Threads append under a lock, and sync, follow, prepare and release without it. */
@@ -15,12 +18,17 @@ class ConcurrentLogTest extends ConcurrentWritesContract<ConcurrentLogTest.Count
   /** Each record holds all counters, so the last record is the whole content. */
   static final class Counters implements AutoCloseable {
     final WriteAheadLog log;
-    int[] counts = new int[WRITERS];
+
+    /** The counters of the writers, followed by the number of records. */
+    int[] counts = new int[WRITERS + 1];
 
     /** The position before a record, and the counters at that position. */
     long readPosition;
 
     int[] readCounts;
+
+    /** Stays open for a while, so that it meets rolls and releases. Null in between. */
+    LogReader follower;
 
     Counters(Path directory, LogOptions options) {
       log =
@@ -38,7 +46,8 @@ class ConcurrentLogTest extends ConcurrentWritesContract<ConcurrentLogTest.Count
       if (writer >= 0) {
         next[writer]++;
       }
-      ByteBuffer record = ByteBuffer.allocate(100);
+      next[WRITERS]++;
+      ByteBuffer record = ByteBuffer.allocate(next[WRITERS] % 50 == 0 ? 40_000 : 100);
       Arrays.stream(next).forEach(record::putInt);
       long position = log.append(record.array());
       counts = next;
@@ -58,7 +67,7 @@ class ConcurrentLogTest extends ConcurrentWritesContract<ConcurrentLogTest.Count
   private final Object reading = new Object();
 
   private static int[] decode(ByteBuffer record) {
-    return IntStream.generate(record::getInt).limit(WRITERS).toArray();
+    return IntStream.generate(record::getInt).limit(WRITERS + 1).toArray();
   }
 
   @Override
@@ -84,15 +93,21 @@ class ConcurrentLogTest extends ConcurrentWritesContract<ConcurrentLogTest.Count
   @Override
   protected int[] read(Counters counters) {
     synchronized (reading) {
-      try (LogReader reader = counters.log.read(counters.readPosition)) {
-        while (reader.next()) {
-          int[] next = decode(ByteBuffer.wrap(reader.record()));
-          assertThat(IntStream.of(next).sum() - IntStream.of(counters.readCounts).sum())
-              .as("no record is skipped")
-              .isBetween(0, 1);
-          counters.readCounts = next;
-          counters.readPosition = reader.position();
-        }
+      if (counters.follower == null) {
+        counters.follower = counters.log.read(counters.readPosition);
+      }
+      LogReader reader = counters.follower;
+      while (reader.next()) {
+        int[] next = decode(ByteBuffer.wrap(reader.record()));
+        assertThat(next[WRITERS])
+            .as("no record is skipped or repeated")
+            .isEqualTo(counters.readCounts[WRITERS] + 1);
+        counters.readCounts = next;
+        counters.readPosition = reader.position();
+      }
+      if (counters.readCounts[WRITERS] % 4 == 0) {
+        counters.follower = null;
+        reader.close();
       }
       return counters.readCounts;
     }
@@ -100,9 +115,10 @@ class ConcurrentLogTest extends ConcurrentWritesContract<ConcurrentLogTest.Count
 
   @Override
   protected void maintain(Counters counters, SeededRandom random) {
-    switch (random.nextInt(3)) {
+    switch (random.nextInt(4)) {
       case 0 -> counters.log.prepare();
       case 1 -> counters.roll();
+      case 2 -> wakeAReader(counters);
       default -> {
         long position = counters.append(-1);
         counters.log.sync(position);
@@ -110,6 +126,22 @@ class ConcurrentLogTest extends ConcurrentWritesContract<ConcurrentLogTest.Count
         counters.log.release(LogPosition.segment(position));
       }
     }
+  }
+
+  private static void wakeAReader(Counters counters) {
+    long end = counters.log.written();
+    CompletableFuture<Boolean> woken =
+        CompletableFuture.supplyAsync(
+            () -> {
+              try (LogReader reader = counters.log.read(end)) {
+                return reader.next(Duration.ofMinutes(1));
+              } catch (InterruptedException e) {
+                throw new AssertionError(e);
+              }
+            },
+            task -> new Thread(task).start());
+    counters.append(-1);
+    assertThat(woken.orTimeout(20, TimeUnit.SECONDS).join()).isTrue();
   }
 
   @Override

@@ -8,7 +8,10 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.recovery.FaultHistoryContract;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,13 +27,13 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
     final WriteAheadLog log;
     LogReader follower;
 
-    Opened(Path directory, LogOptions options) {
+    Opened(Path directory, LogOptions options, RecoveryMode mode) {
       log =
           WriteAheadLog.open(
               directory,
               options,
               0,
-              RecoveryMode.POINT_IN_TIME,
+              mode,
               (position, bytes, offset, length) ->
                   positions.put(idOf(bytes, offset, length), position));
     }
@@ -163,7 +166,7 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
 
   @Override
   protected Opened open(Path directory) {
-    return new Opened(directory, options);
+    return new Opened(directory, options, RecoveryMode.POINT_IN_TIME);
   }
 
   @Override
@@ -204,7 +207,68 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
         RecoveryMode.POINT_IN_TIME,
         (position, bytes, offset, length) -> replayed.add(idOf(bytes, offset, length)));
     assertThat(replayed).isEqualTo(ids.subList(skipped, ids.size()));
+    if (random().nextInt(8) == 0) {
+      damage(again);
+    }
     return ids;
+  }
+
+  /** The loss of a synced record is reported, and SKIP_CORRUPT saves the other segments. */
+  private void damage(Path directory) {
+    CrashFileSystem disk = (CrashFileSystem) directory.getFileSystem();
+    Opened opened = open(directory);
+    for (int left = random().nextInt(4); left > 0; left--) {
+      long position = opened.log.append(record(++lastId));
+      opened.positions.put(lastId, position);
+      opened.log.sync(position);
+    }
+    boolean isClosed = random().nextBoolean();
+    if (isClosed) {
+      opened.close();
+    }
+    if (opened.positions.isEmpty()) {
+      return;
+    }
+    Path damaged = disk.crash(CrashPolicy.PROCESS_KILL, random()).getPath(directory.toString());
+    List<Long> positions = List.copyOf(opened.positions.values());
+    int back = random().nextBoolean() ? 0 : random().nextInt(positions.size());
+    long victim = positions.get(positions.size() - 1 - back);
+    long previous = back + 1 < positions.size() ? positions.get(positions.size() - 2 - back) : 0;
+    long segment = LogPosition.segment(victim);
+    destroy(
+        damaged.resolve("%06d.log".formatted(segment)),
+        LogPosition.segment(previous) == segment ? (int) LogPosition.offset(previous) : 0,
+        (int) LogPosition.offset(victim),
+        random().nextInt(isClosed ? 5 : 2));
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> open(damaged)).isInstanceOf(CorruptionException.class);
+    }
+    try (Opened salvaged = new Opened(damaged, options, RecoveryMode.SKIP_CORRUPT)) {
+      assertThat(salvaged.log.recovery().corruption()).isNotNull();
+      assertThat(opened.positions.entrySet()).containsAll(salvaged.positions.entrySet());
+      opened.positions.values().removeIf(position -> LogPosition.segment(position) == segment);
+      assertThat(salvaged.positions).containsAllEntriesOf(opened.positions);
+    }
+  }
+
+  /** Only the first two kinds of damage can always be told from a power loss. */
+  private void destroy(Path file, int recordStart, int recordEnd, int kind) {
+    try {
+      byte[] bytes = Files.readAllBytes(file);
+      switch (kind) {
+        case 0 -> Files.delete(file);
+        case 1 -> Files.write(file, new byte[0]);
+        case 2 -> Files.write(file, Arrays.copyOf(bytes, random().nextInt(recordEnd)));
+        case 3 -> Files.write(file, Arrays.copyOf(bytes, recordStart));
+        default -> {
+          bytes[recordEnd - 1] ^= 1;
+          Files.write(file, bytes);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override

@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,8 +26,9 @@ import java.util.stream.IntStream;
  *
  * <p>Each of {@link #WRITERS} threads raises its own counter. A read must see each write that was
  * acknowledged before it began, and so must the recovery of a crash image if the write was durable
- * enough. File operations are delayed at random, so that other threads overtake them. Some rounds
- * have an I/O error, and some close the store while it is in use. No call may hang.
+ * enough. File operations are delayed at random, so that other threads overtake them. Now and then
+ * an fsync hangs until all writers have stopped. Some rounds have an I/O error, and some close the
+ * store while it is in use. No call may hang.
  *
  * <p>Beyond the quick tier, the test fails unless each kind of round has occurred. The soak tier
  * takes fresh seeds. A seed does not determine the schedule of the threads.
@@ -38,6 +41,9 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
   protected static final int WRITERS = 4;
 
   private static final int WRITES = 60;
+
+  /** Stands for a delay that lasts until the writers make no more progress. */
+  private static final Duration HANG = Duration.ofDays(1);
 
   private final Tally tally = new Tally();
 
@@ -103,7 +109,12 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
   @Seeds(1)
   public void keepsWhatItAcknowledgesToConcurrentThreads(SeededRandom seeded) {
     SeededRandom random = Tally.freshInSoak(seeded);
-    tally.require("images", "rounds with a fault", "rounds closed early", "rounds fully synced");
+    tally.require(
+        "images",
+        "rounds with a hang",
+        "rounds with a fault",
+        "rounds closed early",
+        "rounds fully synced");
     tally.run(rounds(), () -> new Round(SeededRandom.of(random.nextLong())).run());
   }
 
@@ -112,15 +123,16 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
 
   private final class Round {
     final SeededRandom random;
-    final CrashFileSystem disk = CrashFileSystem.create();
+    final CrashFileSystem disk = CrashFileSystem.builder().sleeper(this::delay).build();
     final AtomicIntegerArray acknowledged = new AtomicIntegerArray(WRITERS);
     final AtomicIntegerArray durable = new AtomicIntegerArray(WRITERS);
     final AtomicInteger writing = new AtomicInteger(WRITERS);
     final List<FutureTask<Boolean>> threads = new ArrayList<>();
     final boolean isAllSynced;
 
-    /** Guarded by the lock of the disk, like the random numbers of its callbacks. */
-    final List<Image> images = new ArrayList<>();
+    final Queue<Image> images = new ConcurrentLinkedQueue<>();
+
+    volatile boolean hasHung;
 
     volatile boolean hasFault;
     volatile boolean isClosing;
@@ -155,6 +167,7 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
       start(() -> close(store), () -> {});
       join();
       count("rounds with a fault", hasFault);
+      count("rounds with a hang", hasHung);
       count("rounds fully synced", isAllSynced);
       takeImage(CrashPolicy.LOSE_UNSYNCED, random, "at the end");
       for (Image image : List.copyOf(images)) {
@@ -185,6 +198,8 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
       disk.inject(
           FileFault.delay(Duration.ofNanos(200_000)),
           operation -> chance.nextInt(operation.kind() == OperationKind.FORCE ? 2 : 20) == 0);
+      disk.inject(
+          FileFault.delay(HANG), OperationKind.FORCE.and(operation -> chance.nextInt(40) == 0));
       if (random.nextInt(3) == 0) {
         OperationKind kind = random.nextBoolean() ? OperationKind.FORCE : OperationKind.WRITE;
         disk.inject(
@@ -197,6 +212,21 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
               return strikes;
             });
       }
+    }
+
+    /** Whatever was acknowledged while an fsync hung must not depend on that fsync. */
+    void delay(long nanos) {
+      if (nanos < HANG.toNanos()) {
+        LockSupport.parkNanos(nanos);
+        return;
+      }
+      int[] before;
+      do {
+        before = copyOf(acknowledged);
+        LockSupport.parkNanos(5_000_000);
+      } while (!Arrays.equals(before, copyOf(acknowledged)));
+      hasHung = true;
+      takeImage(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(0), "during a hanging fsync");
     }
 
     void takeImage(CrashPolicy policy, SeededRandom chance, String moment) {
