@@ -228,4 +228,31 @@ class UserCodeTest {
       assertThat(store.get(number(1))).isEqualTo(number(1));
     }
   }
+
+  @Test
+  void backwardScanDoesNotFoldOperandsThatWereOverwritten() {
+    MergeOperator rejecting =
+        new MergeOperator() {
+          @Override
+          public String name() {
+            return "rejecting.v1";
+          }
+
+          @Override
+          public byte[] merge(byte[] key, byte[] older, byte[] newer) {
+            throw new IllegalArgumentException("a bad operand");
+          }
+        };
+    LsmOptions options =
+        LsmOptions.builder().memoryBytes(1 << 20).reserveBytes(0).mergeOperator(rejecting).build();
+    try (LsmStore opened = LsmStore.open(CrashFileSystem.create().getPath("/db"), options)) {
+      opened.merge(new byte[] {1}, new byte[] {2});
+      opened.put(new byte[] {1}, new byte[] {7});
+
+      try (LsmIterator iterator = opened.iterator()) {
+        iterator.seekToLast();
+        assertThat(iterator.value()).containsExactly(7);
+      }
+    }
+  }
 }

@@ -595,4 +595,20 @@ class EverydayTroubleTest {
     openIntact(backup, SMALL, 0).close();
     assertThat(recovered).containsExactly("a");
   }
+
+  @Test
+  void rollSucceedsAsSoonAsFileDescriptorsAreAvailableAgain() {
+    CrashFileSystem scarce = CrashFileSystem.create();
+    try (WriteAheadLog log =
+        WriteAheadLog.open(
+            scarce.getPath("/log"), LogOptions.synced(), (bytes, offset, length) -> {})) {
+      log.sync(log.append(new byte[1]));
+      long before = log.segment();
+      scarce.inject(FileFault.tooManyOpenFiles(), OperationKind.OPEN.or(OperationKind.CREATE));
+      assertThatThrownBy(log::roll).isInstanceOf(StorageException.class);
+      scarce.clearFaults();
+
+      assertThat(log.roll()).isGreaterThan(before);
+    }
+  }
 }

@@ -409,7 +409,8 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
       }
       copy.clearFaults();
       check(copy.openChannelCount() == 0, cause + " has left a file open");
-      indexOf(inspect(directory(copy)), start.killFloor, cause);
+      CrashFileSystem after = copy.crash(CrashPolicy.PROCESS_KILL, random);
+      indexOf(inspect(directory(after)), start.killFloor, cause);
     }
   }
 

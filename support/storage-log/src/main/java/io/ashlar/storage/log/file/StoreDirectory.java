@@ -123,7 +123,8 @@ public final class StoreDirectory implements AutoCloseable {
     if (parent == null) {
       return;
     }
-    if (!exists(directory)) {
+    BasicFileAttributes found = attributes(directory);
+    if (found == null || !found.isDirectory()) {
       create(parent);
       try {
         Files.createDirectory(directory);
