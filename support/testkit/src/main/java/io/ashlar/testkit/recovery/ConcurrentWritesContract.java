@@ -200,12 +200,12 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
           operation -> chance.nextInt(operation.kind() == OperationKind.FORCE ? 2 : 20) == 0);
       disk.inject(
           FileFault.delay(HANG), OperationKind.FORCE.and(operation -> chance.nextInt(40) == 0));
-      if (random.nextInt(3) == 0) {
+      if (random.nextBoolean()) {
         OperationKind kind = random.nextBoolean() ? OperationKind.FORCE : OperationKind.WRITE;
         disk.inject(
             FileFault.ioError(),
             operation -> {
-              boolean strikes = !hasFault && operation.kind() == kind && chance.nextInt(80) == 0;
+              boolean strikes = !hasFault && operation.kind() == kind && chance.nextInt(50) == 0;
               if (strikes) {
                 hasFault = true;
               }
