@@ -1,7 +1,12 @@
 package io.ashlar.resilience.limiter;
 
 import io.ashlar.testkit.Tier;
+import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jetbrains.kotlinx.lincheck.Actor;
+import org.jetbrains.kotlinx.lincheck.execution.ExecutionScenario;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
@@ -19,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Order(1)
 @Param(name = "permits", gen = IntGen.class, conf = "1:3")
 public class LimiterLincheckTest {
-  private static final int SCENARIOS = Tier.select(2, 3, 200);
+  private static final int SCENARIOS = Tier.select(2, 2, 200);
   private static final Duration MAX_WAIT = Duration.ofSeconds(2);
   private static final Limit SLOW = Limit.tokenBucket(Rate.perSecond(1), 3);
   private static final long BURST = 3_000_000;
@@ -56,12 +61,50 @@ public class LimiterLincheckTest {
     return keyed.request(7, millions * 1_000_000L, second * 1_000_000_000L);
   }
 
+  @Operation
+  public void setLimitOfBucket(@Param(name = "permits") int burst) {
+    bucket.setLimit(Limit.tokenBucket(Rate.perSecond(1), 2 + burst));
+  }
+
+  @Operation
+  public void setLimitOfLog(@Param(name = "permits") int permits) {
+    log.setLimit(Limit.slidingLog(Rate.perSecond(2 + permits)));
+  }
+
   private static long reserve(RateLimiter limiter, int permits) {
     try {
       return limiter.reserve(permits, MAX_WAIT).toNanos();
     } catch (RateLimitedException e) {
       return -1;
     }
+  }
+
+  private static Actor actor(String operation, Object... arguments) {
+    Method method =
+        Stream.of(LimiterLincheckTest.class.getMethods())
+            .filter(each -> each.getName().equals(operation))
+            .findAny()
+            .orElseThrow();
+    return new Actor(method, List.of(arguments));
+  }
+
+  /** Random scenarios seldom put two operations on the same limiter, so these pair them all. */
+  @Test
+  void eachPairOfOperationsOnOneLimiterIsLinearizable() {
+    ModelCheckingOptions options =
+        new ModelCheckingOptions().iterations(0).invocationsPerIteration(60);
+    for (List<Actor> pair :
+        List.of(
+            List.of(actor("tryAcquire", 2), actor("reserveInBucket", 2)),
+            List.of(actor("reserveInBucket", 3), actor("setLimitOfBucket", 1)),
+            List.of(actor("reserveInLog", 2), actor("reserveInLog", 2)),
+            List.of(actor("reserveInLog", 3), actor("setLimitOfLog", 1)),
+            List.of(actor("requestForKey", 2, 1), actor("requestForKey", 2, 1)))) {
+      List<List<Actor>> threads = List.of(List.of(pair.get(0)), List.of(pair.get(1)));
+      options.addCustomScenario(
+          new ExecutionScenario(List.of(), threads, List.of(pair.get(0)), null));
+    }
+    options.check(getClass());
   }
 
   @Test

@@ -5,28 +5,22 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ashlar.resilience.Action;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.breaker.CircuitBreaker;
-import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.bulkhead.Criticality;
 import io.ashlar.resilience.call.Calls;
-import io.ashlar.resilience.limiter.KeyedLimiter;
-import io.ashlar.resilience.limiter.Limit;
-import io.ashlar.resilience.limiter.Rate;
-import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.retry.Backoff;
-import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
-import io.ashlar.resilience.retry.RetryBuilder;
+import io.ashlar.resilience.timeout.TimeLimitExceededException;
 import io.ashlar.resilience.timeout.TimeLimiter;
+import io.ashlar.resilience.timeout.TimeLimiterBuilder;
 import io.ashlar.testkit.Tier;
-import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedByInterruptException;
@@ -39,8 +33,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,198 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Random nestings rarely reach a particular cell of these tables.
  */
 @Timeout(60)
-class GuardSweepTest {
-  private static final Duration LIMIT = Duration.ofSeconds(1);
-
-  /** Longer than the limit, so that a caller can leave while a guard waits. */
-  private static final Duration WAIT = Duration.ofSeconds(2);
-
-  private static final Duration LONG = Duration.ofHours(1);
-
-  enum Setup {
-    NONE,
-    RETRY,
-    RETRY_OF_RESULTS,
-    BREAKER,
-    HALF_OPEN_BREAKER,
-    SLOW_CALL_BREAKER,
-    RATE_LIMITER,
-    KEYED_LIMITER,
-    BULKHEAD,
-    TIME_LIMITER,
-    WORKER,
-    HAND_OVER,
-    DEADLINE,
-    PIPELINE,
-    // The following only take asynchronous calls here. All but the first make them wait.
-    HEDGE,
-    BUSY_RATE_LIMITER,
-    BUSY_BULKHEAD,
-    BUSY_HAND_OVER;
-
-    boolean canBlock() {
-      return compareTo(HEDGE) < 0;
-    }
-  }
-
-  /** How an asynchronous call delivers its exception. */
-  enum Delivery {
-    THROWN,
-    ALREADY_FAILED,
-    LATER,
-    LATER_IN_A_DERIVED_STAGE
-  }
-
-  /** How a request with a limit of one second ends. */
-  enum Ending {
-    CANCELLED,
-    FAILED_BY_THE_CALLER,
-    ASYNC_TIMEOUT,
-    BLOCKING_TIMEOUT,
-    BLOCKING_IN_TIME,
-    ASYNC_AT_ONCE,
-    ASYNC_IN_TIME,
-    ASYNC_FAILURE_IN_TIME;
-
-    boolean isInTime() {
-      return compareTo(BLOCKING_IN_TIME) >= 0;
-    }
-  }
-
-  private final Simulation simulation = Simulation.of(1);
-
-  /** The guards that were created last. */
-  private Bulkhead bulkhead;
-
-  private CircuitBreaker breaker;
-
-  private Guard create(Setup setup) {
-    bulkhead =
-        Bulkhead.builder(1)
-            .queue(5)
-            .maxWait(LONG)
-            .ticker(simulation.ticker())
-            .scheduler(simulation.executor())
-            .executor(Runnable::run)
-            .build();
-    breaker = breaker().build();
-    RateLimiter rateLimiter =
-        RateLimiter.builder(Limit.tokenBucket(Rate.of(1, WAIT), 1))
-            .maxWait(LONG)
-            .ticker(simulation.ticker())
-            .scheduler(simulation.executor())
-            .build();
-    if (setup == Setup.BUSY_RATE_LIMITER) {
-      rateLimiter.acquire();
-    } else if (setup == Setup.BUSY_BULKHEAD || setup == Setup.BUSY_HAND_OVER) {
-      bulkhead.acquire();
-      later(WAIT, bulkhead::release);
-    } else if (setup == Setup.HALF_OPEN_BREAKER) {
-      breaker.transitionTo(CircuitState.HALF_OPEN);
-    } else if (setup == Setup.SLOW_CALL_BREAKER) {
-      breaker = breaker().slowCallRate(1, LONG).build();
-    }
-    return switch (setup) {
-      case NONE -> Guard.none();
-      case RETRY -> retry().build();
-      case RETRY_OF_RESULTS -> retry().retryIfResult(result -> false).build();
-      case BREAKER, HALF_OPEN_BREAKER -> breaker;
-      case SLOW_CALL_BREAKER -> breaker.around(bulkhead);
-      case RATE_LIMITER, BUSY_RATE_LIMITER -> rateLimiter;
-      case KEYED_LIMITER ->
-          KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(9), 9)).build().forKey("ada");
-      case BULKHEAD, BUSY_BULKHEAD -> bulkhead;
-      case TIME_LIMITER -> timeLimiter(LONG);
-      case WORKER -> TimeLimiter.builder(LONG).scheduler(simulation.executor()).build();
-      case HAND_OVER, BUSY_HAND_OVER ->
-          bulkhead.withTimeLimit(timeLimiter(LONG), Criticality.NORMAL);
-      case DEADLINE -> Pipeline.builder().deadline(LONG).ticker(simulation.ticker()).build();
-      case PIPELINE ->
-          Pipeline.builder()
-              .retry(retry().build())
-              .breaker(breaker)
-              .bulkhead(bulkhead)
-              .timeLimiter(timeLimiter(LONG))
-              .build();
-      case HEDGE -> hedge();
-    };
-  }
-
-  private RetryBuilder retry() {
-    return Retry.builder()
-        .maxAttempts(3)
-        .withoutBudget()
-        .backoff(Backoff.none())
-        .ticker(simulation.ticker())
-        .scheduler(simulation.executor());
-  }
-
-  private CircuitBreakerBuilder breaker() {
-    return CircuitBreaker.builder().probes(3).ticker(simulation.ticker());
-  }
-
-  private Hedge hedge() {
-    return Hedge.builder(simulation.executor()).after(WAIT).ticker(simulation.ticker()).build();
-  }
-
-  private TimeLimiter timeLimiter(Duration limit) {
-    return TimeLimiter.builder(limit)
-        .inCallerThread()
-        .ticker(simulation.ticker())
-        .scheduler(simulation.executor())
-        .build();
-  }
-
-  private void later(Duration delay, Runnable task) {
-    var unused = simulation.executor().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
-  }
-
-  private void assertNoPermitIsHeld(String story) {
-    assertThat(bulkhead.inFlight() + bulkhead.waiting()).as("bulkhead permits: " + story).isZero();
-    assertThat(breaker.stats().probes()).as("probes: " + story).isZero();
-    assertThat(Deadline.current()).as(story).isNull();
-  }
-
-  /**
-   * Makes a call that fails, and returns what its caller gets. A null delivery means a blocking
-   * call.
-   */
-  private Throwable fail(
-      Guard guard, Delivery delivery, Throwable failure, AtomicInteger attempts) {
-    if (delivery == null) {
-      return catchThrowable(() ->
-          guard.run(() -> {
-            attempts.incrementAndGet();
-            throw Calls.<Exception>rethrow(failure);
-          }));
-    }
-    CompletableFuture<Integer> response =
-        guard.callAsync(() -> {
-          attempts.incrementAndGet();
-          CompletableFuture<Integer> work = new CompletableFuture<>();
-          switch (delivery) {
-            case THROWN -> throw Calls.<Exception>rethrow(failure);
-            case ALREADY_FAILED -> work.completeExceptionally(failure);
-            default -> later(Duration.ofMillis(1), () -> work.completeExceptionally(failure));
-          }
-          return delivery == Delivery.LATER_IN_A_DERIVED_STAGE
-              ? work.thenApply(result -> result)
-              : work;
-        });
-    boolean unused = Thread.interrupted();
-    simulation.runFor(Duration.ofSeconds(10));
-    assertThat(response).isCompletedExceptionally();
-    return response.handle((result, thrown) -> thrown).join();
-  }
-
-  private static List<Delivery> deliveries(boolean withBlocking) {
-    List<Delivery> all = new ArrayList<>(List.of(Delivery.values()));
-    if (withBlocking) {
-      all.add(null);
-    }
-    return all;
-  }
-
+class GuardSweepTest extends GuardSetups {
   @ParameterizedTest
   @EnumSource
   void callersGetTheCallsOwnException(Setup setup) {
@@ -330,49 +134,6 @@ class GuardSweepTest {
     }
   }
 
-  /** Starts some asynchronous work within a request, and ends that request. */
-  private void request(Ending ending, Supplier<CompletableFuture<Integer>> work) {
-    Duration half = LIMIT.dividedBy(2);
-    switch (ending) {
-      case CANCELLED, FAILED_BY_THE_CALLER -> {
-        CompletableFuture<Integer> response = work.get();
-        simulation.runFor(half);
-        boolean unused =
-            ending == Ending.CANCELLED
-                ? response.cancel(true)
-                : response.completeExceptionally(new TimeoutException());
-      }
-      case ASYNC_TIMEOUT -> {
-        var unused = timeLimiter(LIMIT).callAsync(work::get);
-      }
-      case BLOCKING_TIMEOUT, BLOCKING_IN_TIME -> {
-        Throwable unused =
-            catchThrowable(() ->
-                timeLimiter(LIMIT)
-                    .run(() -> {
-                      var unusedBackground = work.get();
-                      simulation.runFor(ending.isInTime() ? half : LIMIT.plus(half));
-                    }));
-      }
-      default -> {
-        CompletableFuture<Integer> result =
-            ending == Ending.ASYNC_AT_ONCE ? completedFuture(7) : new CompletableFuture<>();
-        later(
-            half,
-            ending == Ending.ASYNC_IN_TIME
-                ? () -> result.complete(7)
-                : () -> result.completeExceptionally(new IOException()));
-        var unused =
-            timeLimiter(LIMIT)
-                .callAsync(() -> {
-                  var unusedBackground = work.get();
-                  return result;
-                });
-      }
-    }
-    simulation.runFor(Duration.ofSeconds(10));
-  }
-
   @ParameterizedTest
   @EnumSource
   void laterAttemptBeginsOnlyIfItsRequestHasEndedInTime(Ending ending) {
@@ -450,19 +211,128 @@ class GuardSweepTest {
   @ParameterizedTest
   @EnumSource(names = {"ASYNC_TIMEOUT", "BLOCKING_TIMEOUT", "BLOCKING_IN_TIME", "ASYNC_AT_ONCE"})
   void failureCountsUnlessTheRequestHasTimedOutBefore(Ending ending) {
-    for (Setup setup : List.of(Setup.BREAKER, Setup.SLOW_CALL_BREAKER)) {
+    List<Setup> between =
+        List.of(Setup.NONE, Setup.DEADLINE, Setup.TIME_LIMITER, Setup.RETRY, Setup.BULKHEAD);
+    for (int variant = 0; variant < 2 * between.size(); variant++) {
+      Setup setup = variant % 2 == 0 ? Setup.BREAKER : Setup.SLOW_CALL_BREAKER;
+      Setup outer = between.get(variant / 2);
       for (int millis : List.of(1, 400, 999, 1_001, 1_400, 5_000)) {
+        Guard around = outer == Setup.RETRY ? retry().maxAttempts(1).build() : create(outer);
         Guard guard = create(setup);
         CompletableFuture<Integer> work = new CompletableFuture<>();
         later(
             Duration.ofMillis(millis), () -> work.completeExceptionally(new IOException("closed")));
 
-        request(ending, () -> guard.callAsync(() -> work));
+        request(ending, () -> around.callAsync(() -> guard.callAsync(() -> work)));
 
         assertThat(breaker.stats().failed())
-            .as("%s fails after %d ms", setup, millis)
+            .as("%s in %s fails after %d ms", setup, outer, millis)
             .isEqualTo(ending.isInTime() || millis < 1_000 ? 1 : 0);
       }
+    }
+  }
+
+  /**
+   * The same for a blocking call, whose driver turns the interrupt into an exception of its own.
+   */
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "DEADLINE", "TIME_LIMITER", "BULKHEAD", "RATE_LIMITER"})
+  void driversExceptionDoesNotCountAfterAnInterruptOrATimeout(Setup between) {
+    for (int variant = 0; variant < 8; variant++) {
+      boolean timesOut = (variant & 1) > 0;
+      boolean keepsTheFlag = (variant & 2) > 0 || !timesOut;
+      boolean hasPredicate = (variant & 4) > 0;
+      Guard around = create(between);
+      breaker = (hasPredicate ? breaker().failureIf(failure -> true) : breaker()).build();
+      Guard guard =
+          (hasPredicate ? retry().retryIf(failure -> true) : retry()).build().around(breaker);
+      AtomicInteger attempts = new AtomicInteger();
+      Action<IOException> driver =
+          () -> {
+            attempts.incrementAndGet();
+            simulation.runFor(timesOut ? WAIT : Duration.ZERO);
+            boolean unused = Thread.interrupted();
+            if (keepsTheFlag) {
+              Thread.currentThread().interrupt();
+            }
+            throw new IOException("the socket was closed");
+          };
+
+      Throwable thrown =
+          catchThrowable(() -> timeLimiter(LIMIT).run(() -> around.run(() -> guard.run(driver))));
+
+      assertThat(Thread.interrupted())
+          .as("only the caller's own interrupt stays")
+          .isEqualTo(!timesOut);
+      assertThat(thrown)
+          .isInstanceOf(timesOut ? TimeLimitExceededException.class : IOException.class);
+      assertThat(attempts).as("variant %d", variant).hasValue(1);
+      assertThat(breaker.stats().failed()).as("variant %d", variant).isZero();
+    }
+  }
+
+  /** The caller leaves after its call has got a permit, but before a thread has begun the call. */
+  @ParameterizedTest
+  @EnumSource(names = {"CANCELLED", "FAILED_BY_THE_CALLER", "ASYNC_TIMEOUT", "BLOCKING_TIMEOUT"})
+  void permitOfACallThatNeverBeginsIsReturned(Ending ending) {
+    for (boolean handsOver : List.of(false, true)) {
+      Guard unused = create(Setup.HALF_OPEN_BREAKER);
+      bulkhead =
+          Bulkhead.builder(1)
+              .queue(1)
+              .maxWait(LONG)
+              .ticker(simulation.ticker())
+              .scheduler(simulation.executor())
+              .executor(task -> later(WAIT, task))
+              .build();
+      Guard guard =
+          breaker.around(
+              handsOver ? bulkhead.withTimeLimit(timeLimiter(LONG), Criticality.NORMAL) : bulkhead);
+      bulkhead.acquire();
+      later(Duration.ofMillis(1), bulkhead::release);
+      AtomicInteger attempts = new AtomicInteger();
+
+      request(ending, () -> guard.callAsync(() -> completedFuture(attempts.incrementAndGet())));
+
+      assertThat(attempts).hasValue(0);
+      assertThat(breaker.state()).isEqualTo(CircuitState.HALF_OPEN);
+      assertNoPermitIsHeld("handsOver=" + handsOver);
+    }
+  }
+
+  /**
+   * A time limiter refuses a call if its caller has no time left, or if it has no thread or timer.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"late", "no thread", "no timer"})
+  void callThatATimeLimiterRefusesLeaksNothingAndCountsForNothing(String reason) {
+    ScheduledExecutorService closed = Executors.newSingleThreadScheduledExecutor();
+    closed.shutdown();
+    TimeLimiterBuilder limiter = TimeLimiter.builder(LIMIT).ticker(simulation.ticker());
+    limiter = reason.equals("no thread") ? limiter.executor(closed) : limiter.inCallerThread();
+    limiter.scheduler(reason.equals("no timer") ? closed : simulation.executor());
+    Deadline deadline =
+        Deadline.after(reason.equals("late") ? Duration.ofMillis(1) : LONG, simulation.ticker());
+    simulation.runFor(LIMIT);
+    for (boolean blocks : List.of(true, false)) {
+      Guard unused = create(Setup.HALF_OPEN_BREAKER);
+      Guard guard =
+          Pipeline.builder()
+              .breaker(breaker)
+              .bulkhead(bulkhead)
+              .timeLimiter(limiter.build())
+              .build();
+      CompletableFuture<Integer> work = new CompletableFuture<>();
+
+      if (blocks) {
+        assertThat(catchThrowable(() -> deadline.call(() -> guard.call(() -> 7)))).isNotNull();
+      } else {
+        var unusedResponse = deadline.callAsync(() -> guard.callAsync(() -> work));
+        work.complete(7);
+      }
+
+      assertThat(breaker.stats().failed()).isZero();
+      assertNoPermitIsHeld(reason + ", blocks=" + blocks);
     }
   }
 
