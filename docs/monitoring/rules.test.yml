@@ -36,7 +36,6 @@ tests:
       - {series: 'ashlar_messaging_outbox_age_seconds', values: 0x59 99x119 0x480}
       - {series: 'ashlar_messaging_inbox_age_seconds', values: 0x59 99x119 0x480}
       - {series: 'ashlar_messaging_tasks_age_seconds', values: 0x59 99x119 0x480}
-      - {series: 'ashlar_messaging_projection_age_seconds', values: 0x59 99x119 0x480}
       - {series: 'ashlar_sharding_sagas_stuck_total', values: 0x59 1x600}
       - {series: 'ashlar_sharding_commits_lost_total', values: 0x59 1x600}
       - {series: 'ashlar_sharding_statements_rejected_total', values: 0+0x59 0+5x119 600+0x480}
@@ -80,7 +79,6 @@ tests:
           - {labels: '{alertname="OutboxLate"}', value: 1}
           - {labels: '{alertname="InboxLate"}', value: 1}
           - {labels: '{alertname="TasksLate"}', value: 1}
-          - {labels: '{alertname="ProjectionLate"}', value: 1}
           - {labels: '{alertname="SagaStuck"}', value: 1}
           - {labels: '{alertname="CommitsLost"}', value: 1}
           - {labels: '{alertname="StatementsRejected"}', value: 1}

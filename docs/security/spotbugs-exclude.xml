@@ -13,7 +13,7 @@
          the configuration. Keys and payloads are bound as parameters. -->
     <Bug pattern="SQL_INJECTION_JDBC,SQL_NONCONSTANT_STRING_PASSED_TO_EXECUTE,SQL_PREPARED_STATEMENT_GENERATED_FROM_NONCONSTANT_STRING"/>
     <Or>
-      <Class name="~io\.ashlar\.messaging\.(engine\.HandlerTransaction|engine\.Sql|event\.Projector|schema\.Schema)\b.*"/>
+      <Class name="~io\.ashlar\.messaging\.(engine\.HandlerTransaction|engine\.Sql|schema\.Schema)\b.*"/>
       <Class name="~io\.ashlar\.sharding\.(jdbc\.Jdbc|move\.BucketMove)\b.*"/>
     </Or>
   </Match>
@@ -31,7 +31,7 @@
       <Class name="~io\.ashlar\.capacity\.scalability\.BootstrapSampler\b.*"/>
       <Class name="~io\.ashlar\.coordination\.(consul\.SessionLocks|engine\.WorkerLease|engine\.Workers)\b.*"/>
       <Class name="~io\.ashlar\.loadbalancer\.proxy\.(listener\.Engine|relay\.RequestContext|relay\.Router)\b.*"/>
-      <Class name="~io\.ashlar\.messaging\.(engine\.Loop|engine\.RetryPolicy|format\.Partitioner)\b.*"/>
+      <Class name="~io\.ashlar\.messaging\.(engine\.Loop|engine\.RetryPolicy)\b.*"/>
       <Class name="~io\.ashlar\.resilience\.(breaker\.CircuitBreaker|retry\.Retry)Builder\b.*"/>
       <Class name="~io\.ashlar\.rpc\.RpcClientBuilder\b.*"/>
       <Class name="~io\.ashlar\.sharding\.transaction\.Saga\b.*"/>
@@ -248,11 +248,6 @@
     <!-- Picocli replaces the empty array with exactly three paths. -->
     <Bug pattern="RANGE_ARRAY_INDEX"/>
     <Class name="~io\.ashlar\.kv\.tool\.ClientOptions\b.*"/>
-  </Match>
-  <Match>
-    <!-- The replay of the log, which the constructor starts, has set the field. -->
-    <Bug pattern="UR_UNINIT_READ"/>
-    <Class name="~io\.ashlar\.messaging\.log\.Partition\b.*"/>
   </Match>
   <Match>
     <!-- The constant holds the default options; the class is not a singleton. -->

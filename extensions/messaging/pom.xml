@@ -13,7 +13,7 @@
 
   <artifactId>ashlar-messaging</artifactId>
   <name>Ashlar messaging</name>
-  <description>An outbox, an inbox, a task queue and an event store, on PostgreSQL, Kafka and Redis.</description>
+  <description>An outbox, an inbox and a task queue, on PostgreSQL, Kafka and Redis.</description>
 
   <properties>
     <!-- In all tiers: these tests start servers and frameworks, and have no loop that would repay the optimizing compiler. -->
@@ -24,17 +24,7 @@
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-network-codec</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-resilience</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-storage-log</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -55,12 +45,12 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

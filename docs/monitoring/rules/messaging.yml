@@ -56,12 +56,3 @@ groups:
         annotations:
           summary: "The queue {{ $labels.name }} is more than a minute behind"
           runbook_url: docs/monitoring/runbooks.md#taskslate
-
-      - record: ashlar:projection_late:bad
-        expr: max by (job, name) (ashlar_messaging_projection_age_seconds) > bool 60
-      - alert: ProjectionLate
-        expr: 5 * sum_over_time(ashlar:projection_late:bad[1h]) >= 20 and max_over_time(ashlar:projection_late:bad[1m]) == 1
-        labels: {severity: page}
-        annotations:
-          summary: "The projection {{ $labels.name }} is more than a minute behind"
-          runbook_url: docs/monitoring/runbooks.md#projectionlate

@@ -1,7 +1,7 @@
 shop:
   url: http://localhost:${server.port:8080}
   timeout: 5s # for calls of other systems
-  data: data # logs, and the embedded bus
+  data: data # for logs
   limits:
     address: {permits: 100, period: 1s, burst: 500} # requests from one IP address
     login: {permits: 5, period: 1m, burst: 10} # passwords for one user from one address
@@ -23,7 +23,7 @@ ashlar:
     sale.rate-limit: {permits: 1, burst: 3, per-key: true} # for each buyer
     sale-without-redis.bulkhead.max-calls: 4
     inline-sagas.bulkhead.max-calls: 16 # requests that wait for their saga; half of the shedder
-  messaging.install-schema: true
+  messaging: {install-schema: true, outbox.name: shop}
 
 server:
   servlet.session:
@@ -93,9 +93,7 @@ logging.level:
 
 ---
 spring.config.activate.on-profile: all
-ashlar:
-  rpc.server.enabled: false # the parts call each other's beans
-  messaging.directory: ${shop.data}/bus
+ashlar.rpc.server.enabled: false # the parts call each other's beans
 
 ---
 # Sessions in the memory of the process. They need sticky routing: see docs/sessions.md.

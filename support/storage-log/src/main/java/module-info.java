@@ -10,7 +10,6 @@ module io.ashlar.storage.log {
   exports io.ashlar.storage.log;
   exports io.ashlar.storage.log.file to
       io.ashlar.kv,
-      io.ashlar.messaging,
       io.ashlar.raft,
       io.ashlar.storage.btree,
       io.ashlar.storage.lsm,

@@ -3,15 +3,13 @@ package example;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.ashlar.testkit.postgres.PostgresServer;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the complete program of the README. */
 class OrdersTest {
   @Test
-  void runs(@TempDir Path folder) {
-    String[] arguments = {PostgresServer.shared().createDatabase(), folder.toString()};
+  void runs() {
+    String[] arguments = {PostgresServer.shared().createDatabase()};
 
     assertThatNoException().isThrownBy(() -> Orders.main(arguments));
   }

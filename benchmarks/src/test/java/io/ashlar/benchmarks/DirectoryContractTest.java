@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.ashlar.kv.BucketOptions;
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.KvNode;
-import io.ashlar.messaging.log.LogBus;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.storage.btree.BTreeStore;
@@ -29,7 +28,6 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Scanner;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,7 +53,6 @@ class DirectoryContractTest {
     LOG,
     LSM,
     BTREE,
-    BUS,
     RAFT,
     KV
   }
@@ -89,10 +86,6 @@ class DirectoryContractTest {
       case BTREE -> {
         BTreeStore store = BTreeStore.open(directory);
         yield new Opened(() -> store.update(tx -> tx.tree("t").put(BYTES, BYTES)), store::close);
-      }
-      case BUS -> {
-        LogBus bus = LogBus.open(directory);
-        yield new Opened(() -> bus.createTopic("t" + UUID.randomUUID(), 1), bus::close);
       }
       case RAFT -> {
         RaftNode node =

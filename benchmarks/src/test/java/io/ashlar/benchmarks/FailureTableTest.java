@@ -31,7 +31,6 @@ import io.ashlar.loadbalancer.NoEndpointException;
 import io.ashlar.loadbalancer.proxy.ProxyConfigException;
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
-import io.ashlar.messaging.event.VersionConflictException;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.SessionExpiredException;
@@ -99,7 +98,6 @@ class FailureTableTest {
           InvalidConfigException.class,
           InvalidMessageException.class,
           MessagingException.class,
-          VersionConflictException.class,
           KvException.class,
           LoadBalancerException.class,
           LoadInterruptedException.class,

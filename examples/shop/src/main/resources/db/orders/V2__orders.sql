@@ -1,4 +1,15 @@
--- The orders themselves are events in ashlar_event.
+-- The orders themselves are events.
+CREATE TABLE order_event (
+  order_id     text,
+  version      int,
+  seq          bigint GENERATED ALWAYS AS IDENTITY,
+  recorded_at  timestamptz NOT NULL DEFAULT clock_timestamp(),
+  type         text    NOT NULL,
+  payload      text    NOT NULL,
+  is_projected boolean NOT NULL DEFAULT false,
+  PRIMARY KEY (order_id, version)
+);
+CREATE INDEX ON order_event (seq) WHERE NOT is_projected;
 CREATE TABLE order_request (
   customer    text,
   key         text,

@@ -3,28 +3,21 @@ package io.ashlar.messaging;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.ashlar.network.codec.Codec;
-import io.ashlar.network.codec.Format;
-import io.ashlar.network.codec.JacksonCodec;
-import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts payloads to bytes and back. Thread-safe.
  *
- * <p>A field that is absent from a JSON document is an error, unless it has a default value or is
- * an {@code Optional} or annotated with {@code @Nullable}. So declare a field as nullable when you
- * add it to an existing type.
+ * <p>The application supplies the two functions, and answers for what they write and read. For
+ * JSON, use {@code Serializer.of(mapper::writeValueAsBytes, mapper::readValue)} with a Jackson
+ * mapper.
  *
  * <p>Every serializer passes a {@code byte[]} unchanged and a {@code String} as UTF-8. Malformed
  * UTF-8 and unpaired surrogates are errors.
  */
 public final class Serializer {
-  private static final Serializer JSON = ofCodec(() -> JacksonCodec.of(DefaultMapper.create()));
+
+  private static final Serializer NONE = of(Serializer::missing, (bytes, type) -> missing(type));
 
   private final Writer writer;
   private final Reader reader;
@@ -72,38 +65,14 @@ public final class Serializer {
     return new Serializer(writer, reader);
   }
 
-  /**
-   * Returns the default serializer: JSON by Jackson 3, or by Jackson 2 if only that is present. It
-   * ignores unknown properties, so that a producer can add fields before its consumers know them. A
-   * fraction for an integer is an error. In all other respects Jackson's own rules apply, so a
-   * field of a sealed type needs {@code @JsonTypeInfo}.
-   *
-   * @return the serializer; without Jackson it handles only {@code byte[]} and {@code String}
-   */
-  public static Serializer json() {
-    return JSON;
+  /** {@return the default serializer, which accepts only {@code byte[]} and {@code String}} */
+  public static Serializer none() {
+    return NONE;
   }
 
-  /**
-   * {@return a JSON serializer with the application's own settings}
-   *
-   * @param mapper an {@code ObjectMapper} of Jackson 2 or 3
-   */
-  public static Serializer json(Object mapper) {
-    Codec codec = JacksonCodec.of(mapper);
-    return ofCodec(() -> codec);
-  }
-
-  static Serializer ofCodec(Supplier<Codec> codec) {
-    Formats formats = new Formats(codec);
-    RequiredFields required = new RequiredFields(formats::tryConvert);
-    return of(
-        value -> formats.of(Object.class).encode(value),
-        (bytes, type) -> {
-          Object value = requireNonNull(formats.of(type).decode(bytes), "the payload is null");
-          required.check(value, formats.of(Object.class).decode(bytes));
-          return value;
-        });
+  private static byte[] missing(Object unused) {
+    throw new IllegalStateException(
+        "only byte[] and String work without a serializer: set one, such as Serializer.of(mapper::writeValueAsBytes, mapper::readValue)");
   }
 
   /**
@@ -151,39 +120,6 @@ public final class Serializer {
     } catch (Exception | LinkageError | StackOverflowError e) {
       throw new InvalidMessageException(
           "cannot deserialize " + bytes.length + " bytes as " + type.getName() + ": " + e, e);
-    }
-  }
-
-  /** Creates the codec at its first use, because that is slow and fails without Jackson. */
-  private static final class Formats {
-    private final Supplier<Codec> factory;
-    private final Map<Type, Format<Object>> byType = new ConcurrentHashMap<>();
-
-    /** Guarded by this. */
-    private @Nullable Codec codec;
-
-    Formats(Supplier<Codec> factory) {
-      this.factory = factory;
-    }
-
-    Format<Object> of(Type type) {
-      return byType.computeIfAbsent(type, this::create);
-    }
-
-    /** Writes a value and reads it as another class, or returns null if it does not fit. */
-    @Nullable Object tryConvert(Object value, Class<?> type) {
-      try {
-        return of(type).decode(of(Object.class).encode(value));
-      } catch (RuntimeException doesNotFit) {
-        return null;
-      }
-    }
-
-    private synchronized Format<Object> create(Type type) {
-      if (codec == null) {
-        codec = factory.get();
-      }
-      return codec.format(type);
     }
   }
 }

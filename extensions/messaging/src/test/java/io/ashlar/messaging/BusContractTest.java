@@ -230,7 +230,7 @@ public abstract class BusContractTest {
 
     test.run("UPDATE ashlar_outbox_lease SET token = NULL, leased_until = now()");
     Outbox successor =
-        test.own(Outbox.builder(test.database(), bus()).lease(Duration.ofHours(1)).build());
+        test.own(Outbox.builder(test.database(), bus(), "shop").lease(Duration.ofHours(1)).build());
     test.transaction(connection -> successor.send(connection, topic, "key", "2"));
     eventually(() -> assertThat(successor.backlog().messages()).isZero());
     resumed.complete(null);

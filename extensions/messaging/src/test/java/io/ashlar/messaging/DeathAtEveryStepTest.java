@@ -95,7 +95,8 @@ class DeathAtEveryStepTest {
 
   /** Places four orders of two customers, one of which fails at its first attempt. */
   private void placeOrders() {
-    try (Outbox writer = Outbox.builder(test.database(), test.bus()).withoutRelay().build()) {
+    try (Outbox writer =
+        Outbox.builder(test.database(), test.bus(), "shop").withoutRelay().build()) {
       test.send(writer, order('a', ""), order('b', "!"), order('a', ""), order('b', ""));
     }
   }
@@ -140,7 +141,7 @@ class DeathAtEveryStepTest {
       synchronized (this) {
         this.fatal = fatal;
         outbox =
-            Outbox.builder(database, this::send)
+            Outbox.builder(database, this::send, "shop")
                 .lease(Duration.ofMillis(20))
                 .pollInterval(Duration.ofMillis(4))
                 .build();
@@ -235,7 +236,7 @@ class DeathAtEveryStepTest {
       } else if (sql.contains("ashlar_inbox_advance")) {
         commit.set(Step.INBOX_5_COMMITTED);
         return Step.INBOX_2_MOVED_THE_POSITION;
-      } else if (sql.startsWith("CLOSE") && commit.get() == Step.INBOX_5_COMMITTED) {
+      } else if (sql.equals("SELECT 1") && commit.get() == Step.INBOX_5_COMMITTED) {
         return Step.INBOX_4_READY_TO_COMMIT;
       } else if (sql.contains("INSERT INTO ashlar_inbox_parked")) {
         return Step.RETRY_1_PARKED;

@@ -6,11 +6,10 @@ import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.inbox.InboxBuilder;
 import io.ashlar.messaging.inbox.Message;
-import io.ashlar.messaging.log.LogBus;
+import io.ashlar.messaging.memory.MemoryBus;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.schema.Schema;
 import io.ashlar.resilience.retry.Backoff;
-import io.ashlar.storage.log.Durability;
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.io.File;
 import java.io.IOException;
@@ -30,14 +29,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import tools.jackson.databind.json.JsonMapper;
 
 /** What a test has to itself: a schema in PostgreSQL, a bus, and things to close in the end. */
 public final class Fixture implements AfterEachCallback {
+  private static final JsonMapper MAPPER = new JsonMapper();
+  public static final Serializer JSON = Serializer.of(MAPPER::writeValueAsBytes, MAPPER::readValue);
+
   private static final AtomicInteger NAMES = new AtomicInteger();
 
   private final Deque<AutoCloseable> owned = new java.util.concurrent.ConcurrentLinkedDeque<>();
   private HikariDataSource database;
-  private LogBus bus;
+
+  private MemoryBus bus;
 
   /** Returns a name that no other test of this JVM has. */
   public static String unique(String prefix) {
@@ -74,10 +78,9 @@ public final class Fixture implements AfterEachCallback {
     return database;
   }
 
-  public LogBus bus() {
+  public MemoryBus bus() {
     if (bus == null) {
-      bus =
-          own(LogBus.builder(directory()).durability(Durability.OS_BUFFERED).partitions(2).build());
+      bus = own(new MemoryBus());
     }
     return bus;
   }
@@ -98,12 +101,17 @@ public final class Fixture implements AfterEachCallback {
   }
 
   public Outbox outbox(Sender sender) {
-    return own(Outbox.builder(database(), sender).lease(Duration.ofMillis(500)).build());
+    return own(
+        Outbox.builder(database(), sender, "shop")
+            .serializer(JSON)
+            .lease(Duration.ofMillis(500))
+            .build());
   }
 
   /** Describes an inbox of the topic {@code orders} that retries without waiting. */
   public InboxBuilder inbox() {
     return Inbox.builder(database(), bus(), "orders", "billing")
+        .serializer(JSON)
         .backoff(Backoff.none())
         .pollInterval(Duration.ofMillis(30));
   }

@@ -204,7 +204,7 @@ class KillTest {
   /** The shop's relay wakes up with a stale batch, after another relay has taken its lease. */
   private void overtakeSuspendedRelay() {
     shop.suspend();
-    try (Outbox successor = Outbox.builder(test.database(), bus).build()) {
+    try (Outbox successor = Outbox.builder(test.database(), bus, "shop").build()) {
       successor.replay(topic, Instant.now().minusMillis(100));
       eventually(() -> assertThat(successor.backlog().messages()).isZero());
     }
@@ -272,7 +272,7 @@ class KillTest {
     public static void main(String[] arguments) {
       Database database = connect(arguments[0]);
       Outbox outbox =
-          Outbox.builder(database.source(), KafkaBus.builder(arguments[1]).build())
+          Outbox.builder(database.source(), KafkaBus.builder(arguments[1]).build(), "shop")
               .lease(Duration.ofSeconds(1))
               .build();
       String place =

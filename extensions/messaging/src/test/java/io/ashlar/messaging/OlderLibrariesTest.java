@@ -3,6 +3,7 @@ package io.ashlar.messaging;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.messaging.engine.Database;
@@ -72,16 +73,20 @@ class OlderLibrariesTest {
     public static void main(String[] arguments) throws Exception {
       HikariDataSource pool = new HikariDataSource();
       pool.setJdbcUrl(arguments[0]);
+      ObjectMapper mapper = new ObjectMapper();
+      Serializer json = Serializer.of(mapper::writeValueAsBytes, mapper::readValue);
       CompletableFuture<Order> done = new CompletableFuture<>();
       try (RedisClient redis = RedisClient.create(arguments[2]);
           Bus bus = KafkaBus.builder(arguments[1]).build();
-          Outbox outbox = Outbox.builder(pool, bus).build();
+          Outbox outbox = Outbox.builder(pool, bus, "shop").serializer(json).build();
           TaskQueue<Order> queue =
               TaskQueue.builder(redis, "older", Order.class)
+                  .serializer(json)
                   .outbox(outbox)
                   .build(task -> done.complete(task.payload()));
           Inbox inbox =
               Inbox.builder(pool, bus, "older", "older")
+                  .serializer(json)
                   .build(
                       Order.class,
                       (connection, message) ->

@@ -1,16 +1,17 @@
 package io.ashlar.messaging;
 
 import static io.ashlar.testkit.Eventually.eventually;
+import static java.time.temporal.ChronoUnit.DAYS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.inbox.MessageHandler;
 import io.ashlar.messaging.kafka.KafkaBus;
-import io.ashlar.messaging.log.LogBus;
+import io.ashlar.messaging.memory.MemoryBus;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.schema.Schema;
-import io.ashlar.messaging.task.Cron;
+import io.ashlar.messaging.task.Schedule;
 import io.ashlar.messaging.task.TaskOptions;
 import io.ashlar.messaging.task.TaskQueue;
 import io.ashlar.messaging.task.TaskState;
@@ -19,13 +20,11 @@ import io.ashlar.testkit.kafka.KafkaServer;
 import io.ashlar.testkit.postgres.PostgresServer;
 import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.RedisClient;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,7 +33,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The examples of the README, on a real PostgreSQL, Kafka and Redis. */
 class ReadmeExampleTest {
@@ -57,10 +56,12 @@ class ReadmeExampleTest {
     // snippet: outbox and inbox
     record Order(String id, long cents) {}
     Schema.install(dataSource);
-    Bus bus = KafkaBus.builder(servers).build(); // or, without a broker: LogBus.open(directory)
+    Bus bus = KafkaBus.builder(servers).build(); // or, in a test: new MemoryBus()
+    JsonMapper mapper = new JsonMapper();
+    Serializer json = Serializer.of(mapper::writeValueAsBytes, mapper::readValue);
 
     // The shop: the order and its message commit together, or not at all.
-    Outbox outbox = Outbox.builder(dataSource, bus).build();
+    Outbox outbox = Outbox.builder(dataSource, bus, "shop").serializer(json).build();
     try (Connection connection = dataSource.getConnection()) {
       connection.setAutoCommit(false);
       Order order = new Order("order-17", 4_999);
@@ -75,7 +76,10 @@ class ReadmeExampleTest {
           Order order = message.payload();
           update(connection, "INSERT INTO invoices VALUES (?, ?)", order.id(), order.cents());
         };
-    Inbox inbox = Inbox.builder(dataSource, bus, "orders", "billing").build(Order.class, bill);
+    Inbox inbox =
+        Inbox.builder(dataSource, bus, "orders", "billing")
+            .serializer(json)
+            .build(Order.class, bill);
     // end
 
     try (bus;
@@ -88,7 +92,7 @@ class ReadmeExampleTest {
   }
 
   @Test
-  void deadLetterHoldsBackItsKeyUntilItIsRetried(@TempDir Path directory) throws SQLException {
+  void deadLetterHoldsBackItsKeyUntilItIsRetried() throws SQLException {
     Schema.install(dataSource);
     AtomicBoolean hasBug = new AtomicBoolean(true);
     MessageHandler<String> handler =
@@ -99,8 +103,8 @@ class ReadmeExampleTest {
           update(connection, "INSERT INTO handled (payload) VALUES (?)", message.payload());
         };
     String handled = "SELECT payload FROM handled ORDER BY position";
-    try (Bus bus = LogBus.open(directory);
-        Outbox outbox = Outbox.builder(dataSource, bus).build();
+    try (Bus bus = new MemoryBus();
+        Outbox outbox = Outbox.builder(dataSource, bus, "shop").build();
         Inbox inbox =
             Inbox.builder(dataSource, bus, "orders", "billing")
                 .maxAttempts(3)
@@ -130,14 +134,15 @@ class ReadmeExampleTest {
   }
 
   @Test
-  void tasksRunNowLaterAndWithATransaction(@TempDir Path directory) throws SQLException {
+  void tasksRunNowLaterAndWithATransaction() throws SQLException {
     Schema.install(dataSource);
+    JsonMapper mapper = new JsonMapper();
     List<String> sent = new CopyOnWriteArrayList<>();
     BiConsumer<String, String> mailer = (to, idempotencyKey) -> sent.add(to);
     try (RedisServer server = RedisServer.startOrSkip();
         RedisClient redis = RedisClient.create(server.uri());
-        Bus bus = LogBus.open(directory);
-        Outbox outbox = Outbox.builder(dataSource, bus).build();
+        Bus bus = new MemoryBus();
+        Outbox outbox = Outbox.builder(dataSource, bus, "shop").build();
         Connection connection = dataSource.getConnection()) {
       connection.setAutoCommit(false);
 
@@ -145,13 +150,15 @@ class ReadmeExampleTest {
       record Mail(String to) {}
       TaskQueue<Mail> mails =
           TaskQueue.builder(redis, "mails", Mail.class)
+              .serializer(Serializer.of(mapper::writeValueAsBytes, mapper::readValue))
               .outbox(outbox) // only for tasks inside transactions
               .build(task -> mailer.accept(task.payload().to(), task.id()));
 
       mails.submit(new Mail("ann"));
       TaskOptions reminder = TaskOptions.ofDefaults().withId("remind-17");
       mails.submit(new Mail("bob"), reminder.withDelay(Duration.ofDays(3)));
-      mails.schedule("digest", Cron.of("30 2 * * *", ZoneId.of("Europe/Berlin")), new Mail("all"));
+      Schedule midnight = Schedule.of("daily", after -> after.truncatedTo(DAYS).plus(1, DAYS));
+      mails.schedule("digest", midnight, new Mail("all"));
       mails.submit(connection, new Mail("eve"), TaskOptions.ofDefaults()); // if it commits
       // end
 

@@ -5,11 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.ashlar.resilience.Outcome;
 import java.math.BigDecimal;
-import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +17,7 @@ class SerializerTest {
 
   private static final Order ORDER = new Order("a", new BigDecimal("10.10"), List.of(), null);
 
-  private final Serializer serializer = Serializer.json();
+  private final Serializer serializer = Fixture.JSON;
 
   @Test
   void readsPayloadsOfOtherReleasesAndRejectsMalformedOnes() {
@@ -36,20 +33,17 @@ class SerializerTest {
   }
 
   @Test
-  void withoutJacksonOnlyStringsAndBytesPass() {
-    Serializer serializer =
-        Serializer.ofCodec(() -> {
-          throw new IllegalStateException("add jackson-databind");
-        });
+  void withoutASerializerOnlyStringsAndBytesPass() {
+    Serializer serializer = Serializer.none();
 
     assertThat(serializer.deserialize(serializer.serialize("ü"), String.class)).isEqualTo("ü");
     assertThat(serializer.deserialize(serializer.serialize(new byte[] {1}), byte[].class))
         .containsExactly(1);
     assertThatThrownBy(() -> serializer.serialize(ORDER))
-        .hasMessageContaining("add jackson-databind")
+        .hasMessageContaining("without a serializer")
         .satisfies(failure -> assertThat(Outcome.of(failure)).isEqualTo(Outcome.NONE));
     assertThatThrownBy(() -> serializer.deserialize(new byte[0], Order.class))
-        .hasMessageContaining("add jackson-databind");
+        .hasMessageContaining("without a serializer");
   }
 
   @Test
@@ -68,55 +62,6 @@ class SerializerTest {
         .hasToString("Envelope[key=ü, {a=b}, 1 bytes]");
     assertThat(envelope.sizeBytes()).isEqualTo(5);
     assertThat(new Envelope(null, Map.of(), payload).sizeBytes()).isEqualTo(1);
-  }
-
-  record Price(long cents) {}
-
-  record Empty() {}
-
-  static final class Hidden {
-    private final int cents = 1;
-
-    int cents() {
-      return cents;
-    }
-  }
-
-  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
-  @JsonSubTypes(@JsonSubTypes.Type(Card.class))
-  sealed interface Payment {}
-
-  record Card(String number) implements Payment {}
-
-  record Invoice(Payment payment) {}
-
-  @Test
-  void readsTheSealedFieldThatItWrote() {
-    Invoice invoice = new Invoice(new Card("4111"));
-
-    assertThat(serializer.deserialize(serializer.serialize(invoice), Invoice.class))
-        .isEqualTo(invoice);
-  }
-
-  @Test
-  void rejectsInputThatWouldBeCoercedOrDefaulted() {
-
-    for (String json : List.of("{\"cents\": 49.99}", "{\"amountCents\": 4999}")) {
-      assertThatThrownBy(() -> serializer.deserialize(json.getBytes(UTF_8), Price.class), json)
-          .isInstanceOf(InvalidMessageException.class);
-    }
-    assertThat(serializer.deserialize("9999999999999999.99".getBytes(UTF_8), Object.class))
-        .hasToString("9999999999999999.99");
-    assertThatThrownBy(() -> serializer.deserialize("1".getBytes(UTF_8), Outcome.class))
-        .isInstanceOf(InvalidMessageException.class);
-    assertThatThrownBy(() -> serializer.serialize(new Hidden()))
-        .isInstanceOf(InvalidMessageException.class);
-    assertThat(serializer.deserialize(serializer.serialize(new Empty()), Empty.class))
-        .isEqualTo(new Empty());
-    OffsetDateTime time = OffsetDateTime.parse("2026-01-01T00:30+02:00");
-    assertThat(
-            Serializer.json().deserialize(Serializer.json().serialize(time), OffsetDateTime.class))
-        .hasToString(time.toString());
   }
 
   /** A string that was cut in the middle of an emoji must not arrive with a question mark. */
@@ -138,18 +83,5 @@ class SerializerTest {
   void rejectsAStringPayloadThatIsNotUtf8() {
     assertThatThrownBy(() -> serializer.deserialize("Müller".getBytes(ISO_8859_1), String.class))
         .isInstanceOf(InvalidMessageException.class);
-  }
-
-  static final class Exam {
-    public char grade;
-  }
-
-  /** Jackson leaves the absent field at NUL. */
-  @Test
-  void rejectsAMissingCharField() {
-    assertThat(serializer.deserialize(serializer.serialize(new Exam()), Exam.class).grade)
-        .isEqualTo('\0');
-    assertThatThrownBy(() -> serializer.deserialize("{}".getBytes(UTF_8), Exam.class))
-        .hasMessageContaining("Exam.grade is missing");
   }
 }

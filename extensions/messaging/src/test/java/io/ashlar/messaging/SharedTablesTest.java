@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ashlar.messaging.inbox.Inbox;
-import io.ashlar.messaging.log.LogBus;
+import io.ashlar.messaging.memory.MemoryBus;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.outbox.OutboxBuilder;
 import java.util.List;
@@ -18,7 +18,7 @@ class SharedTablesTest {
   @RegisterExtension final Fixture test = new Fixture();
 
   private OutboxBuilder outbox(String name) {
-    return Outbox.builder(test.database(), test.bus()).name(name);
+    return Outbox.builder(test.database(), test.bus(), name);
   }
 
   @Test
@@ -51,7 +51,7 @@ class SharedTablesTest {
     Inbox first = test.own(test.inbox().build(String.class, Fixture::record));
     eventually(() -> assertThat(test.effects()).containsExactly("a1"));
     first.close();
-    LogBus other = test.own(LogBus.builder(test.directory()).partitions(2).build());
+    Bus other = new MemoryBus();
     other.send("orders", List.of(new Envelope("a", Map.of(), new byte[1])));
 
     Inbox second =

@@ -310,7 +310,8 @@ class MoveTroubleTest {
                       (topic, messages) -> {
                         brokerIsBack.join();
                         messages.forEach(message -> sent.add(new String(message.payload(), UTF_8)));
-                      })
+                      },
+                      "shop")
                   .build()));
     }
     AtomicInteger messages = new AtomicInteger();

@@ -2,6 +2,9 @@ package io.ashlar.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.messaging.Bus;
+import io.ashlar.messaging.memory.MemoryBus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -71,5 +74,13 @@ final class Applications {
   /** Returns the messages of an exception and all its causes. */
   static String messages(Throwable failure) {
     return failure == null ? "" : failure.getMessage() + "\n" + messages(failure.getCause());
+  }
+
+  /** Gives an application a name, a bus in memory and Jackson. */
+  static ApplicationContextRunner withMessaging(ApplicationContextRunner application) {
+    return application
+        .withPropertyValues("spring.application.name=shop")
+        .withBean(Bus.class, MemoryBus::new)
+        .withBean(ObjectMapper.class, ObjectMapper::new);
   }
 }

@@ -15,12 +15,10 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.PostPersist;
-import java.nio.file.Path;
 import java.time.Duration;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -40,8 +38,6 @@ class JpaMessagingTest {
   private final DataSource database =
       new DriverManagerDataSource(PostgresServer.shared().createDatabase());
   private final JdbcTemplate jdbc = new JdbcTemplate(database);
-
-  @TempDir Path directory;
 
   @Entity(name = "entries")
   static class Entry {
@@ -117,12 +113,11 @@ class JpaMessagingTest {
     jdbc.execute(
         "CREATE TABLE entries (id text PRIMARY KEY CHECK (id NOT IN ('order a', 'invoice b')))");
     ApplicationContextRunner application =
-        Applications.runner(Shop.class)
+        Applications.withMessaging(Applications.runner(Shop.class))
             .withUserConfiguration(Jpa.class)
             .withBean(DataSource.class, () -> database)
             .withPropertyValues(
                 "ashlar.messaging.install-schema=true",
-                "ashlar.messaging.directory=" + directory,
                 "ashlar.messaging.inboxes.billing.max-attempts=1",
                 "ashlar.messaging.inboxes.billing.timeout=2m");
 

@@ -19,18 +19,14 @@ import io.ashlar.testkit.postgres.PostgresServer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Scope;
@@ -52,8 +48,6 @@ class MessagingTest {
   private final DataSource database =
       new DriverManagerDataSource(PostgresServer.shared().createDatabase());
   private final JdbcTemplate jdbc = new JdbcTemplate(database);
-
-  @TempDir Path directory;
 
   record Order(String id, long cents) {}
 
@@ -94,20 +88,6 @@ class MessagingTest {
   @EnableTransactionManagement
   static class Transactions {}
 
-  static class Forwarder {
-    final List<UUID> sentIds = new CopyOnWriteArrayList<>();
-    final TransactionalOutbox outbox;
-
-    Forwarder(TransactionalOutbox outbox) {
-      this.outbox = outbox;
-    }
-
-    @InboxListener(topic = "orders", group = "forwarder")
-    void forward(String order) {
-      sentIds.add(outbox.send("invoices", "key", order));
-    }
-  }
-
   static class Twice {
     @InboxListener(topic = "a", group = "b")
     void one(String payload) {}
@@ -137,9 +117,8 @@ class MessagingTest {
   }
 
   private ApplicationContextRunner application(Class<?>... beans) {
-    return unconfigured(beans)
-        .withPropertyValues(
-            "ashlar.messaging.install-schema=true", "ashlar.messaging.directory=" + directory);
+    return Applications.withMessaging(unconfigured(beans))
+        .withPropertyValues("ashlar.messaging.install-schema=true");
   }
 
   private List<String> ids(String table) {
@@ -214,7 +193,10 @@ class MessagingTest {
     fails(
         unconfigured().withPropertyValues("ashlar.messaging.enabled=true"),
         "ashlar.messaging.kafka.bootstrap-servers");
-    fails(unconfigured().withPropertyValues(kafka), "ashlar.messaging.install-schema");
+    fails(unconfigured().withPropertyValues(kafka), "set it, or spring.application.name");
+    fails(
+        unconfigured().withPropertyValues(kafka, "ashlar.messaging.outbox.name=shop"),
+        "ashlar.messaging.install-schema");
     fails(
         unconfigured().withPropertyValues(kafka, "ashlar.messaging.kafka.properties.lingr.ms=1"),
         "the property lingr.ms");
@@ -225,6 +207,9 @@ class MessagingTest {
         application(Shop.class)
             .withPropertyValues("ashlar.messaging.inboxes.billing.concurrency=0"),
         "inboxes.billing.concurrency");
+    fails(
+        application().withPropertyValues("ashlar.messaging.outbox.name=other"),
+        "belongs to the outbox shop");
     fails(application(Twice.class), "registered twice");
     fails(application(Generic.class), "not generic");
     fails(application(Asynchronous.class), "must return void");
@@ -235,24 +220,6 @@ class MessagingTest {
 
   private static void fails(ApplicationContextRunner runner, String message) {
     runner.run(context -> assertThat(messages(context.getStartupFailure())).contains(message));
-  }
-
-  @Test
-  void listenerSendsTheSameIdWhenItRunsAgainAfterARestore() {
-    application(Forwarder.class)
-        .withPropertyValues("ashlar.messaging.inboxes.forwarder.poll-interval=100ms")
-        .run(context -> {
-          List<UUID> sentIds = context.getBean(Forwarder.class).sentIds;
-          context
-              .getBean(Bus.class)
-              .send("orders", List.of(new Envelope("key", Map.of(), new byte[] {'a'})));
-          await().atMost(LONG).until(() -> sentIds.size() == 1);
-
-          jdbc.execute("TRUNCATE ashlar_inbox_position, ashlar_inbox_seen");
-
-          await().atMost(LONG).until(() -> sentIds.size() == 2);
-          assertThat(sentIds.get(1)).isEqualTo(sentIds.get(0));
-        });
   }
 
   record WithCallbacks(JdbcTemplate jdbc) {

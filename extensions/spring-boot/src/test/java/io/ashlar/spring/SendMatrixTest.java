@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.ashlar.messaging.schema.Schema;
 import io.ashlar.spring.messaging.TransactionalOutbox;
 import io.ashlar.testkit.postgres.PostgresServer;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -35,7 +33,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 class SendMatrixTest {
   private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
 
-  @TempDir Path directory;
   private final List<String> accepted = new ArrayList<>();
   private final List<String> rejected = new ArrayList<>();
   private TransactionalOutbox outbox;
@@ -58,14 +55,13 @@ class SendMatrixTest {
     DataSource routing = routing(main, other);
     JdbcTransactionManager otherManager = new JdbcTransactionManager(other);
     ApplicationContextRunner application =
-        Applications.runner(Receiver.class)
+        Applications.withMessaging(Applications.runner(Receiver.class))
             .withBean(DataSource.class, () -> routing)
             .withBean(
                 "otherManager",
                 JdbcTransactionManager.class,
                 () -> otherManager,
-                bean -> bean.setFallback(true))
-            .withPropertyValues("ashlar.messaging.directory=" + directory);
+                bean -> bean.setFallback(true));
     application =
         technology.equals("JPA")
             ? application.withUserConfiguration(JpaMessagingTest.Jpa.class)

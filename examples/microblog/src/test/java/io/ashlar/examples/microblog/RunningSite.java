@@ -10,6 +10,7 @@ import io.ashlar.examples.microblog.node.Gateway;
 import io.ashlar.examples.microblog.node.Instance;
 import io.ashlar.examples.microblog.web.Services;
 import io.ashlar.kv.KvClient;
+import io.ashlar.messaging.memory.MemoryBus;
 import io.ashlar.network.Cluster;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.testkit.postgres.PostgresServer;
@@ -29,8 +30,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * The site in this JVM: one instance and its gateway, on two databases of one server. A single
- * instance needs no Kafka. The tests share it, and each has its own users.
+ * The site in this JVM: one instance and its gateway, on two databases of one server. Its bus is in
+ * memory. The tests share it, and each has its own users.
  */
 public final class RunningSite implements AutoCloseable {
   /** Starts the site for the first test that has it as a parameter. */
@@ -123,7 +124,7 @@ public final class RunningSite implements AutoCloseable {
             .with("DIRECTORY", files.directory())
             .with("PULL_THRESHOLD", 3)
             .with("TIMEOUT_SECONDS", 300);
-    instance = new Instance(settings.with("NODE", "n1").with("PORT", port + 4));
+    instance = new Instance(settings.with("NODE", "n1").with("PORT", port + 4), new MemoryBus());
     gateway = new Gateway(settings.with("NODE", "gateway").with("PORT", port));
     url = URI.create("http://127.0.0.1:" + port);
     direct = URI.create("http://127.0.0.1:" + (port + 4));

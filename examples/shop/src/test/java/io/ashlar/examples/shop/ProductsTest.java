@@ -201,7 +201,7 @@ class ProductsTest {
         .contains("There is no such product");
     assertThat(visitor.get("/swagger-ui/index.html").body()).contains("swagger-ui");
     assertThat(visitor.get("/actuator/prometheus").body())
-        .contains("http_server_requests_seconds", "ashlar_", "projection");
+        .contains("http_server_requests_seconds", "ashlar_");
 
     assertThat(visitor.cookies()).isEmpty();
     eventually(() ->

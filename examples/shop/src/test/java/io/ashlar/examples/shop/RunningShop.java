@@ -6,6 +6,7 @@ import io.ashlar.examples.shop.attack.Visitor;
 import io.ashlar.examples.shop.attack.Visitor.Reply;
 import io.ashlar.examples.shop.launch.TestTokens;
 import io.ashlar.examples.shop.standin.StandIns;
+import io.ashlar.messaging.memory.MemoryBus;
 import io.ashlar.testkit.postgres.PostgresServer;
 import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.redis.RedisServer;
@@ -36,7 +37,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.FileSystemUtils;
 
-/** The whole shop in this JVM, with a real PostgreSQL and Redis. */
+/** The whole shop in this JVM, with a real PostgreSQL and Redis, and a bus in memory. */
 public final class RunningShop implements AutoCloseable {
   /** No limit or time-out of production applies, unless a test is about it. */
   public static final Map<String, String> RELAXED =
@@ -115,6 +116,7 @@ public final class RunningShop implements AutoCloseable {
       context =
           new SpringApplicationBuilder(application)
               .profiles("all", "demo")
+              .initializers(app -> app.getBeanFactory().registerSingleton("bus", new MemoryBus()))
               .registerShutdownHook(false)
               .run(
                   properties.entrySet().stream()

@@ -1,29 +1,23 @@
 package io.ashlar.messaging.engine;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.InvalidMessageException;
-import io.ashlar.messaging.Serializer;
-import java.math.BigDecimal;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Checks of arguments, with messages that name the value and its range. */
 public final class Checks {
+  /** The maximum number of partitions that a bus creates for a topic. */
+  public static final int MAX_PARTITIONS = 64;
+
   private static final int MAX_NAME_LENGTH = 249;
   private static final Duration MIN_TIME = Duration.ofMillis(1);
   private static final Duration MAX_TIME = Duration.ofDays(36_500);
-  private static final Pattern FRACTION =
-      Pattern.compile("(?<!\\d)\\d{1,99}+\\.\\d{1,99}(E[+-]?\\d{1,3})?");
 
   private Checks() {}
 
-  /** Checks a name by Kafka's rule for topics, which also makes it a safe file name. */
+  /** Checks a name by Kafka's rule for topics. */
   public static String name(String what, String name) {
     if (!isName(requireNonNull(name, what))) {
       throw new IllegalArgumentException(
@@ -96,39 +90,5 @@ public final class Checks {
     if (isClosed) {
       throw new IllegalStateException(owner + " is closed");
     }
-  }
-
-  /** Rejects a value whose deserialized copy has lost data. */
-  public static void complete(Serializer serializer, byte[] bytes, Object copy) {
-    byte[] copied = serializer.serialize(copy);
-    if (hasLostData(bytes, copied) && hasLostData(withDecimalNotation(bytes), copied)) {
-      throw new InvalidMessageException(
-          copy.getClass().getName()
-              + " loses data when it is read, for example the fields of a subclass or the digits of a number",
-          null);
-    }
-  }
-
-  /** Unequal bytes prove nothing, because a set may come back in another order. */
-  private static boolean hasLostData(byte[] bytes, byte[] copied) {
-    return copied.length < bytes.length
-        || (!Arrays.equals(copied, bytes) && !fractions(copied).containsAll(fractions(bytes)));
-  }
-
-  /** An untyped double such as 1.2345678E7 is read as a decimal, which is written as 12345678. */
-  private static byte[] withDecimalNotation(byte[] document) {
-    return FRACTION
-        .matcher(new String(document, ISO_8859_1))
-        .replaceAll(match -> new BigDecimal(match.group()).toString())
-        .getBytes(ISO_8859_1);
-  }
-
-  /** A decimal that was rounded to a double can be longer than before, so its value is compared. */
-  private static Set<BigDecimal> fractions(byte[] document) {
-    return FRACTION
-        .matcher(new String(document, UTF_8))
-        .results()
-        .map(match -> new BigDecimal(match.group()).stripTrailingZeros())
-        .collect(Collectors.toSet());
   }
 }

@@ -39,9 +39,7 @@ public record RetryPolicy(int maxAttempts, Backoff backoff, Predicate<Throwable>
 
   /** Returns the wait after a failed attempt, counted from 1, or {@link #NEVER}. */
   public long delayMillis(int attempt, Throwable failure) {
-    if (attempt >= maxAttempts
-        || failure instanceof InvalidMessageException
-        || HandlerTransaction.wasEnded(failure)) {
+    if (attempt >= maxAttempts || failure instanceof InvalidMessageException) {
       return NEVER;
     }
     try {

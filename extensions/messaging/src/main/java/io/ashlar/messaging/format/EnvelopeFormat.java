@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The bytes of an envelope in the database and in the embedded log. */
+/** The bytes of an envelope in the database . */
 public final class EnvelopeFormat {
   private static final byte VERSION = 1;
   private static final int ABSENT = -1;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One member of the consumer group: a thread that polls the bus and feeds the {@link
- * BatchProcessor}.
+ * MessageProcessor}.
  */
 final class GroupMember implements Loop.Step {
   private static final Duration MAX_WAIT = Duration.ofMillis(200);
@@ -27,11 +27,11 @@ final class GroupMember implements Loop.Step {
 
   private final ConsumerGroup group;
   private final InboxSettings settings;
-  private final BatchProcessor processor;
+  private final MessageProcessor processor;
   private final Loop loop;
 
   /** Received, but not yet recorded in the database. Confined to the loop. */
-  private final Deque<BatchProcessor.Pending> pending = new ArrayDeque<>();
+  private final Deque<MessageProcessor.Pending> pending = new ArrayDeque<>();
 
   // Confined to the loop.
   private final MemberPositions positions;
@@ -47,7 +47,7 @@ final class GroupMember implements Loop.Step {
   private volatile @Nullable Subscription subscription;
   private volatile @Nullable Instant oldestPending;
 
-  GroupMember(ConsumerGroup group, int index, InboxSettings settings, BatchProcessor processor) {
+  GroupMember(ConsumerGroup group, int index, InboxSettings settings, MessageProcessor processor) {
     this.group = group;
     this.settings = settings;
     this.processor = processor;
@@ -98,7 +98,7 @@ final class GroupMember implements Loop.Step {
     pending.addAll(
         source.poll(Collections.min(List.of(MAX_WAIT, settings.pollInterval()))).stream()
             .map(delivery ->
-                new BatchProcessor.Pending(
+                new MessageProcessor.Pending(
                     ReceivedMessage.of(delivery, group.topic(), settings.idHeader()),
                     delivery.partition(),
                     delivery.next()))

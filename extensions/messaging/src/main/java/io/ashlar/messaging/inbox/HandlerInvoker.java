@@ -3,7 +3,6 @@ package io.ashlar.messaging.inbox;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Tombstone;
 import io.ashlar.messaging.Tracing;
-import io.ashlar.messaging.engine.DerivedIds;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.HandlerTransaction;
 import io.ashlar.messaging.engine.RetryPolicy;
@@ -46,7 +45,7 @@ final class HandlerInvoker {
   /** A failed attempt and its consequence: a retry after a delay, or {@link RetryPolicy#NEVER}. */
   record Failure(ReceivedMessage message, int attempt, Throwable cause, long delayMillis) {}
 
-  /** Statements and handler calls that commit together. */
+  /** Statements and a handler call that commit together. */
   interface Work {
     void run(HandlerTransaction transaction) throws Exception;
   }
@@ -61,18 +60,14 @@ final class HandlerInvoker {
   }
 
   void inTransaction(Work work) throws Exception {
-    try {
-      group
-          .database()
-          .transaction(connection -> {
-            HandlerTransaction transaction = new HandlerTransaction(connection, watchdog);
-            work.run(transaction);
-            transaction.commit();
-            return true;
-          });
-    } finally {
-      DerivedIds.end(); // Only now, because Spring's callbacks can send during the commit.
-    }
+    group
+        .database()
+        .transaction(connection -> {
+          HandlerTransaction transaction = new HandlerTransaction(connection, watchdog);
+          work.run(transaction);
+          transaction.commit();
+          return true;
+        });
   }
 
   Watchdog watchdog() {
@@ -88,7 +83,6 @@ final class HandlerInvoker {
     try {
       MDC.put("message-id", message.id);
       MDC.put(Envelope.TRACEPARENT, traceOf(message));
-      DerivedIds.begin(idempotencyKey(message), transaction);
       transaction.call(() -> "message " + message.id, lent -> dispatch(lent, message, attempt));
     } catch (Throwable e) {
       failure = e;

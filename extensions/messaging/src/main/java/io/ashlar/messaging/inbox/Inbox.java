@@ -75,7 +75,7 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
       retriers.add(new Loop("inbox " + group + " retries " + i, worker));
     }
     for (int i = 0; i < settings.concurrency(); i++) {
-      var processor = new BatchProcessor(group, settings.maxBatch(), invoker, this::isClosed);
+      var processor = new MessageProcessor(group, invoker, this::isClosed);
       members.add(new GroupMember(group, i, settings, processor));
     }
   }

@@ -14,7 +14,6 @@ import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.RetryPolicy;
 import io.ashlar.messaging.engine.TypeRegistry;
 import io.ashlar.messaging.engine.Watchdog;
-import io.ashlar.messaging.format.Partitioner;
 import io.ashlar.resilience.retry.Backoff;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
@@ -27,13 +26,12 @@ public final class InboxBuilder {
   private final Bus bus;
   private final String topic;
   private final String group;
-  private Serializer serializer = Serializer.json();
+  private Serializer serializer = Serializer.none();
   private Tracing tracing = Tracing.none();
   private RetryPolicy retries = RetryPolicy.DEFAULT;
   private String idHeader = Envelope.ID;
   private TypeRegistry<MessageHandler<Object>> handlers = TypeRegistry.empty();
   private int concurrency = 1;
-  private int maxBatch = 1;
   private Duration timeout = Watchdog.DEFAULT_TIMEOUT;
   private Duration retention = Duration.ofDays(7);
   private Duration shutdownTimeout = Duration.ofSeconds(30);
@@ -50,7 +48,7 @@ public final class InboxBuilder {
    * Sets the payload serializer. A message that cannot be deserialized immediately becomes a dead
    * letter.
    *
-   * @param serializer {@link Serializer#json} by default
+   * @param serializer by default {@link Serializer#none}, for strings and bytes only
    * @return this builder
    */
   public InboxBuilder serializer(Serializer serializer) {
@@ -77,26 +75,7 @@ public final class InboxBuilder {
    * @return this builder
    */
   public InboxBuilder concurrency(int threads) {
-    this.concurrency = Checks.range("concurrency", threads, 1, Partitioner.MAX_PARTITIONS);
-    return this;
-  }
-
-  /**
-   * Lets several messages share one transaction, and thus one fsync. The inbox never waits to fill
-   * a batch, and commits after a second at the latest. Batching has these costs:
-   *
-   * <ul>
-   *   <li>Row locks are held for the whole batch, so handlers in different threads can deadlock.
-   *   <li>If a handler fails, those before it in the batch are rolled back and run again.
-   *   <li>A setting that a database function makes reaches the following handlers. A handler whose
-   *       own SQL contains {@code SET} or {@code set_config} ends its batch.
-   * </ul>
-   *
-   * @param messages from 1 to 10,000; 1 by default
-   * @return this builder
-   */
-  public InboxBuilder maxBatch(int messages) {
-    this.maxBatch = Checks.range("maxBatch", messages, 1, 10_000);
+    this.concurrency = Checks.range("concurrency", threads, 1, Checks.MAX_PARTITIONS);
     return this;
   }
 
@@ -280,7 +259,6 @@ public final class InboxBuilder {
             retries,
             idHeader,
             concurrency,
-            maxBatch,
             timeout,
             retention,
             shutdownTimeout,

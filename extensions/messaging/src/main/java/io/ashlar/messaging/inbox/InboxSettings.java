@@ -16,7 +16,6 @@ record InboxSettings(
     RetryPolicy retries,
     String idHeader,
     int concurrency,
-    int maxBatch,
     Duration timeout,
     Duration retention,
     Duration shutdownTimeout,

@@ -14,7 +14,8 @@ public interface MessageHandler<T> {
    * Handles a message.
    *
    * @param connection the inbox's transaction. Writes through it commit exactly once. The handler
-   *     must not commit it, roll it back or keep it
+   *     must not end or keep it: {@code commit}, {@code rollback}, {@code close} and {@code
+   *     setAutoCommit} throw, and SQL is not inspected. Change settings only with {@code SET LOCAL}
    * @param message the message
    * @throws Exception to roll back the writes; the message is then retried
    */

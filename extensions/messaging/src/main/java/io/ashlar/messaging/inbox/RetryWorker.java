@@ -62,7 +62,7 @@ final class RetryWorker implements Loop.Step {
   }
 
   private void retryIfDue(HandlerTransaction transaction) throws Exception {
-    Connection connection = transaction.reclaim();
+    Connection connection = transaction.connection();
     UUID key = parkedKeys.lockNext(connection).orElse(null);
     if (key == null) {
       pauseNanos = TimeUnit.MILLISECONDS.toNanos(pollInterval.toMillis());

@@ -54,27 +54,16 @@ record ClientSettings(
   private static final Map<String, Object> PRODUCER_DEFAULTS =
       Map.of("linger.ms", 0, "batch.size", 64 << 10, "max.block.ms", 5_000);
 
-  /** The properties of the application's own clients, which ours take as their defaults. */
-  record Inherited(Map<String, ?> producer, Map<String, ?> consumer, Map<String, ?> admin) {
-    static final Inherited NONE = new Inherited(Map.of(), Map.of(), Map.of());
-  }
-
-  static ClientSettings of(
-      String bootstrapServers, Map<String, Object> chosen, Inherited inherited) {
-    if (inherited.producer().get("partitioner.class") != null) {
-      throw new IllegalArgumentException(
-          "the application's producer has a partitioner.class, so the bus would put a key into"
-              + " another partition: remove it, or give the bus its own servers and properties");
-    }
+  static ClientSettings of(String bootstrapServers, Map<String, Object> chosen) {
     Map<String, Object> all = new HashMap<>(chosen);
     all.putAll(FIXED);
     all.put("auto.offset.reset", "none"); // A lost position must never go unnoticed.
     all.put("bootstrap.servers", bootstrapServers);
     ClientSettings settings =
         new ClientSettings(
-            select(inherited.producer(), all, ProducerConfig.configNames()),
-            select(inherited.consumer(), all, ConsumerConfig.configNames()),
-            select(inherited.admin(), all, AdminClientConfig.configNames()));
+            select(all, ProducerConfig.configNames()),
+            select(all, ConsumerConfig.configNames()),
+            select(all, AdminClientConfig.configNames()));
     PRODUCER_DEFAULTS.forEach(settings.producer::putIfAbsent);
     try {
       var unusedProducer = new ProducerConfig(settings.producer);
@@ -85,12 +74,8 @@ record ClientSettings(
     return settings;
   }
 
-  private static Map<String, Object> select(
-      Map<String, ?> inherited, Map<String, Object> all, Set<String> names) {
-    Map<String, Object> selected = new HashMap<>(inherited);
-    selected.keySet().removeAll(RESERVED);
-    selected.keySet().removeAll(Set.of("client.id", "group.instance.id")); // These must be unique.
-    selected.putAll(all);
+  private static Map<String, Object> select(Map<String, Object> all, Set<String> names) {
+    Map<String, Object> selected = new HashMap<>(all);
     selected.keySet().removeIf(name -> isKnown(name) && !names.contains(name));
     return selected;
   }

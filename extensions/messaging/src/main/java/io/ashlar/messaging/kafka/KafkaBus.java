@@ -12,7 +12,6 @@ import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Futures;
-import io.ashlar.messaging.format.Partitioner;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
@@ -226,7 +225,7 @@ public final class KafkaBus implements Bus {
   @Override
   public void createTopic(String topic, int partitions) {
     check(topic);
-    topics.create(topic, Checks.range("partitions", partitions, 1, Partitioner.MAX_PARTITIONS));
+    topics.create(topic, Checks.range("partitions", partitions, 1, Checks.MAX_PARTITIONS));
   }
 
   @Override

@@ -9,7 +9,6 @@ import java.util.Map;
 public final class KafkaBusBuilder {
   private final String bootstrapServers;
   private final Map<String, Object> properties = new HashMap<>();
-  private ClientSettings.Inherited inherited = ClientSettings.Inherited.NONE;
 
   KafkaBusBuilder(String bootstrapServers) {
     this.bootstrapServers = ClientSettings.checkServers(bootstrapServers);
@@ -49,31 +48,12 @@ public final class KafkaBusBuilder {
   }
 
   /**
-   * Takes the properties of the application's other Kafka clients as defaults, for example their
-   * credentials. Properties that identify a client, or that the guarantees depend on, are not
-   * inherited.
-   *
-   * @param producer the producer's properties
-   * @param consumer the consumer's properties
-   * @param admin the admin client's properties
-   * @return this builder
-   */
-  public KafkaBusBuilder inherit(
-      Map<String, ?> producer, Map<String, ?> consumer, Map<String, ?> admin) {
-    inherited =
-        new ClientSettings.Inherited(
-            new HashMap<>(producer), new HashMap<>(consumer), new HashMap<>(admin));
-    return this;
-  }
-
-  /**
    * Creates the bus without connecting.
    *
    * @return the bus, which the caller closes
    * @throws IllegalArgumentException if the value of a property is invalid
    */
   public KafkaBus build() {
-    return new KafkaBus(
-        bootstrapServers, ClientSettings.of(bootstrapServers, properties, inherited));
+    return new KafkaBus(bootstrapServers, ClientSettings.of(bootstrapServers, properties));
   }
 }

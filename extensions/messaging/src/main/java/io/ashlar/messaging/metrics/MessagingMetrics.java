@@ -1,7 +1,5 @@
 package io.ashlar.messaging.metrics;
 
-import io.ashlar.messaging.event.Projection;
-import io.ashlar.messaging.event.ProjectionStatus;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.inbox.InboxBacklog;
 import io.ashlar.messaging.outbox.Outbox;
@@ -25,8 +23,8 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of an outbox, an inbox, a task queue or a projection, each with the tag {@code name}.
- * {@code docs/metrics.md} lists them. Closing the measured object removes them.
+ * The meters of an outbox, an inbox or a task queue, each with the tag {@code name}. {@code
+ * docs/metrics.md} lists them. Closing the measured object removes them.
  *
  * <p>Gauges of a backlog query the database, the broker or Redis at most once a second. They are
  * NaN if that fails or takes more than 2 seconds. They describe all instances, so aggregate them by
@@ -113,21 +111,6 @@ public final class MessagingMetrics implements MeterBinder {
             counter("tasks.failures", null, () -> queue.stats().failures()),
             counter("tasks.fenced", null, () -> queue.stats().fenced()),
             counter("tasks.handler", SECONDS, () -> seconds(queue.stats().handlerTime()))));
-  }
-
-  /**
-   * {@return the meters of a projection}
-   *
-   * @param projection the projection
-   */
-  public static MessagingMetrics of(Projection projection) {
-    CachedQuery<ProjectionStatus> status = sample(projection::status);
-    return new MessagingMetrics(
-        Tags.of("name", projection.name()),
-        projection::onClose,
-        List.of(
-            gauge("projection.lag", "events", () -> status.get(ProjectionStatus::lag)),
-            gauge("projection.age", SECONDS, () -> status.get(now -> seconds(now.age())))));
   }
 
   /**

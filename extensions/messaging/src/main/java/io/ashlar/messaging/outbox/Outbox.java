@@ -15,7 +15,6 @@ import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.CloseActions;
 import io.ashlar.messaging.engine.Database;
-import io.ashlar.messaging.engine.DerivedIds;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.TraceParent;
 import io.ashlar.messaging.engine.TypeRegistry;
@@ -64,8 +63,8 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
   /**
    * An optional header that names the fact that a message reports, such as {@code reorder-17}.
    * Messages with equal topic, type, key and idempotency key get the same id, so an inbox handles
-   * only the first of those from outboxes with the same {@linkplain OutboxBuilder#name name}. The
-   * value has 1 to 500 characters. The header itself is not sent.
+   * only the first of those from outboxes with the same name. The value has 1 to 500 characters.
+   * The header itself is not sent.
    */
   public static final String IDEMPOTENCY_KEY = "ashlar-idempotency-key";
 
@@ -101,10 +100,14 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
    *
    * @param dataSource the application's database, for the relay; should be a pool
    * @param sender where the relay sends, usually a {@link Bus}
+   * @param name identifies this outbox and its destination: up to 249 letters, digits, dots,
+   *     underscores and hyphens. It appears in logs, meters and the {@code ce_source} header. A
+   *     database schema keeps the first name that was used, and rejects any other. All instances
+   *     with this name send each other's messages, so they must use the same broker
    * @return a builder
    */
-  public static OutboxBuilder builder(DataSource dataSource, Sender sender) {
-    return new OutboxBuilder(dataSource, sender);
+  public static OutboxBuilder builder(DataSource dataSource, Sender sender, String name) {
+    return new OutboxBuilder(dataSource, sender, name);
   }
 
   void startRelay() {
@@ -132,10 +135,8 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
    * OutboxBuilder#tracing tracing}, or from SLF4J's MDC, where an inbox, Micrometer Tracing and
    * OpenTelemetry put the current trace. Otherwise a new trace begins.
    *
-   * <p>In the thread and transaction of an inbox's handler, the id is derived from the group, the
-   * handled message and the number of earlier sends of the same topic, type and key in that call. A
-   * handler should therefore send its messages in a deterministic order, or give them an {@link
-   * #IDEMPOTENCY_KEY}.
+   * <p>An inbox's handler runs again after a restore of its database. If its messages must then be
+   * recognized as duplicates, give them an {@link #IDEMPOTENCY_KEY}.
    *
    * @param connection the caller's transaction, in the database of this outbox
    * @param topic up to 249 letters, digits, dots, underscores and hyphens
@@ -145,8 +146,8 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
    *     outbox. So is {@link Envelope#TYPE}, unless the payload is a string, bytes or a map and the
    *     headers have no id of another message
    * @return the id of the message
-   * @throws InvalidMessageException if the payload cannot be serialized, its serialized form loses
-   *     data when it is read back, or the broker would reject its size; nothing was written
+   * @throws InvalidMessageException if the payload cannot be serialized or the broker would reject
+   *     its size; nothing was written
    * @throws MessagingException if the database fails; its cause is the {@link SQLException}
    * @throws IllegalStateException if the connection is in auto-commit mode or leads to another
    *     database or schema than the relay reads, or this outbox is closed
@@ -188,23 +189,15 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
     UUID id =
         idempotencyKey != null
             ? MessageIds.derive(kind + "\0" + Checks.id(IDEMPOTENCY_KEY, idempotencyKey))
-            : DerivedIds.next(connection, kind).orElseGet(() -> MessageIds.next(now));
+            : MessageIds.next(now);
     all.putAll(OutboxHeaders.of(name, topic, id, now));
     all.computeIfAbsent(Envelope.TRACEPARENT, absent -> TraceParent.currentOrNew(id));
     Envelope envelope =
-        new Envelope(key, all, payload instanceof Tombstone ? null : serialize(payload, type));
+        new Envelope(key, all, payload instanceof Tombstone ? null : serializer.serialize(payload));
     routes.checkSize(topic, envelope.sizeBytes());
 
     writer.insert(connection, id, now, topic, envelope);
     return wakingRelay(id);
-  }
-
-  private byte[] serialize(Object payload, Class<?> type) {
-    byte[] bytes = serializer.serialize(payload);
-    if (!TypeRegistry.isUntyped(type)) {
-      Checks.complete(serializer, bytes, serializer.deserialize(bytes, type));
-    }
-    return bytes;
   }
 
   private <R> R wakingRelay(R result) {

@@ -16,8 +16,8 @@ import javax.sql.DataSource;
 public final class OutboxBuilder {
   private final Database database;
   private final Sender sender;
-  private String name = "outbox";
-  private Serializer serializer = Serializer.json();
+  private final String name;
+  private Serializer serializer = Serializer.none();
   private Tracing tracing = Tracing.none();
   private InstantSource clock = InstantSource.system();
   private Duration pollInterval = Duration.ofMillis(100);
@@ -26,29 +26,16 @@ public final class OutboxBuilder {
   private Duration retention = Duration.ofDays(7);
   private boolean hasRelay = true;
 
-  OutboxBuilder(DataSource dataSource, Sender sender) {
+  OutboxBuilder(DataSource dataSource, Sender sender, String name) {
     this.database = new Database(dataSource);
     this.sender = requireNonNull(sender, "sender");
-  }
-
-  /**
-   * Sets the name in logs, meters and the {@code ce_source} header. A database schema has one
-   * outbox: it keeps the first name that was used, and {@link #build} rejects any other. Outboxes
-   * with that name count as instances of one service. They send each other's messages, so all their
-   * relays must lead to the same broker.
-   *
-   * @param name {@code outbox} by default
-   * @return this builder
-   */
-  public OutboxBuilder name(String name) {
     this.name = Checks.name("name", name);
-    return this;
   }
 
   /**
    * Sets the payload serializer.
    *
-   * @param serializer {@link Serializer#json} by default
+   * @param serializer by default {@link Serializer#none}, for strings and bytes only
    * @return this builder
    */
   public OutboxBuilder serializer(Serializer serializer) {
@@ -144,7 +131,7 @@ public final class OutboxBuilder {
    *
    * @return the outbox, which the caller closes
    * @throws IllegalStateException if the schema is not installed, or belongs to an outbox with
-   *     another {@link #name}
+   *     another name
    * @throws MessagingException if the database cannot be reached
    */
   public Outbox build() {

@@ -4,17 +4,15 @@ import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Resources;
 import java.sql.Statement;
-import java.util.List;
 import javax.sql.DataSource;
 
 /**
  * Installs the tables and functions of this module in PostgreSQL 13 or newer.
  *
- * <p>An application with Flyway or Liquibase copies the files {@code messaging-1.sql} and {@code
- * events-1.sql}, which are in the package of this class in the jar, to its migrations instead.
+ * <p>An application with Flyway or Liquibase copies the file {@code messaging-1.sql}, which is in
+ * the package of this class in the jar, to its migrations instead.
  */
 public final class Schema {
-  private static final List<String> PARTS = List.of("messaging", "events");
 
   /** An arbitrary key of an advisory lock: "ashlar" in ASCII. */
   private static final long LOCK = 0x6173686c6172L;
@@ -36,10 +34,8 @@ public final class Schema {
               try (Statement statement = connection.createStatement()) {
                 statement.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
                 statement.execute("SELECT pg_advisory_xact_lock(" + LOCK + ")");
-                for (String part : PARTS) {
-                  if (Database.version(connection, part) == 0) {
-                    statement.execute(Resources.read(Schema.class, part + "-1.sql"));
-                  }
+                if (Database.version(connection, "messaging") == 0) {
+                  statement.execute(Resources.read(Schema.class, "messaging-1.sql"));
                 }
               }
               return true;

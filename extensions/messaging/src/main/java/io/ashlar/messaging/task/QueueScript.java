@@ -14,7 +14,7 @@ import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisNoScriptException;
 import io.lettuce.core.ScriptOutputType;
-import io.lettuce.core.api.StatefulConnection;
+import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,27 +39,22 @@ final class QueueScript {
   private static final String TEXT = Resources.read(QueueScript.class, "queue.lua");
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
-  private final Supplier<Connection> connector;
+  private final Supplier<StatefulRedisConnection<byte[], byte[]>> connector;
   private final String hash;
   private final String name;
   private final byte[][] keys;
 
   // Guarded by this.
-  private @Nullable CompletableFuture<Connection> current;
+  private @Nullable CompletableFuture<StatefulRedisConnection<byte[], byte[]>> current;
   private boolean isClosed;
 
-  /** A connection to a server or a cluster. */
-  record Connection(
-      StatefulConnection<byte[], byte[]> channel,
-      RedisScriptingAsyncCommands<byte[], byte[]> commands) {}
-
-  QueueScript(Supplier<Connection> connector, String name) {
+  QueueScript(Supplier<StatefulRedisConnection<byte[], byte[]>> connector, String name) {
     this.connector = connector;
     this.name = name;
-    Connection first = connector.get();
+    StatefulRedisConnection<byte[], byte[]> first = connector.get();
     current = CompletableFuture.completedFuture(first);
-    hash = first.commands.digest(TEXT);
-    // The braces put all keys of a queue on one node of a cluster.
+    hash = first.async().digest(TEXT);
+
     keys = new byte[][] {("ashlar:tasks:1:{" + name + "}").getBytes(UTF_8)};
   }
 
@@ -114,10 +109,10 @@ final class QueueScript {
       Function<RedisScriptingAsyncCommands<byte[], byte[]>, Future<List<byte[]>>> command,
       String action) {
     Deadline deadline = Waits.within(MAX_WAIT);
-    CompletableFuture<Connection> connection = connect(action);
+    CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connection = connect(action);
     try {
       Future<List<byte[]>> reply =
-          command.apply(Futures.await(connection, deadline, action).commands);
+          command.apply(Futures.await(connection, deadline, action).async());
       try {
         return new Reply(Futures.await(reply, deadline, action).iterator());
       } finally {
@@ -141,7 +136,8 @@ final class QueueScript {
   }
 
   /** Connects in another thread, because Lettuce would block beyond the caller's deadline. */
-  private synchronized CompletableFuture<Connection> connect(String action) {
+  private synchronized CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connect(
+      String action) {
     if (isClosed) {
       throw new MessagingException("cannot " + action + ": the queue is closed", null);
     }
@@ -154,10 +150,11 @@ final class QueueScript {
   }
 
   @SuppressWarnings("ReferenceEquality") // A newer connection must stay.
-  private synchronized void discard(CompletableFuture<Connection> connection) {
+  private synchronized void discard(
+      CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connection) {
     if (connection == current) {
       current = null;
-      Object unused = connection.thenCompose(open -> open.channel.closeAsync());
+      Object unused = connection.thenCompose(open -> open.closeAsync());
     }
   }
 

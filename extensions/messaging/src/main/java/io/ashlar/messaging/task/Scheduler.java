@@ -1,5 +1,6 @@
 package io.ashlar.messaging.task;
 
+import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.concurrent.Waits;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enqueues the times of cron schedules. Every instance has one, and no leader is needed.
+ * Enqueues the times of schedules. Every instance has one, and no leader is needed.
  *
  * <p>Redis keeps a watermark for each schedule: the last time that was enqueued. One script moves
  * it by compare-and-set and enqueues the task, so each time is enqueued once. The watermark only
@@ -46,7 +47,7 @@ final class Scheduler {
 
   /** A schedule of this instance. Its mutable fields are written by the loop. */
   private static final class Entry {
-    final Cron cron;
+    final Schedule schedule;
     final byte[] payload;
     final TaskOptions options;
     Deadline nextLook = Waits.passed();
@@ -60,8 +61,8 @@ final class Scheduler {
     /** Replaces the watermark if Redis has none, also after it has lost its data. */
     volatile @Nullable Instant watermark;
 
-    Entry(Cron cron, byte[] payload, TaskOptions options) {
-      this.cron = cron;
+    Entry(Schedule schedule, byte[] payload, TaskOptions options) {
+      this.schedule = schedule;
       this.payload = payload;
       this.options = options;
     }
@@ -84,54 +85,69 @@ final class Scheduler {
     return loop;
   }
 
-  void add(String name, Cron cron, byte[] payload, TaskOptions options) {
-    entries.put(name, new Entry(cron, payload, options));
+  void add(String name, Schedule schedule, byte[] payload, TaskOptions options) {
+    entries.put(name, new Entry(schedule, payload, options));
     loop.wake();
   }
 
   private long run() {
     long pause = Long.MAX_VALUE;
+    RuntimeException failure = null;
     for (Map.Entry<String, Entry> named : entries.entrySet()) {
       Entry entry = named.getValue();
       if (entry.nextLook.hasPassed()) {
-        entry.nextLook = Waits.after(advance(named.getKey(), entry));
+        try {
+          entry.nextLook = Waits.after(advance(named.getKey(), entry));
+        } catch (RuntimeException e) {
+          failure = e; // A function that throws must not stop the other schedules.
+        }
       }
       pause = Math.min(pause, entry.nextLook.leftNanos());
+    }
+    if (failure != null) {
+      throw failure;
     }
     return pause;
   }
 
   /** Enqueues a time if one is due, and returns when to look again. */
   private Duration advance(String name, Entry entry) {
-    String cron = entry.cron.toString();
+    String expression = entry.schedule.toString();
     Instant known = entry.watermark;
     Object initial = known == null ? "" : known.toEpochMilli();
     QueueScript.Reply reply =
-        script.run("watermark", List.of(name, cron, initial, entry.registered, EXPIRY.toMillis()));
+        script.run(
+            "watermark", List.of(name, expression, initial, entry.registered, EXPIRY.toMillis()));
     Instant now = Instant.ofEpochMilli(reply.number());
     Instant last = Instant.ofEpochMilli(reply.number());
     entry.registered = reply.string();
     String valid = reply.string();
     entry.watermark = last;
 
-    if (!valid.equals(cron)) {
+    if (!valid.equals(expression)) {
       if (!valid.equals(entry.supersededBy)) {
         LOG.atWarn()
             .addKeyValue("schedule", name)
-            .log("schedule {}: {} is superseded by {} of another instance", name, cron, valid);
+            .log(
+                "schedule {}: {} is superseded by {} of another instance", name, expression, valid);
       }
       entry.supersededBy = valid;
-      return pause(entry.cron.next(now), now);
+      return pause(entry.schedule.next(now), now);
     }
     entry.supersededBy = null;
-    Instant due = entry.cron.due(last, now).orElse(null);
+    Instant due = entry.schedule.due(last, now).orElse(null);
     if (due == null) {
-      return pause(entry.cron.next(last), now);
+      return pause(entry.schedule.next(last), now);
     }
     String id = name + "@" + due;
     List<Object> arguments =
         new ArrayList<>(
-            List.of(name, cron, last.toEpochMilli(), due.toEpochMilli(), entry.cron.mayOverlap()));
+            List.of(
+                name,
+                expression,
+                last.toEpochMilli(),
+                due.toEpochMilli(),
+                entry.schedule.mayOverlap()));
     arguments.addAll(
         submitter.arguments(id, entry.payload, entry.options.withId(id).withTime(due)));
     if (script.run("fire", arguments).hasNext()) {
@@ -150,7 +166,12 @@ final class Scheduler {
     StringJoiner lines = new StringJoiner("\n").add(loop.failureLog().toString());
     new TreeMap<>(entries)
         .forEach((name, entry) ->
-            lines.add("schedule " + name + ", " + entry.cron + ", " + describe(entry)));
+            lines.add(
+                "schedule "
+                    + name
+                    + ", "
+                    + entry.schedule
+                    + Failures.orUnknown("", () -> describe(entry))));
     return lines.toString();
   }
 
@@ -161,7 +182,7 @@ final class Scheduler {
     }
     return "is next due at "
         + Optional.ofNullable(entry.watermark)
-            .flatMap(entry.cron::next)
+            .flatMap(entry.schedule::next)
             .map(Instant::toString)
             .orElse("no known time");
   }

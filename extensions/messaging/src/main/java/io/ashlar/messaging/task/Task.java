@@ -11,6 +11,6 @@ import java.time.Instant;
  * @param attempt from 1; an attempt that ended in a crash counts
  * @param fencingToken higher than that of every earlier attempt in this queue. A store that rejects
  *     lower tokens than it has seen is safe from a suspended worker that wakes up
- * @param scheduledAt when the task first became due; for a cron task its cron time
+ * @param scheduledAt when the task first became due; for a recurring task the time in its schedule
  */
 public record Task<T>(String id, T payload, int attempt, long fencingToken, Instant scheduledAt) {}

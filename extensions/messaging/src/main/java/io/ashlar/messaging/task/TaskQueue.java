@@ -9,22 +9,16 @@ import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.messaging.engine.CloseActions;
-import io.ashlar.messaging.engine.DerivedIds;
 import io.ashlar.messaging.engine.Failures;
 import io.ashlar.messaging.engine.Loop;
-import io.ashlar.messaging.engine.TypeRegistry;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.resilience.Deadline;
 import io.lettuce.core.RedisClient;
-import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.codec.ByteArrayCodec;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * TaskQueue<Mail> mails = TaskQueue.builder(redis, "mails", Mail.class).build(task -> send(task.payload()));
  * mails.submit(mail);
- * mails.schedule("digest", Cron.of("0 7 * * *", berlin), digest);
+ * mails.schedule("digest", Schedule.of("daily", nextMorning), digest);
  * }</pre>
  *
  * <p>A task runs at least once, as long as Redis keeps its data. A worker holds a lease on the task
@@ -89,39 +83,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
    */
   public static <T> TaskQueueBuilder<T> builder(RedisClient redis, String name, Class<T> type) {
     requireNonNull(redis, "redis");
-    return new TaskQueueBuilder<>(
-        name,
-        type,
-        () -> {
-          var connection = redis.connect(ByteArrayCodec.INSTANCE);
-          return new QueueScript.Connection(connection, connection.async());
-        });
-  }
-
-  /**
-   * Returns a builder for a queue on a Redis cluster. One node holds the whole queue. If it does
-   * not respond, the queue refreshes the client's view of the topology, and so follows a failover.
-   *
-   * @param <T> the type of the payloads
-   * @param redis the queue opens its own connection, and does not shut the client down
-   * @param name as for {@link #builder(RedisClient, String, Class)}
-   * @param type the class of the payloads
-   * @return a builder
-   */
-  public static <T> TaskQueueBuilder<T> builder(
-      RedisClusterClient redis, String name, Class<T> type) {
-    requireNonNull(redis, "redis");
-    AtomicBoolean hasConnected = new AtomicBoolean();
-    return new TaskQueueBuilder<>(
-        name,
-        type,
-        () -> {
-          if (hasConnected.getAndSet(true)) {
-            redis.refreshPartitions();
-          }
-          var connection = redis.connect(ByteArrayCodec.INSTANCE);
-          return new QueueScript.Connection(connection, connection.async());
-        });
+    return new TaskQueueBuilder<>(name, type, () -> redis.connect(ByteArrayCodec.INSTANCE));
   }
 
   void start() {
@@ -178,13 +140,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
     if (outbox == null) {
       throw new IllegalStateException(this + " has no outbox: set the option outbox");
     }
-    String id =
-        Optional.ofNullable(options.values().get(TaskOptions.ID))
-            .or(() ->
-                DerivedIds.next(
-                        connection, name + "/" + TypeRegistry.nameOf(TypeRegistry.classOf(payload)))
-                    .map(UUID::toString))
-            .orElseGet(() -> submitter.idOf(options));
+    String id = submitter.idOf(options);
     outbox.send(
         connection,
         outboxTopic(),
@@ -196,44 +152,39 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
 
   private byte[] serialize(T payload) {
     byte[] bytes = settings.serializer().serialize(payload);
-    // If the task cannot be read, the caller should learn of it, not a worker.
-    T copy =
-        settings.deserialize(
-            new Envelope(null, TaskOptions.ofDefaults().withTypeOf(payload).values(), bytes));
-    // Strings and bytes bypass the serializer, so a queue of a wider type would parse their
-    // content.
-    if ((payload instanceof String || payload instanceof byte[])
-        && !Objects.deepEquals(payload, copy)) {
+    Envelope task =
+        new Envelope(null, TaskOptions.ofDefaults().withTypeOf(payload).values(), bytes);
+    Class<?> type = settings.types().find(task).type();
+    if ((payload instanceof String || payload instanceof byte[]) && payload.getClass() != type) {
       throw new InvalidMessageException(
           "a "
               + payload.getClass().getSimpleName()
-              + " would be read as a different value: wrap it in a record, or use a queue of that type",
+              + " bypasses the serializer, and would be read as a different value: wrap it in a record, or use a queue of that type",
           null);
     }
-    Checks.complete(settings.serializer(), bytes, copy);
     Checks.size(name, bytes.length, submitter.maxMessageBytes(name));
     return bytes;
   }
 
   /**
-   * Submits a task at each cron time. Every instance makes this call at its start, and each time is
-   * enqueued once. A run waits until the previous one has succeeded or is dead, unless you
-   * {@linkplain Cron#withOverlap allow overlap}. A schedule that no running instance has registered
-   * does not fire.
+   * Submits a task at each time of a schedule. Every instance makes this call at its start, and
+   * each time is enqueued once. A run waits until the previous one has succeeded or is dead, unless
+   * you {@linkplain Schedule#withOverlap allow overlap}. A schedule that no running instance has
+   * registered does not fire.
    *
-   * <p>If instances have different expressions for one schedule, only the one that was registered
+   * <p>If instances have different descriptions for one schedule, only the one that was registered
    * last fires. About 30 seconds after its last instance has stopped, the other takes over.
    *
    * @param schedule a name that is unique in this queue. A second call replaces the schedule. A
-   *     changed expression begins at that moment
-   * @param cron the times at which the task runs. After an outage, only the latest missed one runs
+   *     changed description begins at that moment
+   * @param times the times at which the task runs. After an outage, only the latest missed one runs
    * @param payload the content of each task
    */
-  public void schedule(String schedule, Cron cron, T payload) {
+  public void schedule(String schedule, Schedule times, T payload) {
     Checks.open(isClosed(), this);
     scheduler.add(
         Checks.name("schedule", schedule),
-        requireNonNull(cron, "cron"),
+        requireNonNull(times, "times"),
         serialize(payload).clone(),
         TaskOptions.ofDefaults().withTypeOf(payload));
   }

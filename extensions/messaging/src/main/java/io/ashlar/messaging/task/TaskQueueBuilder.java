@@ -11,6 +11,7 @@ import io.ashlar.messaging.engine.TypeRegistry;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.resilience.retry.Backoff;
 import io.lettuce.core.RedisException;
+import io.lettuce.core.api.StatefulRedisConnection;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
@@ -25,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class TaskQueueBuilder<T> {
   private static final int MAX_NAME_LENGTH = 200;
 
-  private final Supplier<QueueScript.Connection> connector;
+  private final Supplier<StatefulRedisConnection<byte[], byte[]>> connector;
   private final String name;
   private final TypeRegistry<Class<T>> types;
-  private Serializer serializer = Serializer.json();
+  private Serializer serializer = Serializer.none();
   private Tracing tracing = Tracing.none();
   private RetryPolicy retries = RetryPolicy.DEFAULT;
   private @Nullable Outbox outbox;
@@ -39,7 +40,8 @@ public final class TaskQueueBuilder<T> {
   private Duration retention = Duration.ofDays(1);
   private Duration shutdownTimeout = Duration.ofSeconds(30);
 
-  TaskQueueBuilder(String name, Class<T> type, Supplier<QueueScript.Connection> connector) {
+  TaskQueueBuilder(
+      String name, Class<T> type, Supplier<StatefulRedisConnection<byte[], byte[]>> connector) {
     this.name = Checks.name("name", name);
     Checks.range("name.length", name.length(), 1, MAX_NAME_LENGTH);
     this.types = TypeRegistry.<Class<T>>empty().with(requireNonNull(type, "type"), type);
@@ -50,7 +52,7 @@ public final class TaskQueueBuilder<T> {
    * Sets the payload serializer. A task that cannot be deserialized immediately becomes a dead
    * letter.
    *
-   * @param serializer {@link Serializer#json} by default
+   * @param serializer by default {@link Serializer#none}, for strings and bytes only
    * @return this builder
    */
   public TaskQueueBuilder<T> serializer(Serializer serializer) {

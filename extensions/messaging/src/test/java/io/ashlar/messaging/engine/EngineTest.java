@@ -1,25 +1,20 @@
 package io.ashlar.messaging.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.messaging.Fixture;
-import io.ashlar.messaging.Serializer;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.concurrent.Waits;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.json.JsonMapper;
 
 class EngineTest {
   @Test
@@ -119,30 +114,5 @@ class EngineTest {
   void rejectsAnIdWithAnUnpairedSurrogate() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Checks.id("id", "a" + Character.MIN_SURROGATE));
-  }
-
-  record Attributes(Map<String, Object> values) {}
-
-  /** An application's mapper reads an untyped fraction as a double, whose text can be longer. */
-  @Test
-  void rejectsAPayloadWhoseNumberIsRoundedWhenItIsRead() {
-    Serializer own = Serializer.json(new JsonMapper());
-
-    readBack(Serializer.json(), 1.0e7);
-    readBack(own, new BigDecimal("10000000.5"));
-    assertThatThrownBy(() -> readBack(own, new BigDecimal("12345678901234567.89")))
-        .hasMessageContaining("loses data");
-  }
-
-  /** From ten million on, a double is written with an exponent, and its copy without one. */
-  @Test
-  void acceptsALargeUntypedDouble() {
-    assertThatCode(() -> readBack(Serializer.json(), 12_345_678.5)).doesNotThrowAnyException();
-    assertThatCode(() -> readBack(Serializer.json(), 12_345_678.0)).doesNotThrowAnyException();
-  }
-
-  private static void readBack(Serializer serializer, Number number) {
-    byte[] bytes = serializer.serialize(new Attributes(Map.of("amount", number)));
-    Checks.complete(serializer, bytes, serializer.deserialize(bytes, Attributes.class));
   }
 }

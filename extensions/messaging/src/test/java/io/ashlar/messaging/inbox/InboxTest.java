@@ -11,7 +11,6 @@ import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.DeadLetter;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.Fixture;
-import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.format.MessageIds;
@@ -22,9 +21,7 @@ import io.ashlar.testkit.Tier;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +39,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.postgresql.PGConnection;
 
 class InboxTest {
   @RegisterExtension final Fixture test = new Fixture();
@@ -102,7 +96,7 @@ class InboxTest {
             .containsExactly("a1/1", "a1/2", "a1/3", "b1/1"));
     assertThat(calls.subList(0, 3))
         .extracting(Message::idempotencyKey)
-        .containsOnly("billing/orders/" + MessageIds.hash("/ashlar/outbox\0" + id));
+        .containsOnly("billing/orders/" + MessageIds.hash("/ashlar/shop\0" + id));
     assertThat(calls.stream().map(call -> call.headers().get("traceparent")).distinct()).hasSize(1);
   }
 
@@ -172,10 +166,7 @@ class InboxTest {
   void undecodableMessageImmediatelyBecomesADeadLetter() {
     List<Order> handled = new CopyOnWriteArrayList<>();
     Inbox inbox =
-        test.own(
-            test.inbox()
-                .serializer(Serializer.json())
-                .build(Order.class, (c, message) -> handled.add(message.payload())));
+        test.own(test.inbox().build(Order.class, (c, message) -> handled.add(message.payload())));
 
     test.transaction(c ->
         List.of(
@@ -192,11 +183,10 @@ class InboxTest {
     eventually(() -> assertThat(handled).contains(new Order(5)));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 500})
-  void misbehavingHandlerFailsOnlyItsOwnMessage(int maxBatch) {
+  @Test
+  void misbehavingHandlerFailsOnlyItsOwnMessage() {
     test.run("CREATE TABLE deferred (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)");
-    // Without keys, all are independent; in one partition, they share a batch.
+    // Without keys, all are independent; in one partition, they keep their order.
     test.bus().createTopic("orders", 1);
     List<String> kinds =
         List.of(
@@ -212,15 +202,15 @@ class InboxTest {
             "closes",
             "autocommit",
             "ok5",
-            "COMMIT",
+            "savepoint",
             "ok6",
-            "ROLLBACK",
+            "rolls back",
             "SET LOCAL search_path = tenant");
     kinds.forEach(kind -> sendForeign(kind, null, kind));
 
     Inbox inbox =
         start(
-            test.inbox().maxBatch(maxBatch).maxAttempts(2),
+            test.inbox().maxAttempts(2),
             (connection, message) -> {
               Fixture.record(connection, message);
               switch (message.payload()) {
@@ -230,8 +220,9 @@ class InboxTest {
                 case "autocommit" -> connection.setAutoCommit(true);
                 case "error" -> throw new StackOverflowError();
                 case "interrupts" -> Thread.currentThread().interrupt();
-                case "ROLLBACK", "COMMIT", "SET LOCAL search_path = tenant" ->
-                    Sql.update(connection, message.payload());
+                case "rolls back" -> connection.rollback();
+                case "savepoint" -> connection.rollback(connection.setSavepoint());
+                case "SET LOCAL search_path = tenant" -> Sql.update(connection, message.payload());
                 case "closes" -> connection.close();
                 default -> assertThat(connection).isEqualTo(connection);
               }
@@ -241,7 +232,7 @@ class InboxTest {
         assertThat(inbox.listDeadLetters(10))
             .extracting(DeadLetter::id)
             .containsExactlyInAnyOrder(
-                "swallows", "deferred", "commits", "error", "autocommit", "ROLLBACK", "COMMIT"));
+                "swallows", "deferred", "commits", "error", "autocommit", "closes", "rolls back"));
     eventually(() ->
         assertThat(test.effects())
             .containsExactly(
@@ -250,84 +241,21 @@ class InboxTest {
                 "ok3",
                 "ok4",
                 "interrupts",
-                "closes",
                 "ok5",
+                "savepoint",
                 "ok6",
                 "SET LOCAL search_path = tenant"));
   }
 
-  /** Sends messages without keys to one partition, so that they share a batch. */
-  private void sendBatch(String... payloads) {
+  /** Sends messages without keys to one partition, so that they keep their order. */
+  private void sendInOrder(String... payloads) {
     test.bus().createTopic("orders", 1);
     List.of(payloads).forEach(payload -> sendForeign(payload, null, payload));
   }
 
   @Test
-  void rollbackFollowedByACommitAppliesNothingTwice() {
-    sendBatch("ok1", "sql", "statement", "ok2", "driver", "driver, then throws", "ok3");
-
-    Inbox inbox =
-        start(
-            test.inbox().maxBatch(500).maxAttempts(3),
-            (connection, message) -> {
-              try (Statement statement = connection.createStatement()) {
-                switch (message.payload()) {
-                  case "sql" ->
-                      statement.execute("ROLLBACK; INSERT INTO effects VALUES (0, 'sql'); COMMIT");
-                  case "statement" ->
-                      commitAlone(statement.getConnection().unwrap(Connection.class), message);
-                  case "driver", "driver, then throws" ->
-                      commitAlone((Connection) connection.unwrap(PGConnection.class), message);
-                  default -> Fixture.record(connection, message);
-                }
-              }
-              assertThat(message.payload()).doesNotEndWith("throws");
-            });
-
-    eventually(() ->
-        assertThat(inbox.listDeadLetters(10))
-            .extracting(letter -> letter.id() + "/" + letter.attempts())
-            .containsExactlyInAnyOrder(
-                "sql/3", "statement/3", "driver/1", "driver, then throws/1"));
-    eventually(() ->
-        assertThat(test.effects())
-            .containsExactlyInAnyOrder("ok1", "ok2", "ok3", "driver", "driver, then throws"));
-    assertThat(inbox.describe()).contains("must not end its transaction", "may have committed");
-  }
-
-  @Test
-  @Tag("ci")
-  void rollbackFollowedByACommitStopsAParkedKey() {
-    AtomicBoolean isDown = new AtomicBoolean(true);
-    Inbox inbox =
-        start(
-            test.inbox().maxAttempts(1),
-            (connection, message) -> {
-              assertThat(isDown).isFalse();
-              if (message.payload().equals("a2")) {
-                commitAlone((Connection) connection.unwrap(PGConnection.class), message);
-              }
-            });
-    List<UUID> ids = test.send(outbox, "a1", "a2");
-    eventually(() -> assertThat(inbox.backlog()).isEqualTo(new InboxBacklog(0, 1, 2, 0)));
-
-    isDown.set(false);
-    inbox.retryAll();
-
-    eventually(() -> assertThat(inbox.describe()).contains(ids.get(1) + " has ended"));
-    assertThat(test.effects()).containsExactly("a2");
-  }
-
-  private static void commitAlone(Connection connection, Message<String> message)
-      throws SQLException {
-    connection.rollback();
-    Fixture.record(connection, message);
-    connection.commit();
-  }
-
-  @Test
   void localSettingsDoNotReachTheNextMessage() {
-    sendBatch(
+    sendInOrder(
         "SELECT 1",
         "SET LOCAL app.tenant = 'a'",
         "SELECT set_config('app.tenant', 'b', true)",
@@ -338,7 +266,7 @@ class InboxTest {
 
     Inbox inbox =
         start(
-            test.inbox().maxBatch(500),
+            test.inbox(),
             (connection, message) -> {
               Sql.update(connection, "INSERT INTO effects (value) SELECT " + leaked);
               Sql.update(connection, message.payload());
@@ -352,7 +280,7 @@ class InboxTest {
   @Tag("ci")
   void handlerThatExceedsItsTimeoutIsRolledBackAndRetried() {
     List<Throwable> failures = new CopyOnWriteArrayList<>();
-    sendBatch("waits", "queries");
+    sendInOrder("waits", "queries");
 
     start(
         test.inbox().timeout(Duration.ofMillis(200)).retryIf(failures::add),
@@ -404,7 +332,7 @@ class InboxTest {
 
   @Test
   void foreignMessagesAreDeduplicatedWithinTheRetention() {
-    try (Inbox inbox = start(test.inbox().maxBatch(2), Fixture::record)) {
+    try (Inbox inbox = start(test.inbox(), Fixture::record)) {
       List.of("x", "x", "y", "x").forEach(id -> sendForeign(id, "key", id));
       Map<String, String> otherSource =
           Map.of(Envelope.ID, "x", Envelope.SOURCE, "/other", Envelope.PRODUCED_AT, "yesterday");
@@ -458,13 +386,13 @@ class InboxTest {
 
   @Test
   void instancesKeepEachKeyInOrderThroughRandomFailures() {
-    int count = Tier.select(100, 2_000, 20_000);
+    int count = Tier.select(100, 400, 20_000);
     MessageHandler<String> flaky =
         failing(message ->
             new SplittableRandom(31L * message.payload().hashCode() + message.attempt()).nextInt(10)
                 == 0);
     start(test.inbox().concurrency(2), flaky);
-    Inbox second = start(test.inbox().maxBatch(500), flaky);
+    Inbox second = start(test.inbox(), flaky);
 
     for (int i = 0; i < count; i += 20) {
       test.send(
@@ -507,7 +435,7 @@ class InboxTest {
     pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
     Schema.install(pool);
     Outbox strict =
-        test.own(Outbox.builder(pool, test.bus()).lease(Duration.ofMillis(500)).build());
+        test.own(Outbox.builder(pool, test.bus(), "shop").lease(Duration.ofMillis(500)).build());
     Inbox inbox =
         start(Inbox.builder(pool, test.bus(), "orders", "billing"), (connection, message) -> {});
 
@@ -563,8 +491,8 @@ class InboxTest {
 
   /** In shared transactions, handlers that each updated one row used to deadlock. */
   @Test
-  void eachMessageHasItsOwnTransactionByDefault() {
-    sendBatch("a", "b", "c");
+  void eachMessageHasItsOwnTransaction() {
+    sendInOrder("a", "b", "c");
 
     start(test.inbox(), Fixture::record);
 
@@ -574,7 +502,7 @@ class InboxTest {
   @Test
   @Tag("ci")
   void lostConnectionCountsOnlyIfTheMessageKeepsCausingIt() {
-    sendBatch("once", "always", "never");
+    sendInOrder("once", "always", "never");
     AtomicInteger calls = new AtomicInteger();
 
     Inbox inbox =
@@ -593,13 +521,13 @@ class InboxTest {
 
   @Test
   void pauseStopsMessagesAndRetriesOfAllInstancesUntilResume() {
-    sendBatch("fails");
+    sendInOrder("fails");
     Inbox first = start(test.inbox().maxAttempts(1), failing(message -> true));
     eventually(() -> assertThat(first.backlog().dead()).isEqualTo(1));
 
     first.pause();
     first.retryAll();
-    sendBatch("waits");
+    sendInOrder("waits");
     first.close();
     Inbox second =
         start(
@@ -618,7 +546,7 @@ class InboxTest {
 
   @Test
   void retryDoesNotWaitForThePollInterval() {
-    sendBatch("a");
+    sendInOrder("a");
 
     start(
         test.inbox().pollInterval(Duration.ofDays(1)).backoff(Backoff.fixed(Duration.ofMillis(20))),

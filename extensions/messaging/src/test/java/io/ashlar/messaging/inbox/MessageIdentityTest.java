@@ -12,7 +12,6 @@ import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.Position;
 import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.outbox.Outbox;
-import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -76,8 +75,11 @@ class MessageIdentityTest {
                   if (test.effects().isEmpty()) {
                     outbox.send(connection, "invoices", "b", "only the first time");
                   }
-                  outbox.send(connection, "invoices", "a", "invoice");
-                  outbox.send(connection, "invoices", "a", "receipt");
+                  for (String fact : List.of("invoice", "receipt")) {
+                    String key = message.idempotencyKey() + "/" + fact;
+                    outbox.send(
+                        connection, "invoices", "a", fact, Map.of(Outbox.IDEMPOTENCY_KEY, key));
+                  }
                 }));
     test.send(outbox, "a1");
     eventually(() -> assertThat(test.effects()).hasSize(3));
@@ -95,30 +97,10 @@ class MessageIdentityTest {
   }
 
   @Test
-  void sendInASeparateTransactionDoesNotTakeTheIdOfALaterAttempt() {
-    Outbox outbox = test.outbox(test.bus());
-    recording("invoices");
-    test.own(
-        test.inbox()
-            .build(
-                String.class,
-                (connection, message) -> {
-                  if (message.attempt() == 1) {
-                    test.transaction(separate -> outbox.send(separate, "invoices", "a", "delayed"));
-                    throw new IOException("the first attempt fails");
-                  }
-                  outbox.send(connection, "invoices", "a", "invoice");
-                }));
-
-    test.send(outbox, "a1");
-
-    eventually(() -> assertThat(test.effects()).containsExactly("delayed", "invoice"));
-  }
-
-  @Test
   void restoredOutboxRepeatsNoEffect() {
     Inbox inbox = recording("orders");
-    Outbox writer = test.own(Outbox.builder(test.database(), test.bus()).withoutRelay().build());
+    Outbox writer =
+        test.own(Outbox.builder(test.database(), test.bus(), "shop").withoutRelay().build());
     test.send(writer, "a1");
     Runnable restore = test.backUp("ashlar_outbox", "ashlar_outbox_sent", "ashlar_outbox_lease");
     try (Outbox relay = test.outbox(test.bus())) {

@@ -52,7 +52,7 @@ class InteroperabilityTest {
           "fetch.max.wait.ms",
           50);
   private final KafkaBus bus =
-      test.own(KafkaBus.builder(servers).inherit(settings, settings, settings).build());
+      test.own(KafkaBus.builder(servers).property("fetch.max.wait.ms", 50).build());
   private final List<Object> received = new CopyOnWriteArrayList<>();
 
   record Paid(String order, long cents) {}
@@ -94,7 +94,7 @@ class InteroperabilityTest {
     List<Object> payloads = Arrays.asList(new Paid("a", 5), new Refunded("a", 5), null);
     payloads.forEach(payload -> new KafkaTemplate<>(producers).send(topic, "a", payload).join());
 
-    InboxBuilder inbox = Inbox.builder(test.database(), bus, topic, topic);
+    InboxBuilder inbox = Inbox.builder(test.database(), bus, topic, topic).serializer(Fixture.JSON);
     for (Class<?> type : List.of(Paid.class, Refunded.class, Tombstone.class)) {
       inbox.on(type, (connection, message) -> received.add(message.payload()));
     }

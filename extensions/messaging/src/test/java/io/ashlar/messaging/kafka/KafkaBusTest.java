@@ -164,7 +164,7 @@ class KafkaBusTest extends BusContractTest {
   void retentionThatDeletesUnreadMessagesIsReportedAndRepaired() throws Exception {
     bus.createTopic(topic, 1);
     Outbox outbox =
-        test.own(Outbox.builder(test.database(), bus).lease(Duration.ofHours(1)).build());
+        test.own(Outbox.builder(test.database(), bus, "shop").lease(Duration.ofHours(1)).build());
     try (Inbox before = inbox(bus).build(String.class, Fixture::record)) {
       send(outbox, "1");
       eventually(() -> assertThat(before.stats().handled() - before.lag()).isEqualTo(1));
@@ -245,10 +245,7 @@ class KafkaBusTest extends BusContractTest {
 
   @Test
   void rejectsMistakesInTheConfiguration() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(
-            builder().inherit(Map.of("partitioner.class", "theirs"), Map.of(), Map.of())::build)
-        .withMessageContaining("another partition");
+
     assertThatIllegalArgumentException()
         .isThrownBy(() -> KafkaBus.builder("localhost"))
         .withMessageContaining("host:port");
@@ -436,9 +433,7 @@ class KafkaBusTest extends BusContractTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Admin.class}, describeWithNewId);
     Topics topics = new Topics(new LazyClient<>(() -> admin, client -> {}), "test");
-    Map<String, Object> settings =
-        ClientSettings.of(servers, Map.of("group.id", group), ClientSettings.Inherited.NONE)
-            .consumer();
+    Map<String, Object> settings = ClientSettings.of(servers, Map.of("group.id", group)).consumer();
     Subscription subscription =
         test.own(new KafkaSubscription(new KafkaConsumer<>(settings), topics, topic, group, null));
     subscription.reload(0); // Has no effect before the assignment.
@@ -484,25 +479,6 @@ class KafkaBusTest extends BusContractTest {
     eventually(() -> assertThat(test.effects()).containsExactly("a1", "b1"));
     assertThat(outbox.discard(outbox.listDeadLetters(1).get(0).id())).isTrue();
     eventually(() -> assertThat(test.effects()).containsExactly("a1", "b1", "a3"));
-  }
-
-  @Test
-  void inheritedPropertiesCannotWeakenTheGuarantees() {
-    var inherited =
-        new ClientSettings.Inherited(
-            Map.of("acks", "1", "transactional.id", "theirs", "linger.ms", 7),
-            Map.of("enable.auto.commit", true, "group.instance.id", "theirs"),
-            Map.of());
-
-    ClientSettings settings = ClientSettings.of(servers, Map.of(), inherited);
-
-    assertThat(settings.producer())
-        .containsEntry("acks", "all")
-        .containsEntry("linger.ms", 7)
-        .doesNotContainValue("theirs");
-    assertThat(settings.consumer())
-        .containsEntry("enable.auto.commit", false)
-        .doesNotContainValue("theirs");
   }
 
   @Test

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.messaging.Fixture;
-import io.ashlar.messaging.event.EventStore;
-import io.ashlar.messaging.event.Projection;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.task.TaskQueue;
@@ -41,7 +39,7 @@ class MessagingMetricsTest {
     test.own(() -> finishes.complete(null));
     Outbox outbox =
         test.own(
-            Outbox.builder(test.database(), test.bus())
+            Outbox.builder(test.database(), test.bus(), "shop")
                 .lease(Duration.ofHours(1))
                 .clock(() -> Instant.now().minusSeconds(60))
                 .build());
@@ -61,24 +59,14 @@ class MessagingMetricsTest {
     Inbox inbox = test.own(test.inbox().build(String.class, Fixture::record));
     TaskQueue<String> queue =
         test.own(TaskQueue.builder(redis, "mails", String.class).buildWithoutWorkers());
-    Projection projection =
-        test.own(
-            EventStore.builder(test.database(), "orders", Object.class)
-                .build()
-                .projection("sales", 1)
-                .build((c, event) -> {}));
     String page =
         Files.readString(MarkdownSnippets.moduleDirectory().resolve("../../docs/metrics.md"));
 
-    Stream.of(
-            MessagingMetrics.of(outbox),
-            MessagingMetrics.of(inbox),
-            MessagingMetrics.of(queue),
-            MessagingMetrics.of(projection))
+    Stream.of(MessagingMetrics.of(outbox), MessagingMetrics.of(inbox), MessagingMetrics.of(queue))
         .forEach(metrics -> metrics.bindTo(registry));
 
     assertThat(registry.getMeters())
-        .hasSize(27)
+        .hasSize(25)
         .allSatisfy(meter -> {
           assertThat(page).contains("`" + meter.getId().getName() + "`");
           eventually(() -> assertThat(meter.measure().iterator().next().getValue()).isZero());
@@ -88,7 +76,7 @@ class MessagingMetricsTest {
     outbox.close();
     inbox.close();
     queue.close();
-    projection.close();
+
     MessagingMetrics.of(outbox).bindTo(registry);
     assertThat(registry.getMeters()).isEmpty();
   }

@@ -84,7 +84,7 @@ class MessagingTracingTest {
     registry.observationConfig().observationHandler(new Paths());
     Outbox outbox =
         test.own(
-            Outbox.builder(test.database(), test.bus())
+            Outbox.builder(test.database(), test.bus(), "shop")
                 .lease(Duration.ofHours(1))
                 .tracing(tracing)
                 .build());

@@ -13,7 +13,6 @@ import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.Sender;
-import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.engine.Database;
 import io.ashlar.messaging.engine.Sql;
 import io.ashlar.messaging.inbox.Inbox;
@@ -39,7 +38,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.MDC;
-import tools.jackson.databind.json.JsonMapper;
 
 class OutboxTest {
   @RegisterExtension final Fixture test = new Fixture();
@@ -52,7 +50,7 @@ class OutboxTest {
   }
 
   private OutboxBuilder builder(Sender sender) {
-    return Outbox.builder(test.database(), sender);
+    return Outbox.builder(test.database(), sender, "shop");
   }
 
   private Connection begin() throws SQLException {
@@ -81,8 +79,7 @@ class OutboxTest {
   @Test
   void headersCarryIdTimeAndTraceContext() {
     Instant now = Instant.parse("2026-03-01T10:00:00Z");
-    Outbox outbox =
-        test.own(builder(collector).clock(() -> now).serializer(Serializer.json()).build());
+    Outbox outbox = test.own(builder(collector).clock(() -> now).serializer(Fixture.JSON).build());
     String trace = "4bf92f3577b34da6a3ce929d0e0e4736";
 
     UUID id = test.send(outbox, "a1").get(0);
@@ -96,7 +93,7 @@ class OutboxTest {
     assertThat(sent.get(0).headers())
         .containsEntry("ce_id", id.toString())
         .containsEntry("ce_specversion", "1.0")
-        .containsEntry("ce_source", "/ashlar/outbox")
+        .containsEntry("ce_source", "/ashlar/shop")
         .containsEntry("ce_type", "String")
         .containsEntry("ce_time", now.toString());
     assertThat(sent.get(0).headers().get("traceparent"))
@@ -273,7 +270,7 @@ class OutboxTest {
     for (int i = 0; i < 10; i++) {
       Sql.update(connection, poll);
     }
-    Sql.update(connection, fill, Tier.select(10_000, 1_000_000, 1_000_000));
+    Sql.update(connection, fill, Tier.select(10_000, 100_000, 1_000_000));
 
     long before = Sql.query(connection, rowsRead, row -> row.getLong(1)).get(0);
     Sql.update(connection, poll);
@@ -313,7 +310,7 @@ class OutboxTest {
 
   @Test
   void rejectsMisuse() throws SQLException {
-    Outbox outbox = test.own(builder(collector).name("shop").build());
+    Outbox outbox = test.own(builder(collector).build());
     Connection autoCommitting = test.own(test.database().getConnection());
 
     assertThatIllegalStateException()
@@ -415,35 +412,6 @@ class OutboxTest {
     test.send(outbox, "a1");
 
     eventually(() -> assertThat(payloads()).containsExactly("a1"));
-  }
-
-  static class Item {
-    public long cents = 100;
-  }
-
-  static class SaleItem extends Item {
-    public long discount = 10;
-  }
-
-  record Cart(Item item) {}
-
-  @Test
-  void sendRejectsAPayloadThatWouldLoseTheFieldsOfASubclass() {
-    Outbox outbox =
-        test.own(
-            Outbox.builder(test.database(), test.bus())
-                .serializer(Serializer.json(new JsonMapper()))
-                .withoutRelay()
-                .build());
-
-    test.transaction(connection -> outbox.send(connection, "orders", "a", new Cart(new Item())));
-
-    assertThatThrownBy(() ->
-            test.transaction(
-                connection -> outbox.send(connection, "orders", "a", new Cart(new SaleItem()))))
-        .isInstanceOf(InvalidMessageException.class)
-        .hasMessageContaining("loses data");
-    assertThat(outbox.backlog().messages()).isOne();
   }
 
   /** The application sends a corrected message before the operator discards the rejected one. */

@@ -21,7 +21,7 @@ class SchemaTest {
   void instancesCanInstallAtTheSameTime() {
     DataSource database = test.emptyDatabase();
     assertThatIllegalStateException()
-        .isThrownBy(() -> Outbox.builder(database, test.bus()).build())
+        .isThrownBy(() -> Outbox.builder(database, test.bus(), "shop").build())
         .withMessageContaining("Schema.install");
 
     Stream.generate(() ->
@@ -31,7 +31,7 @@ class SchemaTest {
         .toList()
         .forEach(CompletableFuture::join);
 
-    Outbox.builder(database, test.bus()).build().close();
+    Outbox.builder(database, test.bus(), "shop").build().close();
   }
 
   /** An instance that had waited for another one's installation began to install again. */

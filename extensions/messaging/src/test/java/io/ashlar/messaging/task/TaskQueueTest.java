@@ -2,7 +2,6 @@ package io.ashlar.messaging.task;
 
 import static io.ashlar.messaging.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +11,6 @@ import io.ashlar.messaging.DeadLetter;
 import io.ashlar.messaging.Fixture;
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
-import io.ashlar.messaging.Serializer;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.retry.Backoff;
@@ -22,9 +20,6 @@ import io.lettuce.core.KillArgs;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.sync.RedisCommands;
-import io.lettuce.core.cluster.ClusterClientOptions;
-import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
-import io.lettuce.core.cluster.RedisClusterClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,12 +38,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import tools.jackson.databind.json.JsonMapper;
+import org.springframework.scheduling.support.CronExpression;
 
 class TaskQueueTest {
   private static final TaskOptions NOW = TaskOptions.ofDefaults();
   private static final TaskBacklog EMPTY = new TaskBacklog(0, 0, 0, 0, Duration.ZERO);
-  private static final Cron LEAP_DAYS = Cron.of("0 7 29 2 *", ZoneOffset.UTC);
+  private static final Schedule LEAP_DAYS = cron("0 0 7 29 2 *");
   private static RedisServer server;
   private static RedisClient redis;
 
@@ -75,6 +70,11 @@ class TaskQueueTest {
     return TaskQueue.builder(redis, name, String.class)
         .backoff(Backoff.none())
         .pollInterval(Duration.ofMillis(10));
+  }
+
+  private static Schedule cron(String expression) {
+    CronExpression times = CronExpression.parse(expression);
+    return Schedule.of(expression, after -> times.next(after.atZone(ZoneOffset.UTC)).toInstant());
   }
 
   private RedisCommands<String, String> commands() {
@@ -108,10 +108,7 @@ class TaskQueueTest {
   void submissionWithAnIdIsIdempotentAlsoAfterTheRun() {
     TaskQueue<String> queue =
         test.own(
-            builder()
-                .retention(Duration.ofHours(1))
-                .serializer(Serializer.json())
-                .build(runs::add));
+            builder().retention(Duration.ofHours(1)).serializer(Fixture.JSON).build(runs::add));
 
     assertThat(queue.submit("first", NOW.withId("x").withDelay(Duration.ofMillis(20))))
         .isEqualTo(new Submission("x", true));
@@ -387,7 +384,7 @@ class TaskQueueTest {
   @Tag("ci")
   void tokensGrowAndSchedulesContinueAfterRedisHasLostItsData() {
     TaskQueue<String> queue = test.own(builder().concurrency(1).build(runs::add));
-    queue.schedule("tick", Cron.of("* * * * * *", ZoneOffset.UTC), "tick");
+    queue.schedule("tick", cron("* * * * * *"), "tick");
     eventually(() -> assertThat(queue.stats().completed()).isPositive());
 
     commands().flushall();
@@ -410,22 +407,27 @@ class TaskQueueTest {
 
   @Test
   @Tag("ci")
-  void runsOnAClusterAndNamesRiskySettings() {
-    RedisServer node =
-        test.own(
-            RedisServer.start("--cluster-enabled", "yes", "--maxmemory-policy", "allkeys-lru"));
-    RedisCommands<String, String> admin = test.own(RedisClient.create(node.uri())).connect().sync();
-    admin.clusterAddSlots(IntStream.range(0, 16_384).toArray());
-    eventually(() -> assertThat(admin.clusterInfo()).contains("cluster_state:ok"));
-
+  void namesRiskySettings() {
+    RedisServer node = test.own(RedisServer.start("--maxmemory-policy", "allkeys-lru"));
     TaskQueue<String> queue =
         test.own(
-            TaskQueue.builder(test.own(RedisClusterClient.create(node.uri())), name, String.class)
-                .build(runs::add));
-    queue.submit("x");
+            TaskQueue.builder(test.own(RedisClient.create(node.uri())), name, String.class)
+                .buildWithoutWorkers());
 
-    eventually(() -> assertThat(runs).hasSize(1));
     assertThat(queue.describe()).contains("appendonly is off", "maxmemory-policy is allkeys-lru");
+  }
+
+  @Test
+  void brokenScheduleIsReportedAndDoesNotStopTheOthers() {
+    TaskQueue<String> queue = test.own(builder().build(runs::add));
+    queue.schedule("a", Schedule.of("stuck", after -> after), "never");
+    queue.schedule("b", Schedule.of("ended", after -> null), "never");
+    queue.schedule("c", Schedule.of("often", after -> after.plusNanos(1)), "often");
+
+    eventually(() -> assertThat(runs).hasSizeGreaterThan(1));
+
+    assertThat(runs).extracting(Task::payload).containsOnly("often");
+    assertThat(queue.describe()).contains("Schedule[stuck] has returned", "no known time");
   }
 
   @Test
@@ -455,7 +457,7 @@ class TaskQueueTest {
     queue.schedule("digest", LEAP_DAYS, "old");
     eventually(() -> assertThat(runs).hasSize(1));
 
-    Cron changed = Cron.of("0 9 29 2 *", ZoneOffset.UTC);
+    Schedule changed = cron("0 0 9 29 2 *");
     queue.schedule("digest", changed, "new");
 
     eventually(() ->
@@ -470,15 +472,15 @@ class TaskQueueTest {
   @Tag("ci")
   void onlyTheNewestExpressionFiresWhileReleasesOverlap() {
     TaskQueue<String> oldRelease = test.own(builder().build(runs::add));
-    oldRelease.schedule("tick", Cron.of("0/2 * * * * *", ZoneOffset.UTC), "old");
+    oldRelease.schedule("tick", cron("0/2 * * * * *"), "old");
     eventually(() -> assertThat(runs).isNotEmpty());
 
     TaskQueue<String> newRelease = test.own(builder().build(runs::add));
-    newRelease.schedule("tick", Cron.of("1/2 * * * * *", ZoneOffset.UTC), "new");
+    newRelease.schedule("tick", cron("1/2 * * * * *"), "new");
 
     eventually(() -> assertThat(payloadsByTime()).endsWith("new", "new"));
     assertThat(String.join(" ", payloadsByTime())).doesNotContain("new old");
-    assertThat(oldRelease.describe()).contains("is superseded by Cron[1/2");
+    assertThat(oldRelease.describe()).contains("is superseded by Schedule[1/2");
 
     // The release is rolled back, and its last renewal ages.
     newRelease.close();
@@ -504,15 +506,23 @@ class TaskQueueTest {
   void sealedTasksKeepTheirTypeAndAnUnknownTypeIsDead() {
     List<Job> done = new CopyOnWriteArrayList<>();
     TaskQueue<Job> client =
-        test.own(TaskQueue.builder(redis, name, Job.class).buildWithoutWorkers());
+        test.own(
+            TaskQueue.builder(redis, name, Job.class)
+                .serializer(Fixture.JSON)
+                .buildWithoutWorkers());
     client.submit(new Sms("ann"));
     try (var olderRelease =
-        TaskQueue.builder(redis, name, Mail.class).build(task -> done.add(task.payload()))) {
+        TaskQueue.builder(redis, name, Mail.class)
+            .serializer(Fixture.JSON)
+            .build(task -> done.add(task.payload()))) {
       eventually(() -> assertThat(olderRelease.backlog().dead()).isEqualTo(1));
     }
 
     client.retryAll();
-    test.own(TaskQueue.builder(redis, name, Job.class).build(task -> done.add(task.payload())));
+    test.own(
+        TaskQueue.builder(redis, name, Job.class)
+            .serializer(Fixture.JSON)
+            .build(task -> done.add(task.payload())));
 
     eventually(() -> assertThat(done).containsExactly(new Sms("ann")));
   }
@@ -520,7 +530,7 @@ class TaskQueueTest {
   @Test
   @Tag("ci")
   void recurringTaskDoesNotOverlapItself() {
-    Cron everySecond = Cron.of("* * * * * *", ZoneOffset.UTC);
+    Schedule everySecond = cron("* * * * * *");
     RedisCommands<String, String> commands = commands();
     commands.hset(key("schedules"), Map.of("serial", "0", "parallel", "0"));
     TaskQueue<String> queue = test.own(builder().buildWithoutWorkers());
@@ -635,39 +645,6 @@ class TaskQueueTest {
     assertThat(queue.state(queue.submit("accepted").id())).isEqualTo(TaskState.READY);
   }
 
-  /** A dead primary sends no redirect, and by default Lettuce 6 never refreshes the topology. */
-  @Test
-  @Tag("ci")
-  void queueFollowsAFailoverInARedisCluster() {
-    String[] settings = {"--cluster-enabled", "yes", "--cluster-announce-ip", "127.0.0.1"};
-    RedisServer primary = test.own(RedisServer.start(settings));
-    RedisServer replica = test.own(RedisServer.start(settings));
-    var first = test.own(RedisClient.create(primary.uri())).connect().sync();
-    var second = test.own(RedisClient.create(replica.uri())).connect().sync();
-    first.clusterAddSlots(IntStream.range(0, 16_384).toArray());
-    second.clusterMeet("127.0.0.1", primary.port());
-    eventually(() ->
-        assertThatCode(() -> second.clusterReplicate(first.clusterMyId()))
-            .doesNotThrowAnyException());
-    eventually(() -> assertThat(first.clusterNodes()).contains("slave"));
-    eventually(() -> assertThat(first.clusterInfo()).contains("cluster_state:ok"));
-    eventually(() -> assertThat(second.clusterInfo()).contains("cluster_state:ok"));
-    RedisClusterClient client = test.own(RedisClusterClient.create(primary.uri()));
-    client.setOptions(
-        ClusterClientOptions.builder()
-            .topologyRefreshOptions(
-                ClusterTopologyRefreshOptions.builder().disableAllAdaptiveRefreshTriggers().build())
-            .build());
-    TaskQueue<String> queue =
-        test.own(TaskQueue.builder(client, name, String.class).buildWithoutWorkers());
-    queue.submit("before");
-
-    primary.kill();
-    second.clusterFailover(false, true);
-
-    eventually(() -> assertThatCode(() -> queue.submit("after")).doesNotThrowAnyException());
-  }
-
   /** The application has disabled Lettuce's reconnects, because they can repeat commands. */
   @Test
   @Tag("ci")
@@ -680,27 +657,6 @@ class TaskQueueTest {
     test.own(builder().buildWithoutWorkers()).submit("after the reset");
 
     eventually(() -> assertThat(runs).isNotEmpty());
-  }
-
-  static class Item {
-    public int cents;
-  }
-
-  static class Sale extends Item {
-    public int discount;
-  }
-
-  record Cart(Item item) {}
-
-  @Test
-  void rejectsATaskThatWouldLoseTheFieldsOfASubclass() {
-    TaskQueue<Cart> queue =
-        test.own(
-            TaskQueue.builder(redis, name, Cart.class)
-                .serializer(Serializer.json(new JsonMapper()))
-                .buildWithoutWorkers());
-
-    assertThatThrownBy(() -> queue.submit(new Cart(new Sale()))).hasMessageContaining("loses data");
   }
 
   /** The handler would receive the number 123. */

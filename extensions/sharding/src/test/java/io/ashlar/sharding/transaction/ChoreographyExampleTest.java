@@ -8,11 +8,10 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.inbox.MessageHandler;
-import io.ashlar.messaging.log.LogBus;
+import io.ashlar.messaging.memory.MemoryBus;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.schema.Schema;
 import io.ashlar.testkit.postgres.PostgresServer;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -22,7 +21,6 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The transfer as a saga without a coordinator: each bank reacts to the events of the other. Outbox
@@ -32,12 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ChoreographyExampleTest {
   @Test
   @SuppressWarnings("try")
-  void declinedCreditIsRefunded(@TempDir Path folder) throws Exception {
+  void declinedCreditIsRefunded() throws Exception {
     try (HikariDataSource east = openBank(100);
         HikariDataSource west = openBank(460);
-        Bus bus = LogBus.open(folder)) {
-      try (Outbox fromEast = Outbox.builder(east, bus).build();
-          Outbox fromWest = Outbox.builder(west, bus).build()) {
+        Bus bus = new MemoryBus()) {
+      try (Outbox fromEast = Outbox.builder(east, bus, "east").build();
+          Outbox fromWest = Outbox.builder(west, bus, "west").build()) {
         MessageHandler<String> creditOrDecline =
             (connection, message) -> {
               if (!tryAdd(connection, parseInt(message.payload()))) {

@@ -5,7 +5,6 @@ import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.kafka.KafkaBus;
 import io.ashlar.messaging.kafka.KafkaBusBuilder;
-import io.ashlar.messaging.log.LogBus;
 import io.ashlar.messaging.metrics.MessagingMetrics;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.outbox.OutboxBuilder;
@@ -14,7 +13,9 @@ import io.ashlar.spring.config.ConditionalOnPart;
 import io.ashlar.spring.config.Part;
 import io.ashlar.spring.config.Section;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.nio.file.Path;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
@@ -28,6 +29,7 @@ import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitializat
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -53,9 +55,6 @@ class AshlarMessagingAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     Bus ashlarBus(MessagingProperties properties) {
-      if (properties.directory() != null) {
-        return LogBus.open(Path.of(properties.directory()));
-      }
       Section section = SECTION.child("kafka");
       MessagingProperties.Kafka kafka = properties.kafka();
       if (kafka.bootstrapServers().isEmpty()) {
@@ -80,8 +79,26 @@ class AshlarMessagingAutoConfiguration {
           .map(name -> beans.getBeanProvider(ClassUtils.resolveClassName(name, loader)))
           .flatMap(mappers -> Stream.ofNullable(mappers.getIfAvailable()))
           .findFirst()
-          .map(Serializer::json)
-          .orElseGet(Serializer::json);
+          .map(Parts::serializerOf)
+          .orElseGet(Serializer::none);
+    }
+
+    /** Uses reflection, because the mappers of Jackson 2 and 3 have no common type. */
+    private static Serializer serializerOf(Object mapper) {
+      Method write = ClassUtils.getMethod(mapper.getClass(), "writeValueAsBytes", Object.class);
+      Method read = ClassUtils.getMethod(mapper.getClass(), "readValue", byte[].class, Class.class);
+      return Serializer.of(
+          value -> (byte[]) invoke(write, mapper, value),
+          (bytes, type) -> invoke(read, mapper, bytes, type));
+    }
+
+    private static Object invoke(Method method, Object mapper, Object... arguments)
+        throws Exception {
+      try {
+        return method.invoke(mapper, arguments);
+      } catch (InvocationTargetException e) {
+        throw e.getCause() instanceof Exception cause ? cause : e;
+      }
     }
 
     /** The tracker is not a bean, because Boot would then add it to some of the managers again. */
@@ -104,22 +121,31 @@ class AshlarMessagingAutoConfiguration {
         DataSource dataSource,
         Bus bus,
         Serializer serializer,
-        ObjectProvider<Tracing> tracing) {
+        ObjectProvider<Tracing> tracing,
+        Environment environment) {
+      Section section = SECTION.child("outbox");
+      String name =
+          Optional.ofNullable(properties.outbox().name())
+              .or(() -> Optional.ofNullable(environment.getProperty("spring.application.name")))
+              .orElseThrow(
+                  () -> section.invalid("name", null, "set it, or spring.application.name"));
       if (properties.installSchema()) {
         Schema.install(dataSource);
       }
-      OutboxBuilder builder = Outbox.builder(dataSource, bus);
+      OutboxBuilder builder =
+          section.child("name").build(() -> Outbox.builder(dataSource, bus, name));
       builder.serializer(serializer);
       tracing.ifAvailable(builder::tracing);
-      Section section = SECTION.child("outbox");
       section.set("poll-interval", properties.outbox().pollInterval(), builder::pollInterval);
       section.set("linger", properties.outbox().linger(), builder::linger);
       section.set("retention", properties.outbox().retention(), builder::retention);
       try {
         return builder.build();
       } catch (IllegalStateException e) {
-        throw SECTION.invalid(
-            "install-schema", properties.installSchema(), String.valueOf(e.getMessage()));
+        throw new IllegalStateException(
+            "check ashlar.messaging.install-schema and ashlar.messaging.outbox.name: "
+                + e.getMessage(),
+            e);
       }
     }
 

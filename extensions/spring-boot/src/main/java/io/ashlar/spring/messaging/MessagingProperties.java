@@ -12,7 +12,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether the outbox and the inboxes are configured.
  * @param installSchema Whether missing tables are created at the start, instead of by migrations.
- * @param directory Directory of the embedded bus, for an application with a single instance.
  * @param kafka The connection to Kafka, unless the application declares a Bus bean.
  * @param outbox The outbox.
  * @param inboxes Inboxes by consumer group.
@@ -21,7 +20,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 record MessagingProperties(
     @DefaultValue("true") boolean enabled,
     @DefaultValue("false") boolean installSchema,
-    @Nullable String directory,
     @DefaultValue Kafka kafka,
     @DefaultValue Relay outbox,
     @DefaultValue Map<String, Group> inboxes) {
@@ -37,12 +35,17 @@ record MessagingProperties(
   /**
    * The properties of the outbox.
    *
+   * @param name Name of the outbox. A database schema serves only one. Default:
+   *     spring.application.name.
    * @param pollInterval How often an idle relay looks for messages. Default: 100 ms.
    * @param linger How long the relay lets messages gather before it sends them. Default: 2 ms.
    * @param retention How long sent messages are kept. Default: 7 days.
    */
   record Relay(
-      @Nullable Duration pollInterval, @Nullable Duration linger, @Nullable Duration retention) {}
+      @Nullable String name,
+      @Nullable Duration pollInterval,
+      @Nullable Duration linger,
+      @Nullable Duration retention) {}
 
   /**
    * The properties of one consumer group.

@@ -170,8 +170,7 @@ record Maintenance(Deployment deployment) {
         .beforeSwitch(source -> {
           midway.run(); // The rows are copied, and their writers are paused.
           try (Outbox outbox =
-              Outbox.builder(shards.pool(source), (topic, messages) -> {})
-                  .name(source)
+              Outbox.builder(shards.pool(source), (topic, messages) -> {}, source)
                   .withoutRelay()
                   .build()) {
             return outbox.drain(pause); // A user's later events must not overtake these.

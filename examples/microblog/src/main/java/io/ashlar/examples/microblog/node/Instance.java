@@ -40,7 +40,6 @@ import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.kafka.KafkaBus;
 import io.ashlar.messaging.kafka.KafkaBusBuilder;
-import io.ashlar.messaging.log.LogBus;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
 import io.ashlar.raft.RaftMetrics;
@@ -58,6 +57,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One of the equal application processes. It serves HTTP, consumes events, holds replicas of the
@@ -92,6 +92,11 @@ public final class Instance implements Node {
 
   /** Waits for the databases, the broker and the other instances, and starts to serve. */
   public Instance(Settings settings) throws IOException {
+    this(settings, null);
+  }
+
+  /** Starts an instance on the bus of a test, or on Kafka if that is null. */
+  public Instance(Settings settings, @Nullable Bus given) throws IOException {
     name = settings.text("NODE");
     timeouts = new Timeouts(settings.timeout());
     Cluster cluster =
@@ -103,7 +108,7 @@ public final class Instance implements Node {
     boolean allowsFaults = settings.choice("FAULTS", Switch.OFF) == Switch.ON;
     pullThreshold =
         ConfigKey.ofInt("pull-threshold", parseThreshold(settings.text("PULL_THRESHOLD", "5000")));
-    Bus bus = openBus(settings, cluster);
+    Bus bus = given != null ? given : openKafka(settings);
 
     telemetry = new Telemetry(settings);
     closers.push(telemetry::close);
@@ -159,11 +164,8 @@ public final class Instance implements Node {
     return text.equals("infinity") ? Integer.MAX_VALUE : Integer.parseInt(text);
   }
 
-  /** A single instance needs no broker. */
-  private Bus openBus(Settings settings, Cluster cluster) throws IOException {
-    if (cluster.members().size() == 1 && settings.text("KAFKA", "").isEmpty()) {
-      return LogBus.open(settings.directory().resolve("bus"));
-    }
+  private static Bus openKafka(Settings settings) throws IOException {
+    Timeouts timeouts = new Timeouts(settings.timeout());
     KafkaBusBuilder kafka =
         KafkaBus.builder(settings.text("KAFKA"))
             // A dead consumer keeps its partitions for this time. Brokers accept no less than 6 s.

@@ -2,7 +2,10 @@ package io.ashlar.examples.microblog.platform;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.messaging.Bus;
+import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.inbox.Inbox;
 import io.ashlar.messaging.inbox.StoppedPartition;
 import io.ashlar.messaging.metrics.MessagingMetrics;
@@ -32,6 +35,10 @@ import java.util.stream.Stream;
 public final class Events implements AutoCloseable {
   private static final int PARTITIONS = 6;
   private static final String GROUP = "microblog";
+  private static final ObjectMapper MAPPER =
+      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+  private static final Serializer JSON =
+      Serializer.of(MAPPER::writeValueAsBytes, MAPPER::readValue);
 
   /** The reaction to all events. After an exception, the event is retried until it succeeds. */
   @FunctionalInterface
@@ -72,8 +79,8 @@ public final class Events implements AutoCloseable {
         .flatMap(each -> topicsOf(each).stream())
         .forEach(topic -> bus.createTopic(topic, PARTITIONS));
     // One instance at a time relays a topic, and it polls for the events of the others.
-    return Outbox.builder(shards.pool(shard), bus)
-        .name(shard)
+    return Outbox.builder(shards.pool(shard), bus, shard)
+        .serializer(JSON)
         .tracing(telemetry.messaging())
         .pollInterval(Duration.ofMillis(200))
         .build();
@@ -120,6 +127,7 @@ public final class Events implements AutoCloseable {
         // Longer than the outbox and the broker keep an event, so that a replay repeats nothing.
         .retention(Duration.ofDays(30))
         .shutdownTimeout(Duration.ofSeconds(2))
+        .serializer(JSON)
         .tracing(telemetry.messaging())
         .build(Event.class, (connection, message) -> handler.handle(message.payload()));
   }

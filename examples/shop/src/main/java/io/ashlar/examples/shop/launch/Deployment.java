@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -115,6 +116,7 @@ public final class Deployment implements AutoCloseable {
 
   private void startOne() throws IOException {
     prepare();
+    Runnable kafkaReady = startKafka();
     String database = chosen.get(DATABASE);
     if (database == null) {
       database = startPostgres().jdbcUrl() + SOCKET_TIMEOUT;
@@ -122,6 +124,7 @@ public final class Deployment implements AutoCloseable {
     for (String part : PARTS) {
       databases.put(part, database);
     }
+    kafkaReady.run();
     progress.accept("starting the shop");
     spring("shop", "all", port, Map.of(DATABASE, database));
     launcher.awaitReady();
@@ -134,7 +137,7 @@ public final class Deployment implements AutoCloseable {
     }
     url = URI.create("https://localhost:" + port);
     prepare();
-
+    Runnable kafkaReady = startKafka();
     String registry = "registry=127.0.0.1:" + FreePorts.next();
     // The services register again, so the registry needs no data of an earlier run.
     FileSystemUtils.deleteRecursively(data.resolve("registry"));
@@ -142,19 +145,7 @@ public final class Deployment implements AutoCloseable {
     startProxy(registry);
     common.put("shop.registry.members", registry);
     startDatabases();
-    if (!chosen.containsKey(KAFKA)) {
-      progress.accept("starting Kafka");
-      KafkaServer kafka = own(KafkaServer.startIn(data.resolve("kafka")));
-      launcher.adopt(
-          "kafka",
-          URI.create("//" + kafka.bootstrapServers()).getPort(),
-          kafka::kill,
-          kafka::restart);
-      common.put(KAFKA, kafka.bootstrapServers());
-    }
-    // A killed consumer keeps its partitions for this time.
-    common.put("ashlar.messaging.kafka.properties.session.timeout.ms", "10000");
-
+    kafkaReady.run();
     for (String part : PARTS) {
       boolean runsTwice = layout == Layout.REPLICATED || part.equals("orders");
       (runsTwice ? List.of(part + "-1", part + "-2") : List.of(part))
@@ -247,6 +238,30 @@ public final class Deployment implements AutoCloseable {
       launcher.adopt("redis", redis.port(), redis::kill, redis::restart);
       common.put(REDIS, redis.uri());
     }
+  }
+
+  /** Starts Kafka alongside the databases, and returns an action that waits for it. */
+  private Runnable startKafka() {
+    // A killed consumer keeps its partitions for this time.
+    common.put("ashlar.messaging.kafka.properties.session.timeout.ms", "10000");
+    if (chosen.containsKey(KAFKA)) {
+      return () -> {};
+    }
+    progress.accept("starting Kafka");
+    CompletableFuture<KafkaServer> starting =
+        CompletableFuture.supplyAsync(
+            () -> KafkaServer.startIn(data.resolve("kafka")),
+            work -> new Thread(work, "start-kafka").start());
+    resources.push(() -> starting.join().close());
+    return () -> {
+      KafkaServer kafka = starting.join();
+      launcher.adopt(
+          "kafka",
+          URI.create("//" + kafka.bootstrapServers()).getPort(),
+          kafka::kill,
+          kafka::restart);
+      common.put(KAFKA, kafka.bootstrapServers());
+    };
   }
 
   private PostgresServer startPostgres() {

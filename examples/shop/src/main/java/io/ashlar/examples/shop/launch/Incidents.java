@@ -3,6 +3,7 @@ package io.ashlar.examples.shop.launch;
 import io.ashlar.examples.shop.contract.OrderChanged;
 import io.ashlar.examples.shop.observe.SpanCollectors;
 import io.ashlar.messaging.Envelope;
+import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.outbox.Outbox;
 import java.io.IOException;
 import java.sql.Connection;
@@ -16,6 +17,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Three incidents, and the traffic that makes them visible. Each is caused from outside, so the
@@ -88,8 +90,14 @@ public final class Incidents implements AutoCloseable {
     String order = UUID.randomUUID().toString();
     String trace = order.replace("-", "");
     String traceparent = "00-" + trace + "-" + trace.substring(16) + "-01";
+    JsonMapper mapper = JsonMapper.shared();
+    Serializer json = Serializer.of(mapper::writeValueAsBytes, mapper::readValue);
     Instant start = Instant.now();
-    try (Outbox outbox = Outbox.builder(database, (topic, envelopes) -> {}).withoutRelay().build();
+    try (Outbox outbox =
+            Outbox.builder(database, (topic, envelopes) -> {}, "shop")
+                .serializer(json)
+                .withoutRelay()
+                .build();
         Connection connection = database.getConnection()) {
       connection.setAutoCommit(false);
       Map<String, String> message =

@@ -2,6 +2,7 @@ package io.ashlar.examples.shop.notifications;
 
 import io.ashlar.examples.shop.contract.OrderChanged;
 import io.ashlar.examples.shop.platform.ShopProperties;
+import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.Tracing;
 import io.ashlar.messaging.metrics.MessagingMetrics;
 import io.ashlar.messaging.outbox.Outbox;
@@ -74,6 +75,7 @@ class Notifier implements AutoCloseable {
       Preferences.Store preferences,
       RedisClient redis,
       Outbox outbox,
+      Serializer serializer,
       ShopProperties shop,
       NotificationsPart.Settings settings,
       Tracing tracing,
@@ -86,6 +88,7 @@ class Notifier implements AutoCloseable {
     // The workers start before build() returns, and may need the queue.
     tasks.complete(
         TaskQueue.builder(redis, "mails", Mail.class)
+            .serializer(serializer)
             .outbox(outbox)
             .tracing(tracing)
             .maxAttempts(100)

@@ -1,24 +1,12 @@
 package io.ashlar.examples.shop.orders;
 
-import static java.util.Objects.requireNonNull;
-
 import io.ashlar.examples.shop.contract.OrderChanged;
-import io.ashlar.messaging.event.Aggregate;
-import io.ashlar.messaging.event.EventHandler;
-import io.ashlar.messaging.event.EventStore;
-import io.ashlar.messaging.event.Projection;
 import io.ashlar.spring.messaging.TransactionalOutbox;
-import java.sql.Connection;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
-import javax.sql.DataSource;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Repository;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -42,32 +30,21 @@ class History {
     }
   }
 
-  private final JdbcTemplate jdbc;
+  private final EventStore store;
   private final TransactionalOutbox outbox;
   private final OrderMeters meters;
-  private final EventStore<OrderEvent> store;
-  private final Aggregate<Order, OrderEvent> orders;
 
-  History(JdbcTemplate jdbc, DataSource database, TransactionalOutbox outbox, OrderMeters meters) {
-    this.meters = meters;
-    this.jdbc = jdbc;
+  History(EventStore store, TransactionalOutbox outbox, OrderMeters meters) {
+    this.store = store;
     this.outbox = outbox;
-    store =
-        EventStore.builder(database, "orders", OrderEvent.class)
-            .event("Placed", OrderEvent.Placed.class)
-            .event("Reserved", OrderEvent.Reserved.class)
-            .event("PaymentRequested", OrderEvent.PaymentRequested.class)
-            .event("Paid", OrderEvent.Paid.class)
-            .event("Confirmed", OrderEvent.Confirmed.class)
-            .event("Cancelled", OrderEvent.Cancelled.class)
-            .build();
-    orders = store.aggregate(Order.NONE, Order::after).withMaxAttempts(10);
+    this.meters = meters;
   }
 
   /** Begins a stream in the caller's transaction. */
   Order begin(OrderEvent.Placed placed) {
-    jdbc.execute(
-        (Connection connection) -> store.append(connection, placed.id(), 0, List.of(placed)));
+    if (!store.append(placed.id(), 0, List.of(placed))) {
+      throw new IllegalStateException("the order " + placed.id() + " exists already");
+    }
     Order order = Order.NONE.after(placed);
     meters.onPlaced(order);
     return order;
@@ -76,26 +53,36 @@ class History {
   /** Appends events if the order accepts them, announces the change, and returns the new state. */
   @Transactional
   Order record(String id, OrderEvent... events) {
-    AtomicBoolean isAccepted = new AtomicBoolean();
-    AtomicReference<Order.Status> previous = new AtomicReference<>();
-    Function<Order, List<OrderEvent>> decide =
-        before -> {
-          isAccepted.set(before.accepts(events[0]));
-          previous.set(before.status());
-          return isAccepted.get() ? List.of(events) : List.of();
-        };
-    Order order =
-        jdbc.execute((Connection connection) -> orders.update(connection, id, decide).state());
-    if (isAccepted.get()) {
-      meters.onChange(requireNonNull(previous.get()), order);
-      switch (order.status()) {
-        case AWAITING_PAYMENT -> announce(order, OrderChanged.Kind.PAYMENT_DUE);
-        case CONFIRMED -> announce(order, OrderChanged.Kind.CONFIRMED);
-        case CANCELLED -> announce(order, OrderChanged.Kind.CANCELLED);
-        case PLACED, RESERVED -> {}
+    // Each conflict means that the order has another event, and an order has only a few.
+    while (true) {
+      List<EventStore.Recorded> past = store.load(id);
+      Order before = replay(past);
+      if (!before.accepts(events[0])) {
+        return before;
+      } else if (store.append(id, past.size(), List.of(events))) {
+        Order order = load(id);
+        meters.onChange(before.status(), order);
+        announce(order);
+        return order;
       }
     }
+  }
+
+  private static Order replay(List<EventStore.Recorded> events) {
+    Order order = Order.NONE;
+    for (EventStore.Recorded recorded : events) {
+      order = order.after(recorded.event());
+    }
     return order;
+  }
+
+  private void announce(Order order) {
+    switch (order.status()) {
+      case AWAITING_PAYMENT -> announce(order, OrderChanged.Kind.PAYMENT_DUE);
+      case CONFIRMED -> announce(order, OrderChanged.Kind.CONFIRMED);
+      case CANCELLED -> announce(order, OrderChanged.Kind.CANCELLED);
+      case PLACED, RESERVED -> {}
+    }
   }
 
   private void announce(Order order, OrderChanged.Kind kind) {
@@ -108,20 +95,14 @@ class History {
 
   /** Returns the current state, or {@link Order#NONE}. */
   Order load(String id) {
-    return jdbc.execute((Connection connection) -> orders.load(connection, id).state());
+    return replay(store.load(id));
   }
 
   List<Entry> entries(String id) {
-    return jdbc.execute((Connection connection) -> store.read(connection, id)).stream()
+    return store.load(id).stream()
         .map(recorded ->
             new Entry(
-                recorded.version(),
-                recorded.recordedAt(),
-                recorded.event().getClass().getSimpleName()))
+                recorded.version(), recorded.time(), recorded.event().getClass().getSimpleName()))
         .toList();
-  }
-
-  Projection project(String name, EventHandler<OrderEvent> handler) {
-    return store.projection(name, 1).build(handler);
   }
 }

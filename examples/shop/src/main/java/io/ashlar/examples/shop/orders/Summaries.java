@@ -3,25 +3,26 @@ package io.ashlar.examples.shop.orders;
 import io.ashlar.examples.shop.platform.Cursor;
 import io.ashlar.examples.shop.platform.Money;
 import io.ashlar.examples.shop.platform.Page;
-import io.ashlar.messaging.event.Projection;
-import io.ashlar.messaging.event.RecordedEvent;
-import io.ashlar.messaging.metrics.MessagingMetrics;
-import io.micrometer.core.instrument.MeterRegistry;
-import java.sql.Connection;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.stereotype.Repository;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The read model for lists of orders. It follows the events, usually within 100 ms. */
 @Repository
 class Summaries implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Summaries.class);
   private static final String NEWEST_FIRST = "-number";
 
-  /** An order in a list. Its number is the position of its first event. */
+  /** An order in a list. Its number is the {@code seq} of its first event. */
   record Summary(
       long number, String id, String productName, int quantity, long cents, Order.Status status) {
     String total() {
@@ -30,22 +31,46 @@ class Summaries implements AutoCloseable {
   }
 
   private final JdbcClient jdbc;
-  private final Projection projection;
+  private final JdbcTemplate table;
+  private final EventStore events;
+  private final TransactionTemplate transaction;
+  private final ScheduledExecutorService projector =
+      Executors.newSingleThreadScheduledExecutor(work -> new Thread(work, "order-summaries"));
 
-  Summaries(JdbcClient jdbc, History history, MeterRegistry meters) {
+  /** Confined to the projector's thread. */
+  private boolean isFailing;
+
+  Summaries(
+      JdbcClient jdbc, JdbcTemplate table, EventStore events, TransactionTemplate transaction) {
     this.jdbc = jdbc;
-    projection = history.project("summaries", Summaries::apply);
-    MessagingMetrics.of(projection).bindTo(meters);
+    this.table = table;
+    this.events = events;
+    this.transaction = transaction;
+    Object unused =
+        projector.scheduleWithFixedDelay(this::catchUp, 100, 100, TimeUnit.MILLISECONDS);
   }
 
-  /** Writes through the projection's connection, so that the row commits with its position. */
-  private static void apply(Connection connection, RecordedEvent<OrderEvent> recorded) {
-    JdbcTemplate table = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+  private void catchUp() {
+    try {
+      boolean hasMore = true;
+      while (hasMore) {
+        hasMore = Boolean.TRUE.equals(transaction.execute(status -> events.project(this::apply)));
+      }
+      isFailing = false;
+    } catch (RuntimeException e) {
+      if (!isFailing && !projector.isShutdown()) {
+        LOG.warn("The lists of orders fall behind until this failure ends", e);
+      }
+      isFailing = true;
+    }
+  }
+
+  private void apply(EventStore.Recorded recorded) {
     Order order = Order.NONE.after(recorded.event());
     if (recorded.event() instanceof OrderEvent.Placed) {
       table.update(
           "INSERT INTO order_summary VALUES (?, ?, ?, ?, ?, ?, 'PLACED')",
-          recorded.position(),
+          recorded.seq(),
           order.id(),
           order.customer(),
           order.productName(),
@@ -55,7 +80,7 @@ class Summaries implements AutoCloseable {
       table.update(
           "UPDATE order_summary SET status = ? WHERE id = ?",
           order.status().name(),
-          recorded.stream());
+          recorded.orderId());
     }
   }
 
@@ -75,6 +100,6 @@ class Summaries implements AutoCloseable {
 
   @Override
   public void close() {
-    projection.close();
+    projector.shutdownNow();
   }
 }

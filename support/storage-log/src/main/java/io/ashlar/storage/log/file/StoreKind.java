@@ -13,7 +13,6 @@ public enum StoreKind {
   LOG("a WriteAheadLog", "OLDEST"),
   LSM("an LsmStore", "CURRENT"),
   BTREE("a BTreeStore", "pages"),
-  BUS("a LogBus", "catalog/OLDEST"),
 
   /** Raft and the key-value store can share the directory of a node. */
   NODE("a cluster node", "raft/OLDEST", "kv/CURRENT");

@@ -1,0 +1,5 @@
+/** A bus in memory, for tests. */
+@NullMarked
+package io.ashlar.messaging.memory;
+
+import org.jspecify.annotations.NullMarked;
