@@ -269,7 +269,6 @@ class WebExampleTest {
   }
 }
 
-// snippet: catalog
 @Service
 class Catalog {
   private final RestClient prices;
@@ -288,4 +287,3 @@ class Catalog {
     return "tea";
   }
 }
-// end

@@ -2,7 +2,6 @@ package io.ashlar.spring.rpc;
 
 import io.ashlar.rpc.RpcMetrics;
 import io.ashlar.rpc.RpcServer;
-import io.ashlar.spring.config.Bundles;
 import io.ashlar.spring.config.ConditionalOnPart;
 import io.ashlar.spring.config.Discovery;
 import io.ashlar.spring.config.Endpoints;

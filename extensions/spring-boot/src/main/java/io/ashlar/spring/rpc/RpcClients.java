@@ -6,7 +6,6 @@ import io.ashlar.resilience.retry.Retry;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.rpc.RpcClientBuilder;
 import io.ashlar.spring.HealthCheck;
-import io.ashlar.spring.config.Bundles;
 import io.ashlar.spring.config.Endpoints;
 import io.ashlar.spring.config.Section;
 import java.util.Collection;

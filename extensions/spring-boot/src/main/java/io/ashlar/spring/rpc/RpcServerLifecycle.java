@@ -5,7 +5,6 @@ import io.ashlar.rpc.RpcServer;
 import io.ashlar.rpc.RpcServerBuilder;
 import io.ashlar.spring.HealthCheck;
 import io.ashlar.spring.RpcService;
-import io.ashlar.spring.config.Bundles;
 import io.ashlar.spring.config.Section;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

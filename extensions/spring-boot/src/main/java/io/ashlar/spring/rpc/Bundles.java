@@ -1,4 +1,4 @@
-package io.ashlar.spring.config;
+package io.ashlar.spring.rpc;
 
 import io.ashlar.network.Tls;
 import org.springframework.beans.factory.BeanFactory;
@@ -12,14 +12,14 @@ import org.springframework.boot.ssl.SslBundles;
  *
  * @param beans the beans of the application
  */
-public record Bundles(BeanFactory beans) {
+record Bundles(BeanFactory beans) {
   /**
    * {@return the certificates of a bundle}
    *
    * @param name the name of the bundle
    * @throws IllegalArgumentException if there is no such bundle
    */
-  public Tls tls(String name) {
+  Tls tls(String name) {
     return Tls.ofContext(find(name).createSslContext());
   }
 
@@ -29,7 +29,7 @@ public record Bundles(BeanFactory beans) {
    * @param name the name of the bundle
    * @throws IllegalArgumentException if there is no such bundle, or it has no truststore
    */
-  public Tls mutualTls(String name) {
+  Tls mutualTls(String name) {
     if (find(name).getStores().getTrustStore() == null) {
       throw new IllegalArgumentException(
           "the bundle "
