@@ -164,8 +164,7 @@ public final class MemoryBus implements Bus {
       // Outside of the monitor, because the store may wait for its database.
       assigned.forEach((partition, commit) -> {
         if (!offsets.containsKey(partition)) {
-          offsets.put(
-              partition, store == null ? Optional.of(commit) : load(store, partition, commit));
+          offsets.put(partition, store == null ? Optional.of(commit) : load(store, partition));
         }
       });
       synchronized (MemoryBus.this) {
@@ -195,8 +194,9 @@ public final class MemoryBus implements Bus {
       }
     }
 
-    private Optional<Long> load(PositionStore positions, int partition, long commit) {
-      Position stored = positions.load(partition, topic.at(commit)).orElse(null);
+    private Optional<Long> load(PositionStore positions, int partition) {
+      // A restored database may lack a position that the group has committed here.
+      Position stored = positions.load(partition, topic.at(0)).orElse(null);
       if (stored == null) {
         return Optional.empty();
       } else if (stored.equals(Position.OLDEST)) {
