@@ -23,7 +23,7 @@ public record ProcessedApplication(@Qualifier("remote") Stock remote) {
   @RpcService
   public static class Warehouse implements Stock {
     @Override
-    @Guarded("stock")
+    @Guarded(value = "stock", idempotent = true)
     public int count() {
       return 7;
     }
