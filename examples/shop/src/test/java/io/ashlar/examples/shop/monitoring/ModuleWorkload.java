@@ -28,6 +28,9 @@ import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.resilience.breaker.CircuitBreaker;
+import io.ashlar.resilience.limiter.Limit;
+import io.ashlar.resilience.limiter.Rate;
+import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.metrics.ResilienceMetrics;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.timeout.TimeLimiter;
@@ -117,11 +120,17 @@ final class ModuleWorkload implements AutoCloseable {
                 .build());
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("echo");
     Retry retry = Retry.ofDefaults("echo");
+    RateLimiter rate = RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(1), 1)).build();
     TimeLimiter limiter = TimeLimiter.of(PATIENT);
     new RpcMetrics(echo).bindTo(meters);
     new RpcMetrics(client).bindTo(meters);
     new LoadBalancerMetrics(balancer).bindTo(meters);
-    new ResilienceMetrics().breaker(breaker).retry(retry).timeLimiter(limiter).bindTo(meters);
+    new ResilienceMetrics()
+        .breaker(breaker)
+        .retry(retry)
+        .timeLimiter(limiter)
+        .rateLimiter(rate)
+        .bindTo(meters);
     Echo remote = client.service(Echo.class);
     work.add(() ->
         retry
