@@ -2,7 +2,6 @@ package io.ashlar.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.memory.MemoryBus;
 import java.io.IOException;
@@ -78,9 +77,14 @@ final class Applications {
 
   /** Gives an application a name, a bus in memory and Jackson. */
   static ApplicationContextRunner withMessaging(ApplicationContextRunner application) {
+    String jackson3 = "tools.jackson.databind.json.JsonMapper";
+    String mapper =
+        ClassUtils.isPresent(jackson3, null)
+            ? jackson3
+            : "com.fasterxml.jackson.databind.ObjectMapper";
     return application
         .withPropertyValues("spring.application.name=shop")
         .withBean(Bus.class, MemoryBus::new)
-        .withBean(ObjectMapper.class, ObjectMapper::new);
+        .withBean(ClassUtils.resolveClassName(mapper, null));
   }
 }
