@@ -28,8 +28,7 @@ public record Failure(
     @Nullable String detailType,
     byte @Nullable [] detail,
     @Nullable Throwable cause) {
-  /** The number of characters of a message that are sent. */
-  public static final int MAX_MESSAGE = 4_096;
+  private static final int MAX_MESSAGE = 4_096;
 
   /** With its message and metadata, a failure fits into one frame. */
   private static final int MAX_DETAIL = 20_000;

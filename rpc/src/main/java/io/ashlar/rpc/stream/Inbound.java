@@ -255,8 +255,7 @@ public final class Inbound {
     if (shift > 35 || (hasLength && length > maxMessageBytes)) {
       reject(
           StatusCode.OUT_OF_RANGE,
-          "has " + length + " bytes, maxMessageBytes of the receiver is " + maxMessageBytes,
-          null);
+          "has " + length + " bytes, maxMessageBytes of the receiver is " + maxMessageBytes);
     }
   }
 
@@ -295,7 +294,7 @@ public final class Inbound {
       count++;
       return value;
     } catch (Throwable e) { // also an error thrown by the code of a type
-      reject(malformed, "cannot be decoded: " + e.getMessage(), e);
+      reject(malformed, "cannot be decoded: " + e.getMessage());
       return null;
     } finally {
       message.reset(NONE, 0, 0);
@@ -312,10 +311,9 @@ public final class Inbound {
     return false;
   }
 
-  private void reject(StatusCode code, String problem, @Nullable Throwable cause) {
-    Failure complete = Failure.of(code, "message " + (count + 1) + " " + problem, cause);
-    // A long text quotes the message, and so does its cause. No budget would count them.
-    Failure reason = problem.length() > Failure.MAX_MESSAGE ? complete.asSent() : complete;
+  private void reject(StatusCode code, String problem) {
+    // The text and a parser's exception may hold the whole message, which no budget would count.
+    Failure reason = Failure.of(code, "message " + (count + 1) + " " + problem, null).asSent();
     abort(reason);
     receiver.onMalformed(reason);
   }
