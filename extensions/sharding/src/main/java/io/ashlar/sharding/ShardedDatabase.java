@@ -152,18 +152,25 @@ public final class ShardedDatabase implements AutoCloseable {
    *     {@linkplain Rebalancer#recover recovered}
    * @throws X if the work throws it
    */
-  @SuppressWarnings("try") // The lock is only closed.
+  @SuppressWarnings("try") // The resources are only closed.
   public <X extends Exception> void migrate(Migration<X> work) throws SQLException, X {
     lifeCycle.requireOpen(this);
     try (ClusterLock lock = ClusterLock.acquire(cluster, maxWait)) {
       cluster.requireSettled();
       for (String shard : cluster.configured()) {
-        work.run(cluster.pool(shard));
-        Jdbc.transaction(cluster.pool(shard), Fence::recompile);
+        // Work that fails may still have committed a change of the key's type.
+        try (Cleanup fences = () -> Jdbc.transaction(cluster.pool(shard), Fence::recompile)) {
+          work.run(cluster.pool(shard));
+        }
         cluster.checkAndFence(shard);
       }
       cluster.announceSchema();
     }
+  }
+
+  private interface Cleanup extends AutoCloseable {
+    @Override
+    void close() throws SQLException;
   }
 
   /**

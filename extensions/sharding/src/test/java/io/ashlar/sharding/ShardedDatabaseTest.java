@@ -313,8 +313,15 @@ class ShardedDatabaseTest {
   void keysCannotChangeTheirBuckets() throws SQLException {
     migrate("create table other(id int references account, n int, primary key (id, n))");
     writeOnEveryConnection("insert into other values (0, 1)");
-    migrate("alter table other alter id type bigint");
+    assertState(
+        "22012",
+        () ->
+            db.migrate(shard -> {
+              update(shard, "alter table other alter id type bigint");
+              update(shard, "select 1 / 0");
+            }));
     writeOnEveryConnection("insert into other values (0, 1)");
+    migrate("alter table other alter id type bigint");
 
     assertRejected(builder(pools).byModulo(8)::build, "another key, key type or strategy");
     assertRejected(Databases.shards(pools).table("account", "cents")::build, "another key");
