@@ -28,11 +28,13 @@ import org.slf4j.event.KeyValuePair;
  * log.level}, {@code message}, {@code ecs.version}, {@code service.name}, {@code log.logger} and
  * {@code process.thread.name}. Where they exist, {@code trace.id}, {@code span.id}, the markers as
  * {@code tags}, the MDC, SLF4J's key-value pairs and the {@code error} fields follow. A key that
- * would collide with these fields, such as {@code service}, gets an underscore appended.
+ * would collide with these fields, such as {@code service}, gets an underscore appended. Only the
+ * keys {@code trace.id} and {@code span.id} replace their fields.
  *
- * <p>Maps become JSON objects, and collections and arrays become JSON arrays. Other objects,
- * including records, are converted by {@code toString()}, which may hide fields on purpose. A value
- * is cut off at about 32,000 characters or eight levels.
+ * <p>Maps become JSON objects, and collections and arrays become JSON arrays, except that a {@code
+ * byte[]} is not expanded and a {@code char[]} is masked. Other objects, including records, are
+ * converted by {@code toString()}, which may hide fields on purpose. A value is cut off at about
+ * 32,000 characters or eight levels.
  *
  * <p>The trace comes from the MDC, as Micrometer Tracing, OpenTelemetry or an inbox sets it.
  *

@@ -28,7 +28,7 @@ final class Secrets {
     String names =
         Stream.concat(Stream.of(NAMES), furtherNames.stream().map(Secrets::inAnySpelling))
             .collect(Collectors.joining("|", "(?:", ")"));
-    name = Pattern.compile(names, CASE_INSENSITIVE);
+    name = Pattern.compile(names, CASE_INSENSITIVE | Pattern.UNICODE_CASE);
   }
 
   /** With {@code card_number}, it matches {@code cardNumber}; with {@code pin}, not "shipping". */

@@ -267,8 +267,8 @@ class CacheTest {
   @CsvSource({
     "itmes, 1",
     "item, 1",
-    "Items, 1",
-    "it-ems, 1",
+    "Items, 0",
+    "it-ems, 0",
     "items, 0",
     "users, 0",
     "itemsById, 0"

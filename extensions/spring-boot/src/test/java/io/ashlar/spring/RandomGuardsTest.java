@@ -14,7 +14,14 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Role;
 import reactor.core.publisher.Mono;
 
 /** Starts applications with random guards around each kind of method, and counts the runs. */
@@ -61,6 +68,23 @@ class RandomGuardsTest {
 
     public Mono<String> reactive(Supplier<String> body) {
       return Mono.fromSupplier(body);
+    }
+  }
+
+  /** Like the advice of an aspect, it runs inside the guard and asks Spring for its invocation. */
+  static class InnerAdvice {
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static Advisor innerAdvisor() {
+      MethodInterceptor advice =
+          invocation ->
+              ExposeInvocationInterceptor.currentInvocation() == invocation
+                  ? invocation.proceed()
+                  : null;
+      NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(advice);
+      advisor.setMappedNames("blocking", "staged", "reactive");
+      advisor.setClassFilter(Idempotent.class::equals);
+      return advisor;
     }
   }
 
@@ -116,7 +140,7 @@ class RandomGuardsTest {
             .toArray(String[]::new);
     String situation = kind.name() + " with " + parts + " and " + failures + " failures";
 
-    Applications.runner(kind.bean())
+    Applications.runner(kind.bean, InnerAdvice.class)
         .withPropertyValues(properties)
         .run(context -> {
           if (isRejected) {

@@ -10,8 +10,9 @@ import io.ashlar.raft.map.ReplicatedMap;
  * Coordination on a {@link ReplicatedMap}, inside a member of the group or outside. Needs {@code
  * ashlar-raft-map}.
  *
- * <p>Locks are granted in the order of the requests, and have fencing tokens. Leases are paused
- * while the group has no leader, so an election never makes one expire.
+ * <p>Locks have fencing tokens. Coordinators get a lock in the order of their requests, and each
+ * has one waiting request for it, however many of its threads wait. Leases are paused while the
+ * group has no leader, so an election never makes one expire.
  */
 public final class RaftCoordinator {
   private RaftCoordinator() {}

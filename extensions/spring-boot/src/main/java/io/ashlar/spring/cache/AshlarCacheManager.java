@@ -102,7 +102,8 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
   /** Any name is a valid cache, so only its similarity to a configured one reveals a typo. */
   private void warnIfMisspelt(String name) {
     Set<String> configured = properties.caches().keySet();
-    if (configured.contains(name)) {
+    if (configured.stream()
+        .anyMatch(other -> CacheOptions.relaxed(other).equals(CacheOptions.relaxed(name)))) {
       return;
     }
     for (String other : configured) {

@@ -30,7 +30,7 @@ record CacheOptions(String name, CacheProperties properties) {
             .orElse(null);
   }
 
-  private static String relaxed(String name) {
+  static String relaxed(String name) {
     return name.replaceAll("[^\\p{L}\\p{N}]", "").toLowerCase(Locale.ROOT);
   }
 

@@ -17,6 +17,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
@@ -47,6 +48,14 @@ class AshlarGuardAutoConfiguration {
   @Lazy(false)
   Guards ashlarGuards(GuardProperties.ByName properties, Environment environment) {
     return new Guards(properties, Part.GUARDS.isDisabled(environment));
+  }
+
+  /** With spring-web, the rule for client errors recognizes these timeouts. */
+  @Bean
+  @Lazy(false)
+  @ConditionalOnMissingClass("org.springframework.web.client.RestClientResponseException")
+  FailureKind.Registration ashlarDriverTimeouts() {
+    return FailureKind.register(Exception.class, FailureRules::timeoutOfADriver);
   }
 
   @Configuration(proxyBeanMethods = false)

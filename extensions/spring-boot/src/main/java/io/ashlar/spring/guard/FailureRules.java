@@ -70,7 +70,8 @@ final class FailureRules {
 
   /** The timeouts of drivers have no common supertype, and must not be retried by default. */
   static @Nullable FailureKind timeoutOfADriver(Throwable failure) {
-    return classNamesOf(failure).anyMatch(name -> name.matches(".*Timeout(Cancellation)?Exception"))
+    return classNamesOf(failure)
+            .anyMatch(name -> name.matches(".*(Timeout(Cancellation)?|TimedOut)Exception"))
         ? FailureKind.TIMED_OUT
         : null;
   }

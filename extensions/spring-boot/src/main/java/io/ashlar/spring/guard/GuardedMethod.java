@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
@@ -240,7 +241,9 @@ final class GuardedMethod {
   private <X extends Throwable> @Nullable Object proceed(ProxyMethodInvocation invocation)
       throws X {
     try {
-      return (guard.retry == null && !isMono ? invocation : invocation.invocableClone()).proceed();
+      // Aspects find their invocation in a thread-local, and an attempt may run in another thread.
+      return ExposeInvocationInterceptor.INSTANCE.invoke(
+          guard.retry == null && !isMono ? invocation : invocation.invocableClone());
     } catch (Throwable failure) {
       throw (X) failure;
     }
