@@ -86,6 +86,7 @@
                 <exclude>**/*Test*.class</exclude>
                 <exclude>**/ScenarioCluster*.class</exclude>
                 <exclude>**/HistoryClients*.class</exclude>
+                <exclude>**/Administrator*.class</exclude>
                 <exclude>**/Mutant*.class</exclude>
                 <exclude>**/ChecksumStateMachine*.class</exclude>
               </excludes>

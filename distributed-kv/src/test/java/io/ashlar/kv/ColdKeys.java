@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ColdKeys {
   static final String INVARIANT = "a shard has every value below its purge floor";
-  private static final String BUCKET = "cold";
+  static final String BUCKET = "cold";
   private static final int BATCH = 500;
 
   /** Longer than a run, and shorter than the error of a wrong clock. */

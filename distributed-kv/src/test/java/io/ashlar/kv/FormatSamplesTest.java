@@ -8,12 +8,10 @@ import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads data that an earlier build has written; see {@code docs/compatibility.md}. */
-@Tag("soak")
 class FormatSamplesTest {
   @TempDir Path directory;
 

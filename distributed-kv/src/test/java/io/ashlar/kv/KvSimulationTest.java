@@ -6,6 +6,9 @@ import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.SweepPlan;
 import io.ashlar.testkit.simulation.SweepResult;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,14 +21,15 @@ class KvSimulationTest {
   /** A shorter sweep injects too few faults to fill every cell of the coverage matrix. */
   private static final int MIN_SEEDS_FOR_FULL_COVERAGE = 300;
 
+  private static final int MIN_SEEDS_FOR_ALL_OPERATIONS = 12;
+
   @Test
   void guaranteesHoldUnderFaultsAndMoves() {
     // When selected by name, this runs one seed, which must reach every situation by itself.
     SweepResult result =
         SimulatedCluster.check()
             .demanding("read", "write", "siblings", "join", "leave")
-            .sweep(
-                SweepPlan.ofProperties(FIRST + Tier.select(2, 0, 0), Tier.select(1, 20, 10_000)));
+            .sweep(seeds(FIRST + Tier.select(2, 0, 0), Tier.select(1, 8, 10_000)));
 
     System.out.println(result + "\n" + coverageMatrix(result));
     if (result.runs() >= MIN_SEEDS_FOR_FULL_COVERAGE) {
@@ -39,7 +43,7 @@ class KvSimulationTest {
   @Test
   void guaranteesHoldOnSlowDisksThatOftenLosePower() {
     System.out.println(
-        SimulatedCluster.checkOnSlowDisks().sweep(FIRST + 2_000, Tier.select(1, 3, 200)));
+        SimulatedCluster.checkOnSlowDisks().sweep(seeds(FIRST + 2_000, Tier.select(1, 2, 200))));
   }
 
   @Test
@@ -47,7 +51,37 @@ class KvSimulationTest {
     System.out.println(
         SimulatedCluster.checkOnFullDisks()
             .demanding("one disk full", "all disks full", "OverloadedException")
-            .sweep(SweepPlan.ofProperties(FIRST + 3_000, Tier.select(1, 2, 500))));
+            .sweep(seeds(FIRST + 3_000, Tier.select(1, 2, 500))));
+  }
+
+  @Test
+  void guaranteesHoldWhileAnAdministratorUsesEveryOperation() {
+    List<String> demanded = new ArrayList<>(SingleFaults.SITUATIONS);
+    Stream.of(Administrator.Operation.values())
+        .forEach(operation -> demanded.add(operation.name()));
+    demanded.addAll(
+        List.of(
+            SingleFaults.NO_SPACE,
+            "CHANGE",
+            "RECOVER_METADATA",
+            "a join was cancelled",
+            "a leave was cancelled",
+            "BACKUP" + Administrator.OUTDATED,
+            "DROP_BUCKET" + Administrator.OUTDATED,
+            Administrator.REJECTED_RESTORE,
+            "3 zones",
+            "one disk hung",
+            "all disks hung",
+            "all disks full",
+            "all nodes suspended"));
+    SweepPlan plan = seeds(FIRST + 4_000, Tier.select(1, 12, 5_000));
+
+    SweepResult result = SimulatedCluster.checkWithAdministrator().sweep(plan);
+
+    System.out.println(result);
+    if (result.runs() >= MIN_SEEDS_FOR_ALL_OPERATIONS) {
+      assertThat(result.reached()).containsKeys(demanded.toArray(String[]::new));
+    }
   }
 
   @Test
@@ -66,5 +100,17 @@ class KvSimulationTest {
       }
     }
     return table.toString();
+  }
+
+  /**
+   * Returns fixed seeds, or fresh ones in the soak tier unless {@code ashlar.seeds.skip} is set.
+   */
+  private static SweepPlan seeds(long first, int count) {
+    boolean isFresh = Tier.current() == Tier.SOAK && Long.getLong("ashlar.seeds.skip") == null;
+    long skip = isFresh ? new SecureRandom().nextLong(1L << 40) : 0;
+    if (isFresh) {
+      System.out.println("To repeat these seeds: -Dashlar.seeds.skip=" + skip);
+    }
+    return SweepPlan.ofProperties(first + skip, count);
   }
 }

@@ -1,14 +1,17 @@
 package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.kv.topology.Request;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +26,6 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -41,10 +42,21 @@ class MembershipChangeProcessTest {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+  /** The number of the client in a {@link PartitionableNetwork}. */
+  private static final int CLIENT = ProcessCluster.NAMES.size();
+
+  /** Which packets of a node a partition drops. */
+  private enum Direction {
+    FROM,
+    TO,
+    FROM_AND_TO
+  }
+
   @TempDir Path home;
   private ProcessCluster cluster;
   private KvClient client;
   private SeededRandom random;
+  private int partitions;
 
   @BeforeEach
   void createCluster() {
@@ -52,7 +64,7 @@ class MembershipChangeProcessTest {
   }
 
   @AfterEach
-  void stopCluster() throws IOException {
+  void stopCluster() {
     if (client != null) {
       client.close();
     }
@@ -70,15 +82,52 @@ class MembershipChangeProcessTest {
 
   @Seeds(1)
   @Tag("soak")
-  @EnabledOnOs(OS.LINUX)
   void networkPartitionsDuringMovesOverTlsLoseAndReviveNothing(SeededRandom seeded)
       throws Exception {
-    random = seeded;
-    cluster.useTlsAndRelays();
+    assumeTrue(PartitionableNetwork.isSupported(), "needs Linux with user namespaces and iproute2");
+    Path hosts =
+        Files.writeString(
+            home.resolve("client.hosts"),
+            PartitionableNetwork.localhostOf(CLIENT) + " localhost\n");
+    List<String> command = new ArrayList<>(PartitionableNetwork.IN_NAMESPACE);
+    command.addAll(
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-Djdk.net.hosts.file=" + hosts,
+            "-Dashlar.kv.rounds=" + Integer.getInteger("ashlar.kv.rounds", 30),
+            InNamespace.class.getName(),
+            home.toString(),
+            Long.toString(seeded.seed())));
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
 
-    run(30, List.of(MoveFault.PARTITION));
+    Process process = builder.start();
+    try {
+      process.getInputStream().transferTo(System.out);
+      assertThat(process.waitFor()).as("the exit status of the run above").isZero();
+    } finally {
+      process.destroy();
+    }
+  }
 
-    assertThat(cluster.network().droppedBytes()).isPositive();
+  /** Runs the client and the nodes of the test with partitions. */
+  static final class InNamespace {
+    private InNamespace() {}
+
+    public static void main(String[] arguments) throws Exception {
+      PartitionableNetwork.setUpNamespace();
+      MembershipChangeProcessTest test = new MembershipChangeProcessTest();
+      test.home = Path.of(arguments[0]);
+      test.random = SeededRandom.of(Long.parseLong(arguments[1]));
+      test.createCluster();
+      try {
+        test.cluster.useTlsAndPartitions();
+        test.run(0, List.of(MoveFault.PARTITION));
+      } finally {
+        test.stopCluster();
+      }
+    }
   }
 
   private void run(int rounds, List<MoveFault> faults) throws Exception {
@@ -104,7 +153,8 @@ class MembershipChangeProcessTest {
     for (int round = 0; round < Integer.getInteger("ashlar.kv.rounds", rounds); round++) {
       try (RecordedLoad load = new RecordedLoad(bucket, "hot " + round + ".", random)) {
         String story = moveWith(faults.get(round % faults.size()));
-        System.out.printf("round %d: %s, %d calls%n", round + 1, story, load.assertLinearizable());
+        System.out.printf(
+            "round %d: %s; linearizable with %s%n", round + 1, story, load.assertLinearizable());
       }
       Map<String, String> found = new HashMap<>();
       retry(() -> found.putAll(bucket.getAll(keys)));
@@ -143,13 +193,47 @@ class MembershipChangeProcessTest {
             .isMoving();
 
     String victim = SwarmConfiguration.any(random, members);
-    inject(fault, victim);
+    String story = fault + " of " + victim;
+    if (fault == MoveFault.PARTITION) {
+      story = partition(victim);
+    } else {
+      inject(fault, victim);
+    }
     awaitStatus(ClusterStatus::isHealthy);
     if (leaves) {
       cluster.retire(leaver);
     }
-    return "%s, %s of %s %s the move"
-        .formatted(change, fault, victim, isMoving ? "during" : "after");
+    return "%s, %s %s the move".formatted(change, story, isMoving ? "during" : "after");
+  }
+
+  /**
+   * Cuts a node off until the client has noticed that. The client then changes to its side for a
+   * few seconds, where it could read stale values. Returns what has happened.
+   */
+  private String partition(String victim) {
+    Direction direction = Direction.values()[partitions++ % Direction.values().length];
+    int cutOff = ProcessCluster.NAMES.indexOf(victim);
+    cut(List.of(cutOff), direction);
+    awaitUnreachable(victim);
+    cluster.network().heal();
+    cut(List.of(cutOff, CLIENT), direction);
+    Executor later =
+        CompletableFuture.delayedExecutor(random.nextInt(2_000, 6_000), TimeUnit.MILLISECONDS);
+    CompletableFuture.runAsync(cluster.network()::heal, later).join();
+    return "packets " + direction + " " + victim + " dropped";
+  }
+
+  private void cut(List<Integer> minority, Direction direction) {
+    for (int inside : minority) {
+      for (int outside = 0; outside <= CLIENT; outside++) {
+        if (!minority.contains(outside) && direction != Direction.TO) {
+          cluster.network().cut(inside, outside);
+        }
+        if (!minority.contains(outside) && direction != Direction.FROM) {
+          cluster.network().cut(outside, inside);
+        }
+      }
+    }
   }
 
   private static long totalBytes(ClusterStatus status) {
@@ -165,12 +249,6 @@ class MembershipChangeProcessTest {
         cluster.process(victim).suspend();
         awaitUnreachable(victim);
         cluster.process(victim).resume();
-      }
-      case PARTITION -> {
-        cluster.network().isolate(ProcessCluster.NAMES.indexOf(victim));
-        Executor later =
-            CompletableFuture.delayedExecutor(random.nextInt(1_000, 6_000), TimeUnit.MILLISECONDS);
-        CompletableFuture.runAsync(cluster.network()::heal, later).join();
       }
       default -> throw new IllegalArgumentException(fault + " exists only in the simulation");
     }

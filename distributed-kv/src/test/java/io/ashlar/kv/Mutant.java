@@ -121,7 +121,7 @@ enum Mutant {
           Scripts.DISK_LOSS_VARIANTS,
           "values of the new replica"),
       "replica/AntiEntropy",
-      "return response.number == pull.report.incarnation();\n  }\n\n"
+      "return response.incarnation() == pull.report.incarnation();\n  }\n\n"
           + "  private void start(HeldShard held, HeldShard.Source source) {",
       "return true; }\n"
           + "private void start(HeldShard held, HeldShard.Source source) {\n"

@@ -1,104 +1,82 @@
 package io.ashlar.kv;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.util.ArrayList;
+import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * TCP relays between local processes, which can cut one process off from the others. Needs Linux,
- * where all of 127.0.0.0/8 is loopback.
+ * Makes the Linux kernel drop the packets from one local process to another. It changes the routing
+ * rules, so it must run in a network namespace of its own.
  *
- * <p>Each process resolves {@code localhost} to an address of its own, at which relays listen on
- * the ports of all nodes. A relay therefore knows both ends of a connection without reading its
- * bytes.
+ * <p>Each process resolves {@code localhost} to a loopback address of its own, and each node
+ * listens on all addresses. A packet's address therefore identifies the process that has opened its
+ * connection, and its port the node that has accepted it.
  */
-final class PartitionableNetwork implements AutoCloseable {
-  private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final List<ServerSocket> listeners = new ArrayList<>();
-  private final AtomicLong droppedBytes = new AtomicLong();
-  private volatile int isolated = -1;
+final class PartitionableNetwork {
+  /** Runs the rest of a command line in a new network namespace, without needing privileges. */
+  static final List<String> IN_NAMESPACE = List.of("unshare", "--map-root-user", "--net");
 
-  PartitionableNetwork(List<Integer> ports) throws IOException {
-    for (int from = 0; from < ports.size(); from++) {
-      for (int to = 0; to < ports.size(); to++) {
-        ServerSocket listener =
-            new ServerSocket(ports.get(to), 50, InetAddress.getAllByName(localhostOf(from))[0]);
-        List<Integer> ends = List.of(from, to);
-        listeners.add(listener);
-        threads.execute(() -> accept(listener, ends));
-      }
+  /** Rules are applied in the order of their preference, and local delivery must come later. */
+  private static final String SET_UP =
+      "ip link set lo up && ip rule add pref 100 lookup local && ip rule del pref 0";
+
+  private static final String DROP = "ip rule add pref 10 ipproto tcp %s blackhole";
+
+  /** The port of each node. A process with a higher number is a client. */
+  private final List<Integer> ports;
+
+  PartitionableNetwork(List<Integer> ports) {
+    this.ports = ports;
+  }
+
+  /** Returns whether this machine has the programs, the kernel features and the permissions. */
+  static boolean isSupported() {
+    try {
+      run(
+          String.join(" ", IN_NAMESPACE)
+              + " sh -c '%s && %s'".formatted(SET_UP, DROP.formatted("dport 1")));
+      return true;
+    } catch (UncheckedIOException e) {
+      return false;
     }
   }
 
-  static String localhostOf(int node) {
-    return "127.0.0." + (10 + node);
+  /** Prepares a namespace that {@link #IN_NAMESPACE} has just created. */
+  static void setUpNamespace() {
+    run(SET_UP);
   }
 
-  void isolate(int node) {
-    isolated = node;
+  static String localhostOf(int process) {
+    return "127.0.0." + (10 + process);
+  }
+
+  /** Drops the packets from one process to another, but not those in the other direction. */
+  void cut(int from, int to) {
+    if (to < ports.size()) {
+      run(DROP.formatted("to " + localhostOf(from) + " dport " + ports.get(to)));
+    }
+    if (from < ports.size()) {
+      run(DROP.formatted("from " + localhostOf(to) + " sport " + ports.get(from)));
+    }
   }
 
   void heal() {
-    isolated = -1;
+    run("while ip rule del pref 10; do :; done");
   }
 
-  long droppedBytes() {
-    return droppedBytes.get();
-  }
-
-  private void accept(ServerSocket listener, List<Integer> ends) {
+  private static void run(String script) {
     try {
-      while (true) {
-        Socket caller = listener.accept();
-        threads.execute(() -> relay(caller, ends));
+      ProcessBuilder builder = new ProcessBuilder("sh", "-c", script).redirectErrorStream(true);
+      builder.environment().merge("PATH", ":/usr/sbin:/sbin", String::concat);
+      Process process = builder.start();
+      String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+      if (process.onExit().join().exitValue() != 0) {
+        throw new IOException(script + " has failed: " + output);
       }
     } catch (IOException e) {
-      // The network was closed.
+      throw new UncheckedIOException(e);
     }
-  }
-
-  private void relay(Socket caller, List<Integer> ends) {
-    try (caller;
-        Socket callee = new Socket(InetAddress.getLoopbackAddress(), caller.getLocalPort())) {
-      threads.execute(() -> copy(callee, caller, ends));
-      copy(caller, callee, ends);
-    } catch (IOException e) {
-      // The node is down, and the caller sees its connection end.
-    }
-  }
-
-  /**
-   * A connection that has lost bytes stays silent, because TCP never delivers a stream with a gap.
-   */
-  private void copy(Socket from, Socket to, List<Integer> ends) {
-    try (to) {
-      to.setTcpNoDelay(true);
-      byte[] buffer = new byte[1 << 14];
-      boolean isCut = false;
-      for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
-        isCut |= ends.contains(isolated);
-        if (isCut) {
-          droppedBytes.addAndGet(count);
-        } else {
-          to.getOutputStream().write(buffer, 0, count);
-        }
-      }
-    } catch (IOException e) {
-      // One side has closed the connection.
-    }
-  }
-
-  @Override
-  public void close() throws IOException {
-    for (ServerSocket listener : listeners) {
-      listener.close();
-    }
-    threads.shutdown();
   }
 }

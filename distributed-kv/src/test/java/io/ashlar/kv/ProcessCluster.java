@@ -37,7 +37,7 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   /** Makes the nodes that start from now on use mutual TLS, over a network that can be cut. */
-  void useTlsAndRelays() throws Exception {
+  void useTlsAndPartitions() throws Exception {
     network = new PartitionableNetwork(ports);
     X509Bundle authority =
         new CertificateBuilder()
@@ -102,7 +102,7 @@ final class ProcessCluster implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "-Xmx128m",
                 "-Djdk.net.hosts.file=" + hosts)
-            .arguments(name, members(), home.toString())
+            .arguments(name, members(), home.toString(), network == null ? localhost : "0.0.0.0")
             .timeLimit(Duration.ofDays(1))
             .start());
   }
@@ -130,11 +130,8 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     running.values().forEach(ChildJvm::close);
-    if (network != null) {
-      network.close();
-    }
   }
 
   /** Runs a node until it is killed. */
@@ -145,7 +142,8 @@ final class ProcessCluster implements AutoCloseable {
       String name = arguments[0];
       Path home = Path.of(arguments[2]);
       Cluster cluster = Cluster.of(name, arguments[1]).withDirectory(home.resolve(name));
-      cluster = cluster.withListenAddress("127.0.0.1:" + cluster.members().get(name).getPort());
+      cluster =
+          cluster.withListenAddress(arguments[3] + ":" + cluster.members().get(name).getPort());
       KvNode node = KvNode.builder(secured(cluster, home, name)).serveClients().build();
       Thread.currentThread().join();
       node.close();

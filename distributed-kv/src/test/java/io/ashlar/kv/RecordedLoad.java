@@ -28,6 +28,8 @@ final class RecordedLoad implements AutoCloseable {
   private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(CALLERS);
   private final List<Future<?>> callers = new ArrayList<>();
   private final AtomicInteger acknowledged = new AtomicInteger();
+  private final AtomicInteger rejected = new AtomicInteger();
+  private final AtomicInteger uncertain = new AtomicInteger();
   private final Bucket<String, String> bucket;
   private final String keyPrefix;
 
@@ -73,13 +75,15 @@ final class RecordedLoad implements AutoCloseable {
       acknowledged.incrementAndGet();
     } catch (UnknownWriteOutcomeException e) {
       call.unknown();
+      uncertain.incrementAndGet();
     } catch (NotEnoughReplicasException | OverloadedException e) {
       call.fail();
+      rejected.incrementAndGet();
     }
   }
 
-  /** Stops the load, checks its history, and returns the number of acknowledged calls. */
-  int assertLinearizable() throws InterruptedException {
+  /** Stops the load, checks its history, and returns how many calls it has. */
+  String assertLinearizable() throws InterruptedException {
     assertThat(callers)
         .as("callers, which end only by an unexpected exception")
         .noneMatch(Future::isDone);
@@ -87,7 +91,8 @@ final class RecordedLoad implements AutoCloseable {
     assertThat(threads.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
     IntStream.range(0, KEYS).forEach(key -> read(keyPrefix + key));
     LinearizabilityChecker.ofDefaults(new KeyValueModel()).assertLinearizable(history.history());
-    return acknowledged.get();
+    return "%s acknowledged, %s rejected and %s uncertain calls"
+        .formatted(acknowledged, rejected, uncertain);
   }
 
   @Override

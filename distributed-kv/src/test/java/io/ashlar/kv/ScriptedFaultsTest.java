@@ -34,7 +34,7 @@ class ScriptedFaultsTest {
         BucketStorage.SYNC,
         script -> {
           script.nodes.add(SimulatedNodes.CLIENT, script.nodes.founders);
-          script.nodes.hungDisks.add("n1");
+          script.nodes.hangDisk("n1");
           script.runFor(2_000);
 
           for (String process : List.of(SimulatedNodes.CLIENT, "n1")) {

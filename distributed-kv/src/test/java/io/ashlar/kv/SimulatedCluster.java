@@ -1,6 +1,11 @@
 package io.ashlar.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.topology.Member;
+import io.ashlar.kv.topology.ReplicaSet;
+import io.ashlar.kv.topology.Topology;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
@@ -21,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of three to five nodes and a client for a minute, while links, processes, disks and
@@ -46,32 +53,42 @@ final class SimulatedCluster {
           FaultKind.CLOCK_DRIFT,
           FaultKind.CLOCK_JUMP);
 
-  private enum Disks {
+  private enum Variant {
     NORMAL,
-    SLOW,
-    FILLING
+    SLOW_DISKS,
+    FULL_DISKS,
+    ADMINISTERED
   }
 
   /** Returns the check of one seed, which also determines the {@link SwarmConfiguration}. */
   static SimulationCheck check() {
-    return check(Disks.NORMAL);
+    return check(Variant.NORMAL);
   }
 
   /** Returns a check with synced buckets on disks that are slow and often lose power. */
   static SimulationCheck checkOnSlowDisks() {
-    return check(Disks.SLOW);
+    return check(Variant.SLOW_DISKS);
   }
 
   /** Returns a check in which the disks of one node or of all nodes are full now and then. */
   static SimulationCheck checkOnFullDisks() {
-    return check(Disks.FILLING);
+    return check(Variant.FULL_DISKS);
   }
 
-  private static SimulationCheck check(Disks disks) {
-    return SimulationCheck.of(simulation -> new SimulatedCluster(simulation, disks).run())
+  /**
+   * Returns a check with zones, an {@link Administrator}, disks that hang or fill up, and faults
+   * that strike all nodes at once. It ends with {@link SingleFaults} and a disaster recovery.
+   */
+  static SimulationCheck checkWithAdministrator() {
+    return check(Variant.ADMINISTERED);
+  }
+
+  private static SimulationCheck check(Variant variant) {
+    return SimulationCheck.of(simulation -> new SimulatedCluster(simulation, variant).run())
+        .withMaxTime(Duration.ofSeconds(5))
         .withOptions(builder -> {
           builder.disk(node -> CrashFileSystem.create());
-          if (disks == Disks.SLOW) {
+          if (variant == Variant.SLOW_DISKS) {
             builder.diskTime(Latency.exponential(Duration.ofMillis(10), Duration.ofMillis(40)));
           }
         });
@@ -80,6 +97,11 @@ final class SimulatedCluster {
   private final Simulation simulation;
   private final SwarmConfiguration configuration;
   private final boolean hasFullDisks;
+  private final @Nullable Administrator administrator;
+
+  /** The zone of each node, as one letter for each; empty if there are no zones. */
+  private final String zones;
+
   private final BucketStorage storage;
   private final SeededRandom random;
   private final SimulatedNodes nodes;
@@ -92,23 +114,38 @@ final class SimulatedCluster {
 
   private boolean isClockWrong;
 
-  private SimulatedCluster(Simulation simulation, Disks disks) {
+  private SimulatedCluster(Simulation simulation, Variant variant) {
     this.simulation = simulation;
-    this.hasFullDisks = disks == Disks.FILLING;
+    boolean isAdministered = variant == Variant.ADMINISTERED;
+    SeededRandom extras = simulation.random("variant");
+    this.hasFullDisks = variant == Variant.FULL_DISKS || (isAdministered && extras.nextInt(3) == 0);
+    this.zones =
+        isAdministered
+            ? SwarmConfiguration.any(extras, List.of("", "abcab", "aabbc", "abacb"))
+            : "";
     SwarmConfiguration drawn =
-        SwarmConfiguration.draw(simulation.random("configuration"), disks == Disks.SLOW);
+        SwarmConfiguration.draw(simulation.random("configuration"), variant == Variant.SLOW_DISKS);
+    drawn = isAdministered ? drawn.small() : drawn;
     this.configuration = hasFullDisks ? drawn.onDisk() : drawn;
     this.random = simulation.random("operator");
     this.storage = configuration.storage();
     this.nodes = new SimulatedNodes(simulation, configuration.founders(), storage);
     this.clockVictim = any(List.of("n0", "n1", "n2", SimulatedNodes.CLIENT));
+    this.administrator =
+        isAdministered ? new Administrator(simulation, nodes, configuration) : null;
     nodes.partitions = configuration.partitions();
     nodes.options =
         builder -> {
           if (builder instanceof KvNodeBuilder node) {
             node.repairBytesPerSecond(configuration.repairBytesPerSecond());
+            nodes.founders.forEach(name -> node.host(new Host(name, zoneOf(name), 1)));
           }
         };
+  }
+
+  private String zoneOf(String name) {
+    int number = Integer.parseInt(name.substring(1));
+    return zones.isEmpty() ? "" : zones.substring(number, number + 1);
   }
 
   private <T> T any(List<T> choices) {
@@ -134,9 +171,14 @@ final class SimulatedCluster {
       Duration end = simulation.elapsed().plus(FAULTS);
       simulation.runFor(Duration.ofMillis(random.nextInt(10_000)));
       while (simulation.elapsed().compareTo(end) < 0) {
-        moveWithFault();
+        if (administrator == null) {
+          moveWithFault();
+        } else {
+          administer();
+        }
       }
       isOperating = false;
+      nodes.resumeDisks();
       nodes.freeSpace.clear();
       simulation.faults().cease();
       simulation.network().heal();
@@ -147,6 +189,12 @@ final class SimulatedCluster {
       nodes.await("all tombstones are purged", () -> nodes.tombstones() == 0);
       workload.check();
       coldKeys.check();
+      if (administrator != null) {
+        administrator.check();
+        new SingleFaults(simulation, nodes).run(storage);
+        recoverMetadata();
+        coldKeys.check();
+      }
     } catch (AssertionError e) {
       throw new AssertionError(e.getMessage() + "\nwith " + configuration, e);
     } finally {
@@ -212,11 +260,122 @@ final class SimulatedCluster {
         .targets(nodes.founders)
         .budget(new FaultBudget(MAX_NODES, 0, 200, Duration.ofSeconds(1), Duration.ZERO))
         .unleash(new Swarm(swarm.conditions(), intervals), FAULTS);
-    repeat(this::drawDelays, 6_000);
+    if (administrator == null || random.nextInt(4) == 0) {
+      repeat(this::drawDelays, 6_000);
+    }
     simulation.executor().scheduleWithFixedDelay(this::stopLeavers, 1, 2, TimeUnit.SECONDS);
     repeat(
         () -> inject(any(List.of(MoveFault.WIPE, MoveFault.ROLLBACK, MoveFault.POWER_LOSS))),
         20_000);
+    if (administrator != null) {
+      repeat(() -> inject(any(configuration.faults())), 20_000);
+      repeat(this::hangOrSuspend, 20_000);
+    }
+  }
+
+  private void hangOrSuspend() {
+    switch (random.nextInt(3)) {
+      case 0 -> {
+        simulation.reached("one disk hung");
+        nodes.hangDisk(any(started));
+      }
+      case 1 -> {
+        simulation.reached("all disks hung");
+        started.forEach(nodes::hangDisk);
+      }
+      default -> {
+        simulation.reached("all nodes suspended");
+        started.forEach(name -> suspend(simulation.node(name)));
+      }
+    }
+    later(random.nextInt(4_000), nodes::resumeDisks);
+  }
+
+  /** Makes one blocking call, or changes the members. */
+  private void administer() {
+    switch (random.nextInt(16)) {
+      case 0 -> changeMembers(this::changeAndWait);
+      case 1 -> changeMembers();
+      case 2 -> {
+        changeMembers();
+        simulation.runUntil(() -> nodes.topology().isMoving(), Duration.ofSeconds(2));
+        cancelMove();
+      }
+      default -> administrator.step();
+    }
+    requireSeparateZones();
+    simulation.runFor(Duration.ofMillis(random.nextInt(200)));
+  }
+
+  private void changeAndWait(String asked, ClusterChange change) {
+    if (administrator.attempt(asked, store -> store.change(change))) {
+      simulation.reached("CHANGE");
+    }
+  }
+
+  /** Requests the opposite of one part of the present move. */
+  private void cancelMove() {
+    List<Member> members = nodes.topology().members();
+    long staying = members.stream().filter(member -> !member.isLeaving()).count();
+    for (Member member : members) {
+      boolean canCancelJoin = member.role() == Member.Role.JOINING && staying > 3;
+      if (member.isLeaving() || canCancelJoin) {
+        ClusterChange opposite =
+            canCancelJoin
+                ? ClusterChange.leave(member.name())
+                : ClusterChange.join(SimulatedNodes.member(member.name()))
+                    .withPlacement(zoneOf(member.name()), 1);
+        if (administrator.attempt(any(nodes.members()), store -> store.change(opposite))) {
+          simulation.reached(canCancelJoin ? "a join was cancelled" : "a leave was cancelled");
+        }
+        return;
+      }
+    }
+  }
+
+  /** Checks that the replicas of each partition are in as many zones as there are. */
+  private void requireSeparateZones() {
+    Topology topology = nodes.topology();
+    long zoneCount =
+        topology.members().stream()
+            .filter(member -> !member.isLeaving())
+            .map(member -> member.host().zone())
+            .distinct()
+            .count();
+    if (zoneCount > 1) {
+      simulation.reached(zoneCount + " zones");
+    }
+    for (List<ReplicaSet> table : topology.tables().values()) {
+      for (ReplicaSet replicas : table) {
+        assertThat(replicas.target().stream().map(id -> zoneOf(topology.nameOf(id))).distinct())
+            .as("the zones of a partition")
+            .hasSize((int) zoneCount);
+      }
+    }
+  }
+
+  /**
+   * Empties the directories of two of three nodes, which leaves the metadata without a majority.
+   */
+  private void recoverMetadata() {
+    List<String> members = nodes.members();
+    if (members.size() == 3 && storage != BucketStorage.MEMORY) {
+      nodes.await("the replicas agree before the disaster", nodes::haveConverged);
+      // The recovery would wait for former members that are still configured.
+      nodes.configureAll(members);
+      nodes.options = builder -> {};
+      crash(members.get(0), CrashKind.PROCESS_KILL);
+      members.subList(1, 3).forEach(name -> crash(name, CrashKind.DISK_LOSS));
+      simulation.runFor(Duration.ofSeconds(10));
+      nodes.callBlocking(
+          members.get(0),
+          store -> {
+            store.recoverMetadata();
+            return true;
+          });
+      nodes.await("the replicas agree after the recovery", nodes::haveConverged);
+      simulation.reached("RECOVER_METADATA");
+    }
   }
 
   private void later(int millis, Runnable task) {
@@ -364,6 +523,10 @@ final class SimulatedCluster {
 
   /** Adds, removes or replaces a node, also while an earlier move is in progress. */
   private void changeMembers() {
+    changeMembers(nodes::request);
+  }
+
+  private void changeMembers(BiConsumer<String, ClusterChange> request) {
     List<String> members = nodes.members();
     String asked = members.isEmpty() ? "" : any(members);
     if (nodes.incarnation(asked) == null) {
@@ -376,7 +539,7 @@ final class SimulatedCluster {
             .toList();
     if (staying.size() > 3 && random.nextInt(3) > 0) {
       simulation.reached("leave");
-      nodes.request(asked, ClusterChange.leave(any(staying)));
+      request.accept(asked, ClusterChange.leave(any(staying)));
       return;
     }
     // A node that has left returns with its old directory.
@@ -393,7 +556,8 @@ final class SimulatedCluster {
     boolean replaces = random.nextInt(3) == 0;
     simulation.reached(replaces ? "replace" : "join");
     String member = SimulatedNodes.member(joiner);
-    nodes.request(
-        asked, replaces ? ClusterChange.replace(any(staying), member) : ClusterChange.join(member));
+    ClusterChange change =
+        replaces ? ClusterChange.replace(any(staying), member) : ClusterChange.join(member);
+    request.accept(asked, change.withPlacement(zoneOf(joiner), 1));
   }
 }

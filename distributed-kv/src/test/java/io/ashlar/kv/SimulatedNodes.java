@@ -8,6 +8,10 @@ import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.Cluster;
+import io.ashlar.network.Connection;
+import io.ashlar.network.HandlerFactory;
+import io.ashlar.network.Listener;
+import io.ashlar.network.Transport;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.raft.RaftNodeBuilder;
 import io.ashlar.raft.engine.EngineObserver;
@@ -23,6 +27,7 @@ import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +41,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -62,6 +69,45 @@ final class SimulatedNodes implements NodeProgram {
       Bucket<String, String> last,
       SiblingBucket<String, String> all) {}
 
+  /** Ends a blocking call whose process has crashed. */
+  static final class ProcessDied extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  /** Permits blocking calls from {@link #callBlocking}. */
+  private final class CallerAwareTransport implements Transport {
+    private final Transport transport;
+
+    CallerAwareTransport(Transport transport) {
+      this.transport = transport;
+    }
+
+    @Override
+    public boolean isTransportThread() {
+      return !isInCaller;
+    }
+
+    @Override
+    public Connection connect(InetSocketAddress address, HandlerFactory handlers) {
+      return transport.connect(address, handlers);
+    }
+
+    @Override
+    public Listener listen(InetSocketAddress address, HandlerFactory handlers) {
+      return transport.listen(address, handlers);
+    }
+
+    @Override
+    public ScheduledExecutorService executor() {
+      return transport.executor();
+    }
+
+    @Override
+    public void close() {
+      transport.close();
+    }
+  }
+
   final List<String> founders;
 
   private final Simulation simulation;
@@ -80,8 +126,11 @@ final class SimulatedNodes implements NodeProgram {
   private Set<String> receivers = Set.of();
   private long receiversLayout;
 
-  /** The nodes whose disk thread never runs again, as if it were stuck in a system call. */
-  final Set<String> hungDisks = new HashSet<>();
+  /** The nodes whose disk threads are stuck in a system call, and the tasks that wait for them. */
+  private final Map<String, List<Runnable>> hungDisks = new TreeMap<>();
+
+  /** Whether the code of a blocking call is running, outside all event loops. */
+  private boolean isInCaller;
 
   /** The free space that some disks report. The others are unlimited. */
   final Map<String, ToLongFunction<Path>> freeSpace = new HashMap<>();
@@ -205,7 +254,7 @@ final class SimulatedNodes implements NodeProgram {
     builder
         .maxClockSkew(MAX_SKEW)
         .startupWait(Duration.ofSeconds(node.random().nextBoolean() ? 3 : 0))
-        .transport(SimulatedTransport.of(node))
+        .transport(new CallerAwareTransport(SimulatedTransport.of(node)))
         .clock(node.clock())
         .ticker(node.clock().ticker())
         .random(node.random())
@@ -218,7 +267,8 @@ final class SimulatedNodes implements NodeProgram {
                 () -> "boot " + boots.getOrDefault(node.name(), 0),
                 (path, lsm) -> open(path, lsm, node),
                 path -> usableBytes(node.name(), path),
-                group -> tuned(group, node)));
+                group -> tuned(group, node),
+                blockingIn(node)));
     options.accept(builder);
     return builder;
   }
@@ -230,9 +280,53 @@ final class SimulatedNodes implements NodeProgram {
   private Executor threadOf(SimulatedNode node, String purpose) {
     Executor thread = node.executor(purpose);
     return task -> {
-      if (!purpose.equals("kv-disk") || !hungDisks.contains(node.name())) {
+      List<Runnable> waiting = hungDisks.get(node.name());
+      if (waiting != null && purpose.endsWith("disk")) {
+        waiting.add(() -> thread.execute(task));
+      } else {
         thread.execute(task);
       }
+    };
+  }
+
+  /** Stops the disk threads of a node, until {@link #resumeDisks} or its next crash. */
+  void hangDisk(String name) {
+    hungDisks.putIfAbsent(name, new ArrayList<>());
+  }
+
+  void resumeDisks() {
+    List<List<Runnable>> waiting = List.copyOf(hungDisks.values());
+    hungDisks.clear();
+    waiting.forEach(tasks -> tasks.forEach(Runnable::run));
+  }
+
+  /**
+   * Makes a blocking call in a running process. The simulation runs whenever the call waits.
+   *
+   * @throws ProcessDied if the process crashes meanwhile
+   */
+  <T> T callBlocking(String name, Function<KvStore, T> call) {
+    KvStore store = incarnations.get(name).store;
+    isInCaller = true;
+    try {
+      return call.apply(store);
+    } finally {
+      isInCaller = false;
+    }
+  }
+
+  private Machine.Blocking blockingIn(SimulatedNode node) {
+    int incarnation = node.incarnations();
+    BooleanSupplier isDead = () -> !node.isUp() || node.incarnations() != incarnation;
+    return (future, nanos) -> {
+      isInCaller = false;
+      simulation.runUntil(() -> future.isDone() || isDead.getAsBoolean(), Duration.ofNanos(nanos));
+      simulation.runUntil(() -> !node.isPaused(), Duration.ofMinutes(1)); // The caller sleeps, too.
+      isInCaller = true;
+      if (isDead.getAsBoolean()) {
+        throw new ProcessDied();
+      }
+      future.get(0, TimeUnit.NANOSECONDS);
     };
   }
 
@@ -247,7 +341,7 @@ final class SimulatedNodes implements NodeProgram {
         tuning,
         EngineObserver.NONE);
     return group.executors(purpose ->
-        task -> (isReopening ? (Executor) Runnable::run : node.executor(purpose)).execute(task));
+        task -> (isReopening ? (Executor) Runnable::run : threadOf(node, purpose)).execute(task));
   }
 
   /** Closing a member waits for its threads, which cannot run meanwhile in a simulation. */
@@ -275,6 +369,7 @@ final class SimulatedNodes implements NodeProgram {
   public void crashed(SimulatedNode node, CrashKind kind) {
     incarnations.remove(node.name());
     servers.remove(node.name());
+    hungDisks.remove(node.name());
     if (kind != CrashKind.PROCESS_KILL) {
       boots.merge(node.name(), 1, Integer::sum);
     }

@@ -67,6 +67,21 @@ record SwarmConfiguration(
         faults);
   }
 
+  /** Returns this configuration with so little data that a backup takes only a few seconds. */
+  SwarmConfiguration small() {
+    return new SwarmConfiguration(
+        founders,
+        storage,
+        Math.min(partitions, 8),
+        coldModel,
+        Math.min(coldKeys, 300),
+        valueBytes,
+        repairBytesPerSecond,
+        hasSlowDisks,
+        wrongClockOffset,
+        faults);
+  }
+
   static <T> T any(SeededRandom random, List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }

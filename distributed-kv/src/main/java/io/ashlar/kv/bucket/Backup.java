@@ -97,10 +97,20 @@ public final class Backup {
       out.flush();
       channel.force(true);
       Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      fsyncNames(file.toAbsolutePath().getParent());
     } finally {
       Files.deleteIfExists(draft);
     }
     return values;
+  }
+
+  /** Makes a rename survive a power loss. Windows cannot open a directory for that. */
+  private static void fsyncNames(@Nullable Path directory) throws IOException {
+    if (directory != null && !directory.getFileSystem().getSeparator().equals("\\")) {
+      try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
+        names.force(true);
+      }
+    }
   }
 
   private long writeBucket(DataOutputStream out, Topology topology, BucketDefinition bucket)

@@ -3,7 +3,6 @@ package io.ashlar.kv.coordinator;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
-import io.ashlar.kv.protocol.MessageType;
 import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -44,14 +43,13 @@ public final class CountOperation extends QuorumOperation<OptionalLong> {
 
   @Override
   void send(Neighbor replica) {
-    Message.write(
-        to(replica, 0), MessageType.COUNT, number, key, coordinator.time().earliestMillis());
+    Message.count(to(replica, 0), number, key, coordinator.time().earliestMillis());
   }
 
   @Override
   void accept(int position, Message response) {
     isExact &= response.hasBody();
-    count = response.number;
+    count = response.values();
     if (isExact) {
       roots.add(response.body().readLong());
     }

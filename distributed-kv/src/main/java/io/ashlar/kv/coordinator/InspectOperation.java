@@ -68,7 +68,7 @@ public final class InspectOperation extends Operation<Explanation> {
         awaited.add(replica.name);
         ByteOutput batch =
             coordinator.links.to(replica, Lane.of(next.bucket().storage()), key.length);
-        Message.write(batch, MessageType.FETCH, number, key, 1);
+        Message.fetch(batch, number, key, true);
       }
     }
     tick(0);

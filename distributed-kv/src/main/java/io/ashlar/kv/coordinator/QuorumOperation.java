@@ -226,7 +226,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
       Neighbor replica = Objects.requireNonNull(coordinator.neighbor(replicas.member(position)));
       if (!coordinator.links.isCongested(replica)) {
         if (isWitness(position)) {
-          Message.write(to(replica, 0), MessageType.PROBE, number, key, 0);
+          Message.probe(to(replica, 0), number, key, 0);
         } else {
           send(replica);
         }
@@ -301,7 +301,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
       rejected |= 1 << position;
     }
     if (reason == Rejection.BELOW_FLOOR) {
-      onBelowFloor(response.number);
+      onBelowFloor(response.counter());
     } else if (reason == Rejection.DISK_FULL) {
       onDiskFull();
     }

@@ -3,6 +3,7 @@ package io.ashlar.kv.coordinator;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.Message.Priority;
 import io.ashlar.kv.protocol.MessageType;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.version.Cell;
@@ -109,20 +110,15 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
     if (round == Round.UPDATE) {
       store(replica, number);
     } else {
-      Message.write(
-          to(replica, 0),
-          MessageType.FETCH,
-          number,
-          key,
-          wantsAllCells || !hasRequestedCell ? 1 : 0);
+      Message.fetch(to(replica, 0), number, key, wantsAllCells || !hasRequestedCell);
       hasRequestedCell = true;
     }
   }
 
   private void store(Neighbor replica, long call) {
     Cell cell = Objects.requireNonNull(merged).withValue(value);
-    int urgency = isUrgent && round == Round.UPDATE ? Message.URGENT_STORE : 1;
-    Message.write(to(replica, cell.length), MessageType.STORE, call, key, urgency, cell);
+    Priority priority = isUrgent && round == Round.UPDATE ? Priority.URGENT : Priority.ADMITTED;
+    Message.store(to(replica, cell.length), call, key, priority, cell);
   }
 
   @Override
@@ -139,13 +135,13 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
     binding.cellBytes = cell == null ? binding.cellBytes : cell.length;
     if (digests[position] != mergedDigest) {
       Cell known = merged == null ? null : merged.withValue(value);
-      Cell next = Merge.of(known, floor, cell, response.number);
+      Cell next = Merge.of(known, floor, cell, response.purgeFloor());
       if (Merge.changes(known, next) && (next == null || reserveUpTo(next.length))) {
         keep(next);
         mergedDigest = Merge.changes(cell, next) ? digestOf(next) : digests[position];
       }
     }
-    floor = Math.max(floor, response.number);
+    floor = Math.max(floor, response.purgeFloor());
   }
 
   private static long digestOf(@Nullable Cell cell) {

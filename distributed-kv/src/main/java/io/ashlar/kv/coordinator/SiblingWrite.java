@@ -5,6 +5,7 @@ import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.Message.Priority;
 import io.ashlar.kv.protocol.MessageType;
 import io.ashlar.kv.version.Cell;
 import java.nio.ByteBuffer;
@@ -83,7 +84,7 @@ public final class SiblingWrite extends QuorumOperation<@Nullable Void> {
   @Override
   void send(Neighbor replica) {
     if (cell != null) {
-      Message.write(to(replica, cell.length), MessageType.STORE, number, key, 1, cell);
+      Message.store(to(replica, cell.length), number, key, Priority.ADMITTED, cell);
       return;
     }
     if (payload != null) {

@@ -4,7 +4,7 @@ import io.ashlar.kv.ClockSkewException;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
-import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.protocol.Message.Priority;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.version.Cell;
 import java.util.Arrays;
@@ -101,21 +101,16 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   void send(Neighbor replica) {
     if (round == Round.QUERY) {
       long growth = cell.isTombstone() ? 0 : cell.length;
-      Message.write(
-          to(replica, 0),
-          MessageType.PROBE,
-          number,
-          Arrays.copyOf(key, KeyLayout.PREFIX_SIZE),
-          growth);
+      Message.probe(to(replica, 0), number, Arrays.copyOf(key, KeyLayout.PREFIX_SIZE), growth);
     } else {
-      Message.write(
-          to(replica, cell.length), MessageType.STORE, number, key, isLinearizable() ? 1 : 0, cell);
+      Priority priority = isLinearizable() ? Priority.ADMITTED : Priority.NEW_VALUE;
+      Message.store(to(replica, cell.length), number, key, priority, cell);
     }
   }
 
   @Override
   void accept(int position, Message response) {
-    high = Math.max(high, Math.max(response.number, bound.topology().counterBase()));
+    high = Math.max(high, Math.max(response.counter(), bound.topology().counterBase()));
   }
 
   @Override

@@ -33,7 +33,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 public final class KvRuntime {
   /** A caller waits this much longer than its call may take, in case the event loop is stuck. */
   private static final long SLACK_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   public final KvSettings settings;
   public final MemoryBudget budget;
@@ -202,7 +203,8 @@ public final class KvRuntime {
   private <T extends @Nullable Object> T await(
       CompletableFuture<T> future, long nanos, boolean writes) {
     try {
-      return future.get(Math.max(nanos, 0) + SLACK_NANOS, TimeUnit.NANOSECONDS);
+      settings.machine().blocking().await(future, Math.max(nanos, 0) + SLACK_NANOS);
+      return future.get();
     } catch (ExecutionException e) {
       RuntimeException failure =
           e.getCause() instanceof RuntimeException cause
@@ -323,10 +325,13 @@ public final class KvRuntime {
     if (deadline != null && deadline.leftNanos() <= 0) {
       throw new DeadlineExceededException(settings.name());
     }
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-    if (Thread.currentThread().isInterrupted()) {
-      throw new CallAbandonedException(
-          "the caller of " + settings.name() + " was interrupted", null);
+    try {
+      settings.machine().blocking().await(ended, PAUSE_NANOS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CallAbandonedException("the caller of " + settings.name() + " was interrupted", e);
+    } catch (ExecutionException | TimeoutException e) {
+      // The pause is over, and this is still open.
     }
   }
 

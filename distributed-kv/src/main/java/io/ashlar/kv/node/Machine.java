@@ -9,7 +9,11 @@ import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -26,13 +30,23 @@ import org.jspecify.annotations.Nullable;
  * @param stores opens the store of a directory
  * @param usableBytes returns the free space of a directory's disk
  * @param groupOptions changes the options of the metadata group
+ * @param blocking suspends the thread of a blocking call
  */
 public record Machine(
     @Nullable Function<String, Executor> threads,
     Supplier<String> bootId,
     BiFunction<Path, LsmOptionsBuilder, LsmStore> stores,
     ToLongFunction<Path> usableBytes,
-    UnaryOperator<RaftNodeBuilder> groupOptions) {
+    UnaryOperator<RaftNodeBuilder> groupOptions,
+    Blocking blocking) {
+  /** Suspends a caller. A simulation advances its virtual time instead. */
+  @FunctionalInterface
+  public interface Blocking {
+    /** Waits until a future is complete, and throws as {@link Future#get(long, TimeUnit)} does. */
+    void await(Future<?> future, long nanos)
+        throws ExecutionException, InterruptedException, TimeoutException;
+  }
+
   /** The machine on which this process runs. */
   public static final Machine LOCAL =
       new Machine(
@@ -40,7 +54,8 @@ public record Machine(
           Machine::readBootId,
           (path, options) -> LsmStore.open(path, options.build()),
           Machine::readUsableBytes,
-          UnaryOperator.identity());
+          UnaryOperator.identity(),
+          (future, nanos) -> future.get(nanos, TimeUnit.NANOSECONDS));
 
   /** A disk of unknown size counts as unlimited. */
   private static long readUsableBytes(Path directory) {

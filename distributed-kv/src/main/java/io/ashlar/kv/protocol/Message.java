@@ -21,8 +21,14 @@ public final class Message {
 
   private static final MessageType[] TYPES = MessageType.values();
 
-  /** The number of a {@code STORE} that a read waits for, and that a full disk has rejected. */
-  public static final int URGENT_STORE = 2;
+  /** How much of a replica's last free space a {@code STORE} may use. The order is the format's. */
+  public enum Priority {
+    NEW_VALUE,
+    /** A replica has admitted the value before. */
+    ADMITTED,
+    /** A read waits for this write-back, which a full disk has rejected once. */
+    URGENT
+  }
 
   private static final Rejection[] REJECTIONS = Rejection.values();
   private static final byte[] NONE = {};
@@ -30,7 +36,9 @@ public final class Message {
   public MessageType type = MessageType.OK;
   public long call;
   public byte[] key = NONE;
-  public long number;
+
+  /** Its meaning depends on the type, and each meaning has a method. */
+  private long number;
 
   private byte[] array = NONE;
   private int offset;
@@ -75,6 +83,72 @@ public final class Message {
   /** Returns the reason of a {@link MessageType#REJECTED}. */
   public Rejection rejection() {
     return Fields.readEnum(body(), REJECTIONS);
+  }
+
+  /** Returns the size of the write that a {@code PROBE} announces, or 0. */
+  public long growthBytes() {
+    return number;
+  }
+
+  /** Returns whether a {@code FETCH} asks for a large cell itself instead of its digest. */
+  public boolean wantsCell() {
+    return number != 0;
+  }
+
+  /** Returns the priority of a {@code STORE}. */
+  public Priority priority() {
+    return number == 0 ? Priority.NEW_VALUE : number == 2 ? Priority.URGENT : Priority.ADMITTED;
+  }
+
+  /** Returns the time at which a {@code COUNT} decides which values have expired. */
+  public long clusterMillis() {
+    return number;
+  }
+
+  /** Returns the layout of the topology in which a replica sends an anti-entropy request. */
+  public long layout() {
+    return number;
+  }
+
+  /** Returns a shard's greatest counter after a {@code PROBE}, or its sealed one in a rejection. */
+  public long counter() {
+    return number;
+  }
+
+  /** Returns the purge floor in the response to a {@code FETCH}. */
+  public long purgeFloor() {
+    return number;
+  }
+
+  /** Returns the number of values in the response to a {@code COUNT}. */
+  public long values() {
+    return number;
+  }
+
+  /** Returns the incarnation that has responded to an anti-entropy request. */
+  public long incarnation() {
+    return number;
+  }
+
+  /** Appends a {@code PROBE}. */
+  public static void probe(ByteOutput batch, long call, byte[] key, long growthBytes) {
+    write(batch, MessageType.PROBE, call, key, growthBytes);
+  }
+
+  /** Appends a {@code FETCH}. */
+  public static void fetch(ByteOutput batch, long call, byte[] key, boolean wantsCell) {
+    write(batch, MessageType.FETCH, call, key, wantsCell ? 1 : 0);
+  }
+
+  /** Appends a {@code STORE}. */
+  @SuppressWarnings("EnumOrdinal") // The order is part of the format.
+  public static void store(ByteOutput batch, long call, byte[] key, Priority priority, Cell cell) {
+    write(batch, MessageType.STORE, call, key, priority.ordinal(), cell);
+  }
+
+  /** Appends a {@code COUNT}. */
+  public static void count(ByteOutput batch, long call, byte[] prefix, long clusterMillis) {
+    write(batch, MessageType.COUNT, call, prefix, clusterMillis);
   }
 
   /** Appends a message without a body. */

@@ -189,7 +189,7 @@ final class AntiEntropy {
       allowance -= body.remaining();
       advance(transfer, isOk && isFromReporter(transfer.pull, response) ? body : null);
     } else if (isOk) {
-      compared((Comparison) exchange, response.number, body);
+      compared((Comparison) exchange, response.incarnation(), body);
     }
     // After an exception the exchange stays, and is abandoned like one without a response.
     exchanges.remove(response.call);
@@ -240,7 +240,7 @@ final class AntiEntropy {
   }
 
   private static boolean isFromReporter(ShardPull pull, Message response) {
-    return response.number == pull.report.incarnation();
+    return response.incarnation() == pull.report.incarnation();
   }
 
   private void start(HeldShard held, HeldShard.Source source) {

@@ -76,15 +76,15 @@ final class CallServer {
     if (request.type == MessageType.STORE && (isCaughtUp || held.knowsSeal)) {
       store(held, keyOf(request), request.cell(), watermarkOf(request));
     } else if (request.type == MessageType.PROBE && local.isServing()) {
-      probe(held.shard, request.number);
+      probe(held.shard, request.growthBytes());
     } else if (!isCaughtUp) {
       reject(Rejection.CATCHING_UP);
     } else {
       switch (request.type) {
-        case FETCH -> fetch(held.shard, keyOf(request), request.number != 0);
+        case FETCH -> fetch(held.shard, keyOf(request), request.wantsCell());
         case WRITE -> write(held, keyOf(request), request.body());
         case SCAN -> scan(held.shard, request.key);
-        default -> count(held.shard, request.number);
+        default -> count(held.shard, request.clusterMillis());
       }
     }
   }
@@ -97,10 +97,11 @@ final class CallServer {
   }
 
   private static Watermark watermarkOf(Message store) {
-    if (store.number == Message.URGENT_STORE) {
-      return Watermark.RECOVERY;
-    }
-    return store.number == 0 ? Watermark.NEW_VALUE : Watermark.ADMITTED;
+    return switch (store.priority()) {
+      case NEW_VALUE -> Watermark.NEW_VALUE;
+      case ADMITTED -> Watermark.ADMITTED;
+      case URGENT -> Watermark.RECOVERY;
+    };
   }
 
   private boolean isFromClient() {

@@ -41,7 +41,7 @@ final class RepairServer {
     if (local.registered == null
         || puller == null
         || held == null
-        || request.number != local.topology.layout()) {
+        || request.layout() != local.topology.layout()) {
       Message.reject(outbox.to(peer, local.lane, 0), request.call, 0, Rejection.OTHER_EPOCH);
       return;
     }

@@ -10,12 +10,15 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -196,8 +199,27 @@ class PartitionTableTest {
       for (int partition = 0; partition < 32; partition++) {
         assertThat(table.hosts(partition)).hasSize(replicas).doesNotHaveDuplicates();
         assertThat(table.hosts(partition)).allMatch(host -> host.weight() > 0);
+        assertThat(hostsByZone(table.hosts(partition)))
+            .as("the replicas of a partition in each zone")
+            .allMatch(count -> count <= leastPerZone(hosts, replicas));
       }
     }
+  }
+
+  private static Collection<Long> hostsByZone(List<Host> hosts) {
+    return hosts.stream()
+        .filter(host -> host.weight() > 0)
+        .collect(Collectors.groupingBy(Host::zone, Collectors.counting()))
+        .values();
+  }
+
+  /** Returns the lowest limit for a zone with which all replicas of a partition find a host. */
+  private static int leastPerZone(List<Host> hosts, int replicas) {
+    return IntStream.rangeClosed(1, replicas)
+        .filter(limit ->
+            hostsByZone(hosts).stream().mapToLong(size -> Math.min(size, limit)).sum() >= replicas)
+        .findFirst()
+        .orElseThrow();
   }
 
   /** The new host once took its replicas from any zone, and left two replicas in another one. */

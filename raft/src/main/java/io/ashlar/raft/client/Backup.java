@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.function.UnaryOperator;
 
 /** Downloads a new snapshot of the group into one file. */
 public final class Backup {
@@ -26,11 +27,23 @@ public final class Backup {
 
   /** Writes the file atomically, and returns the last entry that it covers. Blocks. */
   public static long write(Caller caller, Path file) {
+    return write(
+        request ->
+            caller.await(() -> caller.call(Request.Kind.BACKUP, request, caller.adminNanos())),
+        file);
+  }
+
+  /**
+   * Does the same with any way of waiting, such as that of a simulation.
+   *
+   * @param group sends a request of the kind {@code BACKUP}, and returns its reply
+   */
+  public static long write(UnaryOperator<byte[]> group, Path file) {
     try {
       // Only the owner can read a temporary file, and a backup has the whole state.
       Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), "backup", ".partial");
       try {
-        for (int attempt = 1; !download(caller, partial); attempt++) {
+        for (int attempt = 1; !download(group, partial); attempt++) {
           if (attempt == MAX_ATTEMPTS) {
             throw new NoLeaderException(
                 "the member that served the backup has changed during each of "
@@ -50,13 +63,11 @@ public final class Backup {
     }
   }
 
-  private static boolean download(Caller caller, Path file) throws IOException {
+  private static boolean download(UnaryOperator<byte[]> group, Path file) throws IOException {
     try (OutputStream out = Files.newOutputStream(file)) {
-      SnapshotPiece piece = fetch(caller, new SnapshotFetch(0, 0));
+      SnapshotPiece piece = fetch(group, new SnapshotFetch(0, 0));
       long id = piece.id();
-      for (long offset = 0;
-          piece.id() == id;
-          piece = fetch(caller, new SnapshotFetch(id, offset))) {
+      for (long offset = 0; piece.id() == id; piece = fetch(group, new SnapshotFetch(id, offset))) {
         out.write(piece.bytes());
         offset += piece.bytes().length;
         if (offset == piece.total()) {
@@ -68,12 +79,10 @@ public final class Backup {
     }
   }
 
-  private static SnapshotPiece fetch(Caller caller, SnapshotFetch fetch) {
+  private static SnapshotPiece fetch(UnaryOperator<byte[]> group, SnapshotFetch fetch) {
     byte[] request =
         ByteBuffer.allocate(2 * Long.BYTES).putLong(fetch.id()).putLong(fetch.offset()).array();
-    byte[] reply =
-        caller.await(() -> caller.call(Request.Kind.BACKUP, request, caller.adminNanos()));
-    return (SnapshotPiece) MessageFormat.decodeOther(ByteBuffer.wrap(reply));
+    return (SnapshotPiece) MessageFormat.decodeOther(ByteBuffer.wrap(group.apply(request)));
   }
 
   private static long verify(Path file) throws IOException {

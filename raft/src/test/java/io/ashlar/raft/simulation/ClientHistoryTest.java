@@ -1,24 +1,33 @@
 package io.ashlar.raft.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.raft.KeyValueStore;
 import io.ashlar.testkit.Tier;
-import io.ashlar.testkit.simulation.SweepPlan;
+import io.ashlar.testkit.simulation.SweepResult;
+import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Outside clients in groups whose members fail and change. */
+/** Clients and an {@link Administrator} in groups whose members fail and change. */
 @Tag("ci")
 class ClientHistoryTest {
-  private static RaftSimulation simulation() {
-    return RaftSimulation.withClients(
-        KeyValueStore::new,
-        (simulation, cluster) ->
-            new HistoryClients(simulation, cluster, 4, 300)::assertLinearizable);
-  }
+  private static final int MIN_SEEDS_FOR_ALL_STEPS = 12;
 
   @Test
   void everyHistoryIsLinearizable() {
-    System.out.println(
-        simulation().runner().sweep(SweepPlan.ofProperties(1, Tier.select(2, 8, 10_000))));
+    SweepResult result =
+        RaftSimulation.withClients(KeyValueStore::new, Administrator::new)
+            .runner()
+            .withMaxTime(Duration.ofSeconds(5))
+            .sweep(RaftSimulationTest.seeds(1, Tier.select(2, 12, 10_000)));
+
+    System.out.println(result);
+    if (result.runs() >= MIN_SEEDS_FOR_ALL_STEPS) {
+      assertThat(result.reached())
+          .containsKeys(
+              Stream.of(Administrator.Step.values()).map(Enum::name).toArray(String[]::new));
+    }
   }
 }

@@ -19,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Outside clients of a {@link KeyValueStore} in a simulation, which record their history. */
 final class HistoryClients {
+  static final List<String> KEYS = List.of("key0", "key1", "key2", "key3");
+
   private final Simulation simulation;
   private final HistoryRecorder<KeyValueModel.Input, Reply<String>> recorder =
       new HistoryRecorder<>();
@@ -50,7 +52,7 @@ final class HistoryClients {
   }
 
   private void next(SimulatedNode node, KeyValueStore.Client map, int process, String seen) {
-    String key = "key" + node.random().nextInt(4);
+    String key = KEYS.get(node.random().nextInt(KEYS.size()));
     String value = process + "." + completed + ";";
     KeyValueModel.Input input =
         switch (node.random().nextInt(10)) {
@@ -99,6 +101,11 @@ final class HistoryClients {
             ? map.appendAsync(key, value)
             : map.putAsync(key, input instanceof KeyValueModel.Delete ? "" : value))
         .thenApply(previous -> Reply.done());
+  }
+
+  /** Returns the history, to which other callers may add their operations. */
+  HistoryRecorder<KeyValueModel.Input, Reply<String>> recorder() {
+    return recorder;
   }
 
   int completed() {

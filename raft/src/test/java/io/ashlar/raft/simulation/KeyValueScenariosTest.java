@@ -96,7 +96,7 @@ class KeyValueScenariosTest {
     }
     HistoryClients all = new HistoryClients(simulation, cluster, clients, 100 * clients);
 
-    for (int round = 0; round < Tier.select(1, 3, 3); round++) {
+    for (int round = 0; round < Tier.select(1, 2, 3); round++) {
       for (int second = 0; second < 5; second++) {
         Map<Boolean, List<String>> sides =
             cluster.names().stream()

@@ -195,6 +195,17 @@ final class MemberProcess implements NodeProgram {
     diskDelayMillis = millis;
   }
 
+  /** Rejects all writes for a while. A member that stops because of that restarts with space. */
+  void fillDisk(long millis) {
+    Incarnation running = current;
+    if (running != null && running.node.fileSystem() instanceof CrashFileSystem disk) {
+      running.hasFaultyDisk = true;
+      disk.inject(FileFault.noSpace(), OperationKind.WRITE);
+      Object unused =
+          running.node.executor().schedule(disk::clearFaults, millis, TimeUnit.MILLISECONDS);
+    }
+  }
+
   /** Stops the disk until the next restart. */
   void hangDisk() {
     if (current != null) {

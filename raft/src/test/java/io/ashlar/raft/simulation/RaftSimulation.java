@@ -93,12 +93,20 @@ public final class RaftSimulation {
   /** The clients of a cluster. */
   @FunctionalInterface
   interface Clients {
-    /**
-     * Starts the clients.
-     *
-     * @return is called at the end of the run, and throws if the clients saw what must not be
-     */
-    Runnable start(Simulation simulation, SimulatedCluster cluster);
+    /** Starts the clients. */
+    Workload start(Simulation simulation, SimulatedCluster cluster);
+  }
+
+  /** The clients of one run. */
+  @FunctionalInterface
+  interface Workload {
+    /** Runs the simulation while faults occur. Clients that wait for their calls do that here. */
+    default void runFor(Simulation simulation, Duration time) {
+      simulation.runFor(time);
+    }
+
+    /** Is called at the end of the run, and throws if the clients saw what must not be. */
+    void check();
   }
 
   private RaftSimulation(
@@ -201,7 +209,7 @@ public final class RaftSimulation {
 
   private void run(Simulation simulation, SimulatedCluster cluster, SeededRandom random) {
     simulation.runFor(Duration.ZERO); // The first start prepares the directories.
-    Runnable verdict = clients.start(simulation, cluster);
+    Workload workload = clients.start(simulation, cluster);
     Operator operator = new Operator(simulation, cluster);
     operator.start();
     Maintenance maintenance = new Maintenance(simulation, cluster);
@@ -210,7 +218,7 @@ public final class RaftSimulation {
     }
     simulation.faults().targets(cluster.names()).aim("leader", cluster::leaderName);
     simulation.faults().unleash(swarm(simulation, cluster), time);
-    simulation.runFor(time);
+    workload.runFor(simulation, time);
     simulation.faults().cease();
     cluster.ambush().end();
     cluster.setConditions(LinkConditions.ofDefaults());
@@ -223,7 +231,7 @@ public final class RaftSimulation {
     if (!simulation.runUntil(operator::listenersAreCurrent, RECOVERY)) {
       throw new AssertionError("a listener has missed a change of the leadership");
     }
-    verdict.run();
+    workload.check();
   }
 
   private ClusterPlan plan(SeededRandom random) {
@@ -280,7 +288,7 @@ public final class RaftSimulation {
   }
 
   /** Proposes commands and reads, mostly to the newest leader, sometimes several immediately. */
-  private static Runnable propose(
+  private static Workload propose(
       Simulation simulation,
       SimulatedCluster cluster,
       Function<? super RandomGenerator, byte[]> commands) {

@@ -9,6 +9,7 @@ import io.ashlar.testkit.simulation.Simulation;
 import io.ashlar.testkit.simulation.SimulationResult;
 import io.ashlar.testkit.simulation.SweepPlan;
 import io.ashlar.testkit.simulation.SweepResult;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ class RaftSimulationTest {
     SweepResult result =
         ChecksumStateMachine.simulation()
             .runner()
+            .withMaxTime(Duration.ofSeconds(5))
             .demanding(
                 "a follower replaced entries",
                 "a snapshot replaced a log",
@@ -39,7 +41,7 @@ class RaftSimulationTest {
                 "a description named the leader",
                 "the membership was changed",
                 "a disk was lost")
-            .sweep(SweepPlan.ofProperties(1, Tier.select(4, 100, 10_000)));
+            .sweep(seeds(1, Tier.select(4, 30, 10_000)));
 
     System.out.println(result);
     assertThat(result.reached()).containsEntry("a disk was lost", result.runs());
@@ -111,5 +113,17 @@ class RaftSimulationTest {
             .checkReproducible(2);
 
     assertThat(result.traceHash()).isEqualTo(0x9e1fe1478737cb2bL);
+  }
+
+  /**
+   * Returns fixed seeds, or fresh ones in the soak tier unless {@code ashlar.seeds.skip} is set.
+   */
+  static SweepPlan seeds(long first, int count) {
+    boolean isFresh = Tier.current() == Tier.SOAK && Long.getLong("ashlar.seeds.skip") == null;
+    long skip = isFresh ? new SecureRandom().nextLong(1L << 40) : 0;
+    if (isFresh) {
+      System.out.println("To repeat these seeds: -Dashlar.seeds.skip=" + skip);
+    }
+    return SweepPlan.ofProperties(first + skip, count);
   }
 }

@@ -3,16 +3,18 @@ package io.ashlar.raft.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.FormatSample;
+import io.ashlar.raft.core.Cores;
+import io.ashlar.raft.core.Membership;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads data that an earlier build has written; see {@code docs/compatibility.md}. */
-@Tag("soak")
 class FormatSamplesTest {
   @TempDir Path directory;
 
@@ -28,6 +30,57 @@ class FormatSamplesTest {
         .isNotEmpty()
         .isSubsetOf(MessageFormatTest.messages());
     assertThat(encodedMessages()).containsAll(lines);
+  }
+
+  @Test
+  void otherMessagesKeepTheirBytes() throws Exception {
+    Path file = directory.resolve("messages.hex");
+    List<String> lines = new ArrayList<>();
+    for (EngineMessage message : engineMessages()) {
+      byte[] bytes = MessageFormatTest.bytes(new MessageWriter().message(message));
+      lines.add(HexFormat.of().formatHex(bytes));
+      assertThat(MessageFormat.decodeOther(ByteBuffer.wrap(bytes)))
+          .usingRecursiveComparison()
+          .isEqualTo(message);
+    }
+
+    FormatSample.extract("engine-messages-0.1.zip", directory, () -> Files.write(file, lines));
+
+    assertThat(lines).containsAll(Files.readAllLines(file));
+  }
+
+  private static List<EngineMessage> engineMessages() {
+    byte[] bytes = {1, 2, 3};
+    Membership members = Cores.voters(2);
+    List<EngineMessage> messages = new ArrayList<>();
+    messages.add(
+        new Handshake(
+            new Progress(7, 2, List.of(5L, 6L), 3, 9),
+            new Witness(1, 2, 3, 4, 5, 6),
+            "host:1",
+            1,
+            List.of("alpha"),
+            4,
+            members,
+            List.of(8)));
+    messages.add(new Announcement(5, "alpha", "a summary", 6));
+    messages.add(new SnapshotFetch(1, 2));
+    messages.add(new SnapshotPiece(1, 2, 3, bytes));
+    for (Request.Kind kind : Request.Kind.values()) {
+      messages.add(new Request(kind.name().hashCode(), kind, bytes));
+    }
+    for (Reply.Status status : Reply.Status.values()) {
+      messages.add(new Response(status.name().hashCode(), new Reply(status, 9, bytes)));
+    }
+    for (Change.Type type : Change.Type.values()) {
+      Change change = new Change(type, type.name(), "host:2", "beta", 7, true);
+      messages.add(new Request(1, Request.Kind.CHANGE, change.encode()));
+    }
+    messages.add(
+        new Request(2, Request.Kind.SESSION, new SessionCommand(1, 2, 3, false, bytes).encode()));
+    MemberReport report = new MemberReport(members.members().get(0), true, false, 4);
+    messages.add(new Response(3, Reply.ok(0, MemberReport.encode(List.of(report)))));
+    return messages;
   }
 
   private void record() throws Exception {

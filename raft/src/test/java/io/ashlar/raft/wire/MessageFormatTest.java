@@ -153,7 +153,7 @@ class MessageFormatTest {
     return bytes(writer.message(message));
   }
 
-  private static byte[] bytes(MessageWriter writer) {
+  static byte[] bytes(MessageWriter writer) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     for (ByteBuffer part : writer.parts()) {
       bytes.write(part.array(), part.position(), part.remaining());
