@@ -24,7 +24,6 @@ final class MeterSet {
     if (predecessor != null && !hasWarned) {
       hasWarned = true;
       LOG.atWarn()
-          .addKeyValue("meter", predecessor.getId())
           .log(
               "{} replaces the meter of another cache; to measure both,"
                   + " give each a name of its own",

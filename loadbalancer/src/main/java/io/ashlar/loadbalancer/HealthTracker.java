@@ -17,8 +17,7 @@ final class HealthTracker {
 
   private static final String CHANGED = "{} of {} was {}, is {}: {}";
 
-  private record Change(
-      String endpoint, HealthState from, HealthState to, HealthReason reason, String why) {}
+  private record Change(String endpoint, HealthState from, HealthState to, String why) {}
 
   private final String balancer;
   private final LongAdder ejections = new LongAdder();
@@ -37,7 +36,7 @@ final class HealthTracker {
     if (reason == HealthReason.EJECTED) {
       ejections.increment();
     }
-    changes.add(new Change(member.endpoint().id(), before, member.health(), reason, why));
+    changes.add(new Change(member.endpoint().id(), before, member.health(), why));
     return true;
   }
 
@@ -47,7 +46,7 @@ final class HealthTracker {
     if (!member.clear(reason)) {
       return false;
     }
-    changes.add(new Change(member.endpoint().id(), before, member.health(), reason, why));
+    changes.add(new Change(member.endpoint().id(), before, member.health(), why));
     return true;
   }
 
@@ -70,22 +69,11 @@ final class HealthTracker {
   }
 
   private void write(Change change) {
-    boolean warn = change.to == HealthState.UNHEALTHY;
     Object[] words = {change.endpoint, balancer, change.from, change.to, change.why};
-    try {
-      (warn ? LOG.atWarn() : LOG.atInfo())
-          .addKeyValue("balancer", balancer)
-          .addKeyValue("endpoint", change.endpoint)
-          .addKeyValue("from", change.from)
-          .addKeyValue("to", change.to)
-          .addKeyValue("reason", change.reason)
-          .log(CHANGED, words);
-    } catch (LinkageError e) { // slf4j-api 1.7 has no key-value pairs
-      if (warn) {
-        LOG.warn(CHANGED, words);
-      } else {
-        LOG.info(CHANGED, words);
-      }
+    if (change.to == HealthState.UNHEALTHY) {
+      LOG.warn(CHANGED, words);
+    } else {
+      LOG.info(CHANGED, words);
     }
   }
 }

@@ -92,7 +92,6 @@ public final class LoadBalancerMetrics implements MeterBinder {
       if (former != null) {
         former.remove();
         LOG.atWarn()
-            .addKeyValue("name", balancer.name())
             .log(
                 "{} replaces the meters of a balancer that is still open; to measure both,"
                     + " give each a name of its own",

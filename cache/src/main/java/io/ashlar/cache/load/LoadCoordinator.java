@@ -186,7 +186,6 @@ public final class LoadCoordinator<K, V> {
     List<K> keys = keysOf(batch.filter(load -> load.kind == Kind.REFRESH).toList());
     if (!keys.isEmpty()) {
       LOG.atWarn()
-          .addKeyValue("cache", name)
           .setCause(failure)
           .log("cache={}, keys={}, a refresh failed, the old value stays", name, keys);
     }

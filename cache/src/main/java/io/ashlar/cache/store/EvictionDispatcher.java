@@ -76,8 +76,6 @@ public final class EvictionDispatcher<K, V> {
       // Catches everything, because the caller's operation has succeeded and other notices are
       // queued behind this one.
       LOG.atWarn()
-          .addKeyValue("cache", cacheName)
-          .addKeyValue("cause", notice.cause)
           .setCause(failure)
           .log("cache={}, the eviction listener failed, cause={}", cacheName, notice.cause);
     } finally {

@@ -96,7 +96,6 @@ final class ExpiryTimer {
       // The time stays on the stack, so after the scheduler has shut down, this is logged only once
       // for each earlier end.
       LOG.atWarn()
-          .addKeyValue("cache", cacheName)
           .setCause(e)
           .log(
               "cache={}, the scheduler rejected a task, so expired entries are not removed",
@@ -115,7 +114,6 @@ final class ExpiryTimer {
       // Thrown by the ticker, since exceptions of listeners are caught. The next write schedules
       // another task.
       LOG.atWarn()
-          .addKeyValue("cache", name)
           .setCause(e)
           .log("cache={}, the ticker failed, so expired entries are not removed", name);
     }

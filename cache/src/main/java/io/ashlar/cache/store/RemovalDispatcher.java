@@ -137,8 +137,6 @@ public final class RemovalDispatcher<K, V> {
         // Catches everything, because the caller's operation has succeeded and other notices are
         // queued behind this one.
         LOG.atWarn()
-            .addKeyValue("cache", cacheName)
-            .addKeyValue("cause", notice.cause)
             .setCause(failure)
             .log("cache={}, the removal listener failed, cause={}", cacheName, notice.cause);
       } finally {

@@ -220,8 +220,6 @@ public final class HashTable<K, V> {
     if (others >= SLOW_CHAIN && !warned) {
       warned = true;
       LOG.atWarn()
-          .addKeyValue("keys", others)
-          .addKeyValue("type", key.getClass())
           .log(
               "{} keys of {} share one hashCode, so each request for one compares it with all of them;"
                   + " mix hashCode better or implement Comparable",

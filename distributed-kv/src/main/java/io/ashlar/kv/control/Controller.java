@@ -190,8 +190,6 @@ public final class Controller {
    */
   private void replaceGroup(Topology topology) {
     LOG.atWarn()
-        .addKeyValue("name", links.self().name)
-        .addKeyValue("version", topology.version())
         .log(
             "{} replaces the metadata group, which has no leader, starting from version {} of the topology",
             links.self().name,

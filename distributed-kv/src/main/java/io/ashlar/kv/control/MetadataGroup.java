@@ -109,7 +109,6 @@ public final class MetadataGroup {
       }
     } catch (RuntimeException e) {
       LOG.atError()
-          .addKeyValue("name", peers.cluster().self())
           .setCause(e)
           .log(
               "{} cannot start its member of the metadata group, and tries again",

@@ -129,10 +129,9 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
             .count();
     if (count > 0) {
       LOG.atWarn()
-          .addKeyValue("name", coordinator.name)
-          .addKeyValue("bucket", binding.request.name())
           .log(
-              "A scan of {} has skipped {} unreadable cells in partition {}",
+              "{}: a scan of {} has skipped {} unreadable cells in partition {}",
+              coordinator.name,
               binding.request.name(),
               count,
               partition);

@@ -237,7 +237,7 @@ final class DiskLane implements Outbox {
   private void checkSpace() {
     store.measure();
     if (space.isFull() && !isFull) {
-      LOG.atWarn().addKeyValue("name", name).log("{} {}", name, Rejection.DISK_FULL.text);
+      LOG.atWarn().log("{} {}", name, Rejection.DISK_FULL.text);
     }
     isFull = space.isFull();
   }
@@ -294,10 +294,7 @@ final class DiskLane implements Outbox {
     try {
       event.run();
     } catch (RuntimeException e) {
-      LOG.atError()
-          .addKeyValue("name", name)
-          .setCause(e)
-          .log("{} has dropped a batch of messages, and continues", name);
+      LOG.atError().setCause(e).log("{} has dropped a batch of messages, and continues", name);
     }
   }
 
@@ -316,10 +313,7 @@ final class DiskLane implements Outbox {
       writeFailure = null;
     } catch (RuntimeException e) {
       if (writeFailure == null) {
-        LOG.atError()
-            .addKeyValue("name", name)
-            .setCause(e)
-            .log("{} cannot write to its disk, and rejects requests", name);
+        LOG.atError().setCause(e).log("{} cannot write to its disk, and rejects requests", name);
         released = List.of(); // Later turns produce only rejections.
       }
       writeFailure =
@@ -356,10 +350,7 @@ final class DiskLane implements Outbox {
     try {
       compaction.run();
     } catch (RuntimeException e) {
-      LOG.atInfo()
-          .addKeyValue("name", name)
-          .addKeyValue("cause", e.getMessage())
-          .log("{} frees the space of deleted data later: {}", name, e.getMessage());
+      LOG.atInfo().log("{} frees the space of deleted data later: {}", name, e.getMessage());
     }
   }
 
@@ -391,7 +382,6 @@ final class DiskLane implements Outbox {
     ownThread.shutdown();
     if (!done.completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS).join()) {
       LOG.atWarn()
-          .addKeyValue("name", name)
           .log(
               "{} was closed before its data was synced. Its next start is like one after a crash",
               name);
@@ -404,7 +394,7 @@ final class DiskLane implements Outbox {
       store.end();
       return true;
     } catch (RuntimeException e) {
-      LOG.atWarn().addKeyValue("name", name).setCause(e).log("{} cannot close its directory", name);
+      LOG.atWarn().setCause(e).log("{} cannot close its directory", name);
       return false;
     }
   }

@@ -141,10 +141,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
         adopt(server.storedTopology());
       }
     } catch (IllegalStateException e) {
-      LOG.atWarn()
-          .addKeyValue("name", settings.name())
-          .addKeyValue("cause", e.getMessage())
-          .log("{} cannot start: {}", settings.name(), e.getMessage());
+      LOG.atWarn().log("{} cannot start: {}", settings.name(), e.getMessage());
       closed();
       return;
     }
@@ -190,10 +187,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       endTurn();
     } catch (RuntimeException | OutOfMemoryError e) {
       isInTurn = false;
-      LOG.atError()
-          .addKeyValue("name", settings.name())
-          .setCause(e)
-          .log("{} has failed in a task, and continues", settings.name());
+      LOG.atError().setCause(e).log("{} has failed in a task, and continues", settings.name());
     }
   }
 

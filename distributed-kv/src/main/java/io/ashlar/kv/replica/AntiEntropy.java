@@ -291,7 +291,6 @@ final class AntiEntropy {
     if (!hasWarnedOfSpace) {
       hasWarnedOfSpace = true;
       LOG.atWarn()
-          .addKeyValue("name", local.settings.name())
           .log(
               "{} cannot copy its buckets in memory: it {}",
               local.settings.name(),
@@ -325,8 +324,6 @@ final class AntiEntropy {
     if (!pull.source.isDiverged) {
       pull.source.isDiverged = true;
       LOG.atError()
-          .addKeyValue("name", local.settings.name())
-          .addKeyValue("bucket", pull.held.bucket.name())
           .log(
               "{} has diverged from {} in partition {} of the bucket {}: it lacks a value that it cannot repair, with the encoded key 0x{}. Write or delete that key again, or restart the faulty node with an empty directory",
               local.settings.name(),

@@ -67,7 +67,6 @@ final class CatchUp {
     long found = local.store.completeSince(BucketStorage.SYNC);
     if (local.lane == Lane.DISK && found < self.served()) {
       LOG.atWarn()
-          .addKeyValue("name", self.name())
           .log(
               "{} has {}, and serves after it has copied from the other replicas",
               self.name(),
@@ -127,8 +126,6 @@ final class CatchUp {
     if (!meetsEachMajority && hasAll && !hasWarned) {
       hasWarned = true;
       LOG.atWarn()
-          .addKeyValue("name", local.settings.name())
-          .addKeyValue("bucket", held.bucket.name())
           .log(
               "{}: {} of the {} replicas of the bucket {} may have lost data at the same time. The bucket continues with all that is left",
               local.settings.name(),

@@ -141,10 +141,7 @@ public final class Replica {
     if (readFailure == null && e instanceof CorruptionException) {
       readFailure =
           "has a corrupt file: restart it with an empty directory (" + e.getMessage() + ")";
-      LOG.atError()
-          .addKeyValue("name", local.settings.name())
-          .setCause(e)
-          .log("{} {}", local.settings.name(), readFailure);
+      LOG.atError().setCause(e).log("{} {}", local.settings.name(), readFailure);
     }
   }
 

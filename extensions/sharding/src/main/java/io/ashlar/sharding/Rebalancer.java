@@ -212,10 +212,8 @@ public final class Rebalancer {
         BucketMove move =
             new BucketMove(cluster, job.recovery(), job.schema(), settings, group, target);
         MoveReport moved = new MoveReport(group.cardinality(), move.run(), move.longestPause());
-        LOG.atInfo()
-            .addKeyValue("source", source)
-            .addKeyValue("target", target)
-            .log("Moved from {} to {}: {}", source, target, moved);
+        LOG.atInfo().log("Moved from {} to {}: {}", source, target, moved);
+
         report = report.plus(moved);
       }
     }

@@ -86,9 +86,7 @@ final class LeaderThread {
           Thread.sleep(PAUSE_MILLIS);
         }
       } catch (InterruptedException e) {
-        LOG.atDebug()
-            .addKeyValue("name", name)
-            .log("{}: the pause of the leader's task was interrupted", name);
+        LOG.atDebug().log("{}: the pause of the leader's task was interrupted", name);
       }
     }
   }
@@ -100,8 +98,6 @@ final class LeaderThread {
     } catch (Throwable e) {
       if (current == token) {
         LOG.atError()
-            .addKeyValue("name", name)
-            .addKeyValue("term", token)
             .setCause(e)
             .log("{}: the task of the leader has failed in term {}", name, token);
       }

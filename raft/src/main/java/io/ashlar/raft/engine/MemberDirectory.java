@@ -77,9 +77,6 @@ record MemberDirectory(
             e);
       }
       LOG.atWarn()
-          .addKeyValue("name", settings.label())
-          .addKeyValue("directory", aside)
-          .addKeyValue("cause", e.getMessage())
           .log(
               "{} moves its corrupt directory to {}, and gets the state from the others: {}",
               settings.label(),
@@ -151,7 +148,7 @@ record MemberDirectory(
     try {
       SnapshotStore.delete(folder);
     } catch (IOException | UncheckedIOException e) {
-      LOG.atWarn().addKeyValue("directory", folder).setCause(e).log("cannot delete {}", folder);
+      LOG.atWarn().setCause(e).log("cannot delete {}", folder);
     }
   }
 }

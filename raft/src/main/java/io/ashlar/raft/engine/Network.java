@@ -246,18 +246,14 @@ final class Network implements PeerHandler {
                   core.membership().clusterId()));
     } else if (witnesses.own().isBehind(handshake.witness())) {
       LOG.atWarn()
-          .addKeyValue("name", settings.label())
-          .addKeyValue("peer", name)
           .log(
               "{} has an older copy of its directory than {} has seen. It continues as a new incarnation. Never copy a directory back: empty it",
               settings.label(),
               name);
       reincarnate();
     } else if (isSuperseded(handshake)) {
-      LOG.atInfo()
-          .addKeyValue("name", settings.label())
-          .log(
-              "{} is no member of its group, and continues as a new incarnation", settings.label());
+      LOG.atInfo().log(
+          "{} is no member of its group, and continues as a new incarnation", settings.label());
       reincarnate();
     } else if (handshake.progress().isBehind(witnesses.of(name))) {
       admission.reject(

@@ -114,7 +114,6 @@ public final class NodeRuntime {
         && (settings.cluster().bootstraps() || settings.isInMemory())
         && settings.founders().equals(List.of(name))) {
       LOG.atWarn()
-          .addKeyValue("name", settings.label())
           .log(
               "{} is configured as the only founder, but its group has {}: list them all",
               settings.label(),
@@ -181,7 +180,6 @@ public final class NodeRuntime {
                 listener, task -> Threads.daemon(settings.label() + "-failure", task).start())
             .exceptionally(e -> {
               LOG.atError()
-                  .addKeyValue("name", settings.label())
                   .setCause(e)
                   .log("{}: a listener of the failure has failed", settings.label());
               return null;
@@ -271,7 +269,7 @@ public final class NodeRuntime {
     }
     return result
         .exceptionally(failure -> {
-          LOG.atError().addKeyValue("name", name).setCause(failure).log("{} has failed", name);
+          LOG.atError().setCause(failure).log("{} has failed", name);
           return otherwise;
         })
         .completeOnTimeout(otherwise, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)

@@ -287,7 +287,6 @@ final class RaftEngine implements Network.Inputs {
     core.setEligible(stuckChecks < STUCK_CHECKS && drained == null);
     if (stuckChecks == STUCK_CHECKS) {
       LOG.atWarn()
-          .addKeyValue("name", settings.label())
           .log(
               "{}: the state machine or a callback in its thread has made no progress for {} ms{}",
               settings.label(),
@@ -497,7 +496,6 @@ final class RaftEngine implements Network.Inputs {
   public void closed() {
     if (end == null) {
       LOG.atWarn()
-          .addKeyValue("name", settings.label())
           .log(
               "{} {}. Close a member before its Peers and their transport",
               settings.label(),
@@ -539,10 +537,7 @@ final class RaftEngine implements Network.Inputs {
   private void fail(Throwable cause) {
     if (end == null) {
       observer.failed(cause);
-      LOG.atError()
-          .addKeyValue("name", settings.label())
-          .setCause(cause)
-          .log("{} stops and must be restarted", settings.label());
+      LOG.atError().setCause(cause).log("{} stops and must be restarted", settings.label());
       Throwable reason = cause.getCause();
       end("has failed: " + cause + (reason == null ? "" : ", caused by " + reason), cause);
     }

@@ -66,16 +66,12 @@ final class Reconfiguration {
 
   private void append(Membership next) {
     long index = core.changeMembership(next);
-    LOG.atInfo()
-        .addKeyValue("name", label)
-        .addKeyValue("index", index)
-        .addKeyValue("version", next.version())
-        .log(
-            "{} changes the membership at entry {} to version {} with {}",
-            label,
-            index,
-            next.version(),
-            next.members().stream().map(member -> member.name() + " " + member.status()).toList());
+    LOG.atInfo().log(
+        "{} changes the membership at entry {} to version {} with {}",
+        label,
+        index,
+        next.version(),
+        next.members().stream().map(member -> member.name() + " " + member.status()).toList());
   }
 
   private Membership promote(Membership present) {

@@ -97,11 +97,7 @@ final class RoleReporter {
     String reason =
         ID.matcher(next.reason())
             .replaceAll(id -> Matcher.quoteReplacement(names.apply(Integer.parseInt(id.group(1)))));
-    LOG.atInfo()
-        .addKeyValue("name", label)
-        .addKeyValue("term", next.term())
-        .addKeyValue("reason", reason)
-        .log("{} {} in term {}: {}", label, verb, next.term(), reason);
+    LOG.atInfo().log("{} {} in term {}: {}", label, verb, next.term(), reason);
   }
 
   /**

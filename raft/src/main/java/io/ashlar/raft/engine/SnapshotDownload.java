@@ -139,10 +139,7 @@ final class SnapshotDownload {
         e.addSuppressed(f);
       }
       loop.execute(() -> {
-        LOG.atWarn()
-            .addKeyValue("name", name)
-            .setCause(e)
-            .log("{} could not store a snapshot and begins again", name);
+        LOG.atWarn().setCause(e).log("{} could not store a snapshot and begins again", name);
         wasCorrupt = e instanceof CorruptionException;
         reset();
       });

@@ -148,11 +148,8 @@ final class SnapshotMaker {
       loop.execute(() -> {
         if (end == null) {
           lastBytes = snapshot.length();
-          LOG.atInfo()
-              .addKeyValue("name", name)
-              .addKeyValue("index", applied.index())
-              .addKeyValue("bytes", lastBytes)
-              .log("{} has a snapshot up to entry {}, {} bytes", name, applied.index(), lastBytes);
+          LOG.atInfo().log(
+              "{} has a snapshot up to entry {}, {} bytes", name, applied.index(), lastBytes);
           onMade.accept(snapshot);
         }
       });
@@ -173,10 +170,7 @@ final class SnapshotMaker {
   private void fail(Throwable cause) {
     loop.execute(() -> {
       if (supported) {
-        LOG.atWarn()
-            .addKeyValue("name", name)
-            .setCause(cause)
-            .log("{} could not make a snapshot", name);
+        LOG.atWarn().setCause(cause).log("{} could not make a snapshot", name);
       }
       CompletableFuture<Long> failed = running;
       running = null;

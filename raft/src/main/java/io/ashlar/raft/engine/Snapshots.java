@@ -197,10 +197,7 @@ final class Snapshots implements SnapshotDownload.Owner {
       store.deleteBefore(
           Math.min(Objects.requireNonNull(newest).mark().index(), backups.oldestIndex()));
     } catch (IOException | RuntimeException e) {
-      LOG.atWarn()
-          .addKeyValue("name", name)
-          .setCause(e)
-          .log("{} could not delete an old snapshot", name);
+      LOG.atWarn().setCause(e).log("{} could not delete an old snapshot", name);
     }
   }
 
@@ -323,10 +320,7 @@ final class Snapshots implements SnapshotDownload.Owner {
       }
       return new SnapshotPiece(id, offset, snapshot.length(), snapshot.read(offset, bytes));
     } catch (IOException | RuntimeException | Error e) {
-      LOG.atWarn()
-          .addKeyValue("name", name)
-          .addKeyValue("cause", e.toString())
-          .log("{} cannot read its snapshot, and makes a new one: {}", name, e.toString());
+      LOG.atWarn().log("{} cannot read its snapshot, and makes a new one: {}", name, e.toString());
       loop.execute(() -> {
         maker.replaceSoon();
         appendEntry.run();

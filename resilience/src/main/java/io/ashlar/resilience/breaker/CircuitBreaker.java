@@ -549,10 +549,6 @@ public final class CircuitBreaker implements Guard {
     boolean opens = to == CircuitState.OPEN || to == CircuitState.FORCED_OPEN;
     if (opens || to == CircuitState.CLOSED) {
       (opens ? LOG.atWarn() : LOG.atInfo())
-          .addKeyValue("breaker", name)
-          .addKeyValue("from", from)
-          .addKeyValue("to", to)
-          .addKeyValue("reason", reason)
           .log("circuit {} was {}, is {}: {}", name, from, to, reason);
     }
   }

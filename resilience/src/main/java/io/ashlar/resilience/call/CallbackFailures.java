@@ -25,8 +25,6 @@ public final class CallbackFailures {
     long total = count.incrementAndGet();
     if (Long.bitCount(total) == 1) {
       log.atWarn()
-          .addKeyValue("name", name)
-          .addKeyValue("count", total)
           .setCause(failure)
           .log("{}={}, {}, {} such failures so far", kind, name, what, total);
     }

@@ -58,13 +58,10 @@ public final class FailureLog {
       }
       if (logged.add(failure.getClass())) {
         loggedAt = now;
-        log.atWarn()
-            .addKeyValue("name", job)
-            .setCause(failure)
-            .log("{} has failed and will retry", job);
+        log.atWarn().setCause(failure).log("{} has failed and will retry", job);
       } else if (now.isAfter(loggedAt.plus(REMINDER_INTERVAL))) {
         loggedAt = now;
-        log.atWarn().addKeyValue("name", job).log(toString());
+        log.atWarn().log(toString());
       }
       return failures;
     } finally {
@@ -77,10 +74,8 @@ public final class FailureLog {
     lock.lock();
     try {
       if (last != null) {
-        log.atInfo()
-            .addKeyValue("name", job)
-            .addKeyValue("failures", failures)
-            .log("{} has recovered after {} failures", job, failures);
+        log.atInfo().log("{} has recovered after {} failures", job, failures);
+
         last = null;
         failures = 0;
         logged.clear();

@@ -44,7 +44,6 @@ public final class MeterSet {
       if (predecessor != null && !hasWarned) {
         hasWarned = true;
         LOG.atWarn()
-            .addKeyValue("meter", predecessor.getId())
             .log(
                 "{} replaces the meter of an object that is still open; to measure both,"
                     + " give each a name of its own",

@@ -253,7 +253,6 @@ public final class Retry implements Guard {
     long count = unaffordable.incrementAndGet();
     if ((count & (count - 1)) == 0) {
       LOG.atWarn()
-          .addKeyValue("retry", options.name())
           .log(
               "the budget of retry {} is empty, {} calls were not retried so far",
               options.name(),

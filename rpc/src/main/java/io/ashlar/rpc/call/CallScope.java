@@ -128,7 +128,6 @@ public abstract class CallScope implements IncomingCall {
               action.run();
             } catch (Throwable e) {
               LOG.atError()
-                  .addKeyValue("method", method())
                   .setCause(e)
                   .log("an action of {} failed after its cancellation", method());
             }

@@ -113,11 +113,7 @@ public final class MethodFormats {
         try {
           return declared.toFailure(cause);
         } catch (IllegalAccessException | RuntimeException e) {
-          LOG.atError()
-              .addKeyValue("method", method)
-              .addKeyValue("type", declared.type.getName())
-              .setCause(e)
-              .log("{} cannot send its {}", method, declared.type.getName());
+          LOG.atError().setCause(e).log("{} cannot send its {}", method, declared.type.getName());
         }
       }
     }
@@ -136,7 +132,6 @@ public final class MethodFormats {
           return withCause(declared.create(detail, general), general);
         } catch (ReflectiveOperationException | RuntimeException e) {
           LOG.atWarn()
-              .addKeyValue("type", declared.type.getName())
               .setCause(e)
               .log("cannot create the {} of the server", declared.type.getName());
         }

@@ -260,9 +260,8 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   private void endCheck(long sent) {
     if (checking && pingNanos == sent && !hasEnded()) {
-      LOG.atInfo()
-          .addKeyValue("peer", connection.remoteAddress())
-          .log("resets the connection with {}, which was idle", connection.remoteAddress());
+      LOG.atInfo().log("resets the connection with {}, which was idle", connection.remoteAddress());
+
       reset("no response to a ping after a quiet time");
     }
   }
@@ -496,9 +495,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     draining = true;
     link.retire(this, code == StatusCode.UNAVAILABLE);
     if (code != StatusCode.UNAVAILABLE) {
-      LOG.atWarn()
-          .addKeyValue("peer", connection.remoteAddress())
-          .log("{} ends the connection: {}", connection.remoteAddress(), goAwayReason);
+      LOG.atWarn().log("{} ends the connection: {}", connection.remoteAddress(), goAwayReason);
     }
   }
 

@@ -135,9 +135,7 @@ final class EndpointLink {
             return;
           }
           if (failures > 0) {
-            LOG.atInfo()
-                .addKeyValue("peer", address())
-                .log("connected with {} after {} attempts", address(), failures + 1);
+            LOG.atInfo().log("connected with {} after {} attempts", address(), failures + 1);
           }
           lastFailure = "the last connection has ended"; // earlier failures explain no later one
           ClientConnection previous = ready.getAndSet(connection);
@@ -200,10 +198,8 @@ final class EndpointLink {
     }
     failures++;
     if ((failures & (failures - 1)) == 0) {
-      LOG.atInfo()
-          .addKeyValue("peer", address())
-          .addKeyValue("failures", failures)
-          .log("no connection with {} after {} attempts: {}", address(), failures, lastFailure);
+      LOG.atInfo().log(
+          "no connection with {} after {} attempts: {}", address(), failures, lastFailure);
     }
     lastDelay = BACKOFF.nanos(failures, lastDelay, random);
     resting = true;

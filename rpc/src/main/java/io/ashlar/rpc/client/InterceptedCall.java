@@ -127,7 +127,6 @@ final class InterceptedCall implements OutgoingCall, Traced {
         listener.accept(failure);
       } catch (Throwable e) {
         LOG.atError()
-            .addKeyValue("method", method())
             .setCause(e)
             .log("an interceptor's listener failed at the end of {}", method());
       }

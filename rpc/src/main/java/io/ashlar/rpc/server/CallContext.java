@@ -170,10 +170,7 @@ public abstract class CallContext extends CallScope implements Traced {
           try {
             listener.accept(reason == null ? null : exceptionOf(reason, -1));
           } catch (Throwable e) {
-            LOG.atError()
-                .addKeyValue("method", method())
-                .setCause(e)
-                .log("a listener failed at the end of {}", method());
+            LOG.atError().setCause(e).log("a listener failed at the end of {}", method());
           }
         });
     if (ended) {
@@ -229,15 +226,12 @@ public abstract class CallContext extends CallScope implements Traced {
 
   private void writeLog(Failure reason, Throwable thrown) {
     if (reason.isUnexpected() && !(isAbandoned() && followsFromCancellation(thrown))) {
-      LOG.atError().addKeyValue("method", method()).setCause(thrown).log("{} failed", method());
+      LOG.atError().setCause(thrown).log("{} failed", method());
     } else if (HandlerExceptions.hidesItsCause(reason) && !isCancelled()) {
       // Under overload, these come in large numbers.
       long count = method.stats().count(reason.code()) + 1;
       if (count <= ALWAYS_LOGGED || Long.bitCount(count) == 1) {
         LOG.atWarn()
-            .addKeyValue("method", method())
-            .addKeyValue("code", reason.code())
-            .addKeyValue("count", count)
             .setCause(thrown)
             .log("{} failed with {}, {} times so far", method(), reason.code(), count);
       }
@@ -255,10 +249,7 @@ public abstract class CallContext extends CallScope implements Traced {
           if (thrown != null
               && !followsFromCancellation(thrown)
               && HandlerExceptions.classify(thrown, formats, method).isUnexpected()) {
-            LOG.atError()
-                .addKeyValue("method", method)
-                .setCause(thrown)
-                .log("{} failed after its caller had left", method);
+            LOG.atError().setCause(thrown).log("{} failed after its caller had left", method);
           }
         });
   }

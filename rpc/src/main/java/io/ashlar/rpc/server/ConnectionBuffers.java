@@ -96,10 +96,8 @@ final class ConnectionBuffers {
 
   private void reset(String reason) {
     if (connection.isOpen()) {
-      LOG.atInfo()
-          .addKeyValue("peer", connection.remoteAddress())
-          .addKeyValue("cause", reason)
-          .log("resets the connection with {}: {}", connection.remoteAddress(), reason);
+      LOG.atInfo().log("resets the connection with {}: {}", connection.remoteAddress(), reason);
+
       close();
       connection.reset();
     }

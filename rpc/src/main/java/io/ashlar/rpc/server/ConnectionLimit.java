@@ -26,9 +26,11 @@ public final class ConnectionLimit {
     }
     if (Long.bitCount(++rejected) == 1) {
       LOG.atWarn()
-          .addKeyValue("peer", connection.remoteAddress())
-          .addKeyValue("count", rejected)
-          .log("rejects a connection because maxConnections={}, {} times so far", limit, rejected);
+          .log(
+              "Rejected a connection from {} because maxConnections={}, {} times so far",
+              connection.remoteAddress(),
+              limit,
+              rejected);
     }
     return false;
   }

@@ -77,7 +77,6 @@ final class HandlerExceptions {
           CompactCodec.ofDefaults().format((Type) detail.getClass()), detail);
     } catch (RuntimeException e) {
       LOG.atError()
-          .addKeyValue("type", detail.getClass())
           .setCause(e)
           .log("the detail of an RpcException cannot be sent: {}", detail.getClass());
       return null;

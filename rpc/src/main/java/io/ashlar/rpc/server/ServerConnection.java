@@ -479,11 +479,8 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
       if (left > 0) {
         watchPause(left);
       } else {
-        LOG.atInfo()
-            .addKeyValue("peer", connection.remoteAddress())
-            .log(
-                "resets the connection with {}, which takes no responses",
-                connection.remoteAddress());
+        LOG.atInfo().log(
+            "resets the connection with {}, which takes no responses", connection.remoteAddress());
         connection.reset();
       }
     }

@@ -163,10 +163,7 @@ public final class ServerEngine {
     try {
       return !closed.get() && settings.health().getAsBoolean();
     } catch (Throwable e) {
-      LOG.atError()
-          .addKeyValue("name", this)
-          .setCause(e)
-          .log("the health check of {} failed", this);
+      LOG.atError().setCause(e).log("the health check of {} failed", this);
       return false;
     }
   }

@@ -213,9 +213,7 @@ public abstract class FramedConnection<T>
     try {
       connection.executor().execute(task);
     } catch (RejectedExecutionException e) {
-      LOG.atDebug()
-          .addKeyValue("connection", connection)
-          .log("the transport of {} is closed", connection);
+      LOG.atDebug().log("the transport of {} is closed", connection);
     }
   }
 
@@ -492,10 +490,8 @@ public abstract class FramedConnection<T>
         reader.read(bytes, this);
       }
     } catch (ProtocolException | CodecException e) {
-      LOG.atInfo()
-          .addKeyValue("peer", connection.remoteAddress())
-          .addKeyValue("cause", e.getMessage())
-          .log("closes the connection with {}: {}", connection.remoteAddress(), e.getMessage());
+      LOG.atInfo().log(
+          "closes the connection with {}: {}", connection.remoteAddress(), e.getMessage());
       goAway(StatusCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
     } finally {
       afterRead();

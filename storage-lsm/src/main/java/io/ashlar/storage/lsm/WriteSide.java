@@ -449,7 +449,6 @@ final class WriteSide implements AutoCloseable {
     } finally {
       if (!maintenance.stop(this::hasManySmallTables, longestWait)) {
         LOG.atWarn()
-            .addKeyValue("directory", engine.directory)
             .log("{} is closed although a flush or compaction has not ended", engine.directory);
       }
       pace.press(0); // Wakes delayed writers, which then find the store closed.

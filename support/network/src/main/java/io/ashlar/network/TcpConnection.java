@@ -411,9 +411,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private void rejected(Throwable reason) {
     if (reason instanceof ClosedChannelException) {
       // Health checks connect and leave, every second.
-      LOG.atDebug()
-          .addKeyValue("peer", remoteAddress)
-          .log("{} left before the connection was secure", remoteAddress);
+      LOG.atDebug().log("{} left before the connection was secure", remoteAddress);
+
       failed(new IOException(remoteAddress + " ended the connection before it was secure", reason));
     } else {
       Throwable cause =
@@ -545,7 +544,6 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
       abort(ctx);
     } else {
       LOG.atError()
-          .addKeyValue("peer", remoteAddress)
           .setCause(failure)
           .log("the handler of the connection with {} failed", remoteAddress);
       cause = asIoException(failure);

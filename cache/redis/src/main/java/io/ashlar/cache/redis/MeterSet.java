@@ -29,7 +29,6 @@ final class MeterSet {
     if (predecessor != null && !hasWarned) {
       hasWarned = true;
       LOG.atWarn()
-          .addKeyValue("meter", predecessor.getId())
           .log(
               "{} replaces the meter of an object that is still open; to measure both,"
                   + " give each a name of its own",

@@ -127,8 +127,6 @@ final class TrackingConnection {
           fail(failure);
           if (!closed) {
             LOG.atDebug()
-                .addKeyValue("uri", uri)
-                .addKeyValue("delay_ms", pauseMillis)
                 .setCause(failure)
                 .log("no connection to {}, next attempt in {} ms", uri, pauseMillis);
             long nextPause = Math.min(heartbeatMillis, 2 * pauseMillis);
@@ -176,9 +174,7 @@ final class TrackingConnection {
     if (current.compareAndSet(connection, null)) {
       fail(new IllegalStateException("connection lost: " + uri));
       if (!closed) {
-        LOG.atWarn()
-            .addKeyValue("uri", uri)
-            .log("The connection to {} is lost, and is opened again", uri);
+        LOG.atWarn().log("The connection to {} is lost, and is opened again", uri);
       }
       owner.down(this);
       if (connection.isOpen()) {

@@ -107,11 +107,7 @@ final class Heartbeat implements Registration {
     try {
       presence.leave();
     } catch (RuntimeException e) {
-      LOG.atWarn()
-          .addKeyValue("name", scope)
-          .addKeyValue("lease", name)
-          .addKeyValue("cause", e.toString())
-          .log("{}: {} was not removed and will expire: {}", scope, name, e.toString());
+      LOG.atWarn().log("{}: {} was not removed and will expire: {}", scope, name, e.toString());
     } finally {
       order.unlock();
     }

@@ -79,9 +79,6 @@ public final class LeasedIds implements IdGenerator {
           snowflake.close();
         } catch (RuntimeException e) {
           LOG.atWarn()
-              .addKeyValue("name", scope)
-              .addKeyValue("generator", name)
-              .addKeyValue("cause", e.toString())
               .log(
                   "{}: the worker number of {} was not freed and will expire: {}",
                   scope,

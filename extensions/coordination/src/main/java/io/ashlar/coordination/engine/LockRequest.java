@@ -179,9 +179,6 @@ final class LockRequest {
       grant.release();
     } catch (RuntimeException e) {
       LOG.atWarn()
-          .addKeyValue("name", scope)
-          .addKeyValue("lock", name)
-          .addKeyValue("cause", e.toString())
           .log("{}: the release of the lock {} is not acknowledged: {}", scope, name, e.toString());
       scope.workers().run(() -> retryRelease(scope, grant));
     } finally {

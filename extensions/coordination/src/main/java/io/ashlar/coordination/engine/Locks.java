@@ -150,8 +150,6 @@ final class Locks {
       } else if (isLost) {
         scope.locksLost.increment();
         LOG.atWarn()
-            .addKeyValue("name", scope)
-            .addKeyValue("lock", name)
             .log(
                 "{}: the lock {} is lost: {}",
                 scope,

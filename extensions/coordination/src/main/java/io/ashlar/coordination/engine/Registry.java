@@ -49,10 +49,7 @@ final class Registry implements ServiceRegistry {
       try {
         subscriber.follower.awaitAttempt(FIRST_LIST_WAIT);
         if (Objects.requireNonNull(subscriber.lists.latest()).isEmpty()) {
-          LOG.atWarn()
-              .addKeyValue("name", scope)
-              .addKeyValue("target_service", service)
-              .log("{}: no instance of the service {} is known yet", scope, service);
+          LOG.atWarn().log("{}: no instance of the service {} is known yet", scope, service);
         }
         Runnable unused = subscriber.lists.subscribe(listener);
       } catch (Throwable e) {

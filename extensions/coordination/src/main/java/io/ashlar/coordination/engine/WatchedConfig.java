@@ -125,16 +125,12 @@ final class WatchedConfig implements ConfigStore {
       ConfigSnapshot snapshot = versions.decode(entry);
       violation = versions.violation(snapshot);
       if (violation == null) {
-        LOG.atInfo()
-            .addKeyValue("name", scope)
-            .addKeyValue("version", snapshot.version())
-            .addKeyValue("key", versions.key())
-            .log(
-                "{}: version {} of {} has the keys {}",
-                scope,
-                snapshot.version(),
-                versions.key(),
-                snapshot.values().keySet());
+        LOG.atInfo().log(
+            "{}: version {} of {} has the keys {}",
+            scope,
+            snapshot.version(),
+            versions.key(),
+            snapshot.values().keySet());
         applied.publish(snapshot);
         rejections.publish(null);
 
@@ -152,8 +148,6 @@ final class WatchedConfig implements ConfigStore {
 
   private void reject(InvalidConfigException violation) {
     LOG.atWarn()
-        .addKeyValue("name", scope)
-        .addKeyValue("version", current().version())
         .log(
             "{}: version {} stays, because {}", scope, current().version(), violation.getMessage());
     scope.configsRejected.increment();

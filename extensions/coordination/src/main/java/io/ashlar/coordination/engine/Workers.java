@@ -115,9 +115,7 @@ final class Workers {
         } catch (InterruptedException e) {
           wasInterrupted = true;
         } catch (ExecutionException | TimeoutException e) {
-          LOG.atWarn()
-              .addKeyValue("max_wait", maxWait)
-              .log("closing did not finish within {}; leases will expire instead", maxWait);
+          LOG.atWarn().log("closing did not finish within {}; leases will expire instead", maxWait);
         }
       }
     }

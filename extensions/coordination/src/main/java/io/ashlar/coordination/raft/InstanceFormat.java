@@ -52,10 +52,7 @@ final class InstanceFormat {
               .withMetadata(metadata);
       return Optional.of(new Directory.Instance(endpoint, !"false".equals(fields.get("healthy"))));
     } catch (IllegalArgumentException e) {
-      LOG.atWarn()
-          .addKeyValue("id", entry.key())
-          .addKeyValue("cause", e.toString())
-          .log("the instance {} is ignored: {}", entry.key(), e.toString());
+      LOG.atWarn().log("the instance {} is ignored: {}", entry.key(), e.toString());
       return Optional.empty();
     }
   }

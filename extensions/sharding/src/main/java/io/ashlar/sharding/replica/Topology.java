@@ -77,9 +77,7 @@ final class Topology {
     monitors.forEach(Thread::start);
     try {
       if (!checked.await(maxWait.toNanos(), TimeUnit.NANOSECONDS)) {
-        LOG.atWarn()
-            .addKeyValue("name", name)
-            .log("{} starts without knowing all nodes: {}", name, nodes);
+        LOG.atWarn().log("{} starts without knowing all nodes: {}", name, nodes);
       }
     } catch (InterruptedException e) {
       throw SqlWaits.interrupted(e);
@@ -105,11 +103,7 @@ final class Topology {
         }
       } catch (SQLException | RuntimeException e) {
         if ((first || node.status != null) && !closed) {
-          LOG.atWarn()
-              .addKeyValue("name", name)
-              .addKeyValue("node", node.name)
-              .addKeyValue("cause", e.toString())
-              .log("{} cannot use {}: {}", name, node.name, e.toString());
+          LOG.atWarn().log("{} cannot use {}: {}", name, node.name, e.toString());
         }
         node.lastFailure = e;
         node.status = null;
@@ -182,8 +176,6 @@ final class Topology {
       }
     } catch (SQLException e) {
       LOG.atWarn()
-          .addKeyValue("name", name)
-          .addKeyValue("cause", e.toString())
           .log(
               "{} cannot tell which commits survived the failover; GRANT EXECUTE ON FUNCTION pg_read_file(text): {}",
               name,
@@ -199,9 +191,6 @@ final class Topology {
     if (old != null && old.timeline() < next.timeline()) {
       failovers.increment();
       LOG.atWarn()
-          .addKeyValue("name", name)
-          .addKeyValue("node", next.node().name)
-          .addKeyValue("timeline", next.timeline())
           .log("{} now writes to {} on timeline {}", name, next.node().name, next.timeline());
     }
   }

@@ -253,7 +253,6 @@ public final class Saga implements AutoCloseable {
     long count = log.countOverdue(overdueAfter, lease);
     if (overdue.getAndSet(count) < count) {
       LOG.atWarn()
-          .addKeyValue("name", name)
           .log(
               "{} sagas of {} are older than {} or belong to a release that no longer runs; see listUnfinished",
               count,
@@ -323,11 +322,7 @@ public final class Saga implements AutoCloseable {
       }
       return moveTo(row.step() + (row.backward() ? -1 : 1), row.backward(), row.status().failure());
     } catch (Exception | Error e) {
-      LOG.atDebug()
-          .addKeyValue("step", step.name())
-          .addKeyValue("saga_id", call.id())
-          .setCause(e)
-          .log("Step {} of saga {} has failed", step.name(), call.id());
+      LOG.atDebug().setCause(e).log("Step {} of saga {} has failed", step.name(), call.id());
       String text = (step.name() + ": " + e).replace('\0', ' ');
       String failure = text.substring(0, Math.min(text.length(), MAX_FAILURE_LENGTH));
       int attempts = row.attempts() + 1;
@@ -348,7 +343,7 @@ public final class Saga implements AutoCloseable {
     try {
       return retryIf.test(failure);
     } catch (Exception | Error e) {
-      LOG.atWarn().addKeyValue("name", name).setCause(e).log("retryIf of {} has failed", name);
+      LOG.atWarn().setCause(e).log("retryIf of {} has failed", name);
       return false;
     }
   }
@@ -369,8 +364,6 @@ public final class Saga implements AutoCloseable {
   private void report(SagaStatus status) {
     stuck.increment();
     LOG.atError()
-        .addKeyValue("saga_id", status.id())
-        .addKeyValue("name", name)
         .log(
             "Saga {} of {} is stuck at {}. Fix the cause, and call resume.",
             status.id(),
@@ -379,7 +372,7 @@ public final class Saga implements AutoCloseable {
     try {
       onStuck.accept(status);
     } catch (Exception | Error e) {
-      LOG.atWarn().addKeyValue("name", name).setCause(e).log("onStuck of {} has failed", name);
+      LOG.atWarn().setCause(e).log("onStuck of {} has failed", name);
     }
   }
 

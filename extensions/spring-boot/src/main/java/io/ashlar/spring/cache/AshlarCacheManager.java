@@ -109,7 +109,6 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
     for (String other : configured) {
       if (areSimilar(normalized(name), normalized(other))) {
         LOG.atWarn()
-            .addKeyValue("cache", name)
             .log(
                 "the cache {} is not configured and uses ashlar.cache.defaults. Is"
                     + " ashlar.cache.caches.{} meant for it?",

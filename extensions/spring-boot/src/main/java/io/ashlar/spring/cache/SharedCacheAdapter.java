@@ -158,8 +158,6 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
     long count = failures.incrementAndGet();
     if (Long.bitCount(count) == 1) {
       LOG.atWarn()
-          .addKeyValue("cache", getName())
-          .addKeyValue("count", count)
           .log("cache {} was bypassed {} times so far: {}", getName(), count, failure.getMessage());
     }
   }

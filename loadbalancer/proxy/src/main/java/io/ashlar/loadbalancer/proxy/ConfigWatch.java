@@ -63,7 +63,7 @@ final class ConfigWatch {
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
       Runnable reload =
           () -> {
-            LOG.atInfo().addKeyValue("file", file).log("SIGHUP: reloading {}", file);
+            LOG.atInfo().log("SIGHUP: reloading {}", file);
             check(true);
           };
       MethodHandle run =
@@ -78,9 +78,7 @@ final class ConfigWatch {
               MethodHandleProxies.asInterfaceInstance(
                   handler, MethodHandles.dropArguments(run, 0, signal)));
     } catch (ReflectiveOperationException e) {
-      LOG.atInfo()
-          .addKeyValue("file", file)
-          .log("SIGHUP is not available here; changes of {} are still applied", file);
+      LOG.atInfo().log("SIGHUP is not available here; changes of {} are still applied", file);
     }
   }
 

@@ -234,8 +234,6 @@ public final class RedisLimiter {
     long count = failures.sum();
     if ((count & (count - 1)) == 0) {
       LOG.atWarn()
-          .addKeyValue("name", name)
-          .addKeyValue("count", count)
           .setCause(failure)
           .log("limiter={} continues without Redis, {} failures so far", name, count);
     }

@@ -138,7 +138,6 @@ final class CheckpointScheduler {
       LOG.debug("The store was closed before its checkpoint began", closed);
     } catch (StorageException e) {
       LOG.atWarn()
-          .addKeyValue("name", options.name())
           .setCause(e)
           .log("A checkpoint of {} has failed; its commits remain in the log", options.name());
     }

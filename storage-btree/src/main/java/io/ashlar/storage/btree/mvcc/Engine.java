@@ -140,10 +140,7 @@ public final class Engine implements AutoCloseable {
       file = StoreFiles.open(directory, options);
       Engine engine = new Engine(directory, file, options);
       if (engine.recoveredCommits > 0) {
-        LOG.atInfo()
-            .addKeyValue("commits", engine.recoveredCommits)
-            .addKeyValue("directory", path)
-            .log("Recovered {} commits from the log of {}", engine.recoveredCommits, path);
+        LOG.atInfo().log("Recovered {} commits from the log of {}", engine.recoveredCommits, path);
       }
       return engine;
     } catch (Throwable e) {
@@ -535,7 +532,6 @@ public final class Engine implements AutoCloseable {
         }
       } catch (StorageException e) {
         LOG.atWarn()
-            .addKeyValue("directory", directory)
             .setCause(e)
             .log("The store in {} was not closed cleanly, and will replay its log", directory);
       }

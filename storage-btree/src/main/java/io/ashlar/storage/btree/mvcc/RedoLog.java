@@ -80,8 +80,6 @@ final class RedoLog implements AutoCloseable {
 
     if (dropped != null) {
       LOG.atWarn()
-          .addKeyValue("directory", directory)
-          .addKeyValue("commit", lastReplayed)
           .log(
               "The log in {} ends after commit {} with an incomplete record: {}. A crash can cause this;"
                   + " after a copy, it means that commits are missing",
@@ -159,10 +157,7 @@ final class RedoLog implements AutoCloseable {
       writable().roll();
     } catch (StorageException e) {
       // On a full disk the checkpoint must still free pages.
-      LOG.atDebug()
-          .addKeyValue("directory", directory)
-          .setCause(e)
-          .log("The checkpoint keeps the current segment of {}", directory);
+      LOG.atDebug().setCause(e).log("The checkpoint keeps the current segment of {}", directory);
     }
     return writable().written();
   }

@@ -46,7 +46,6 @@ public final class FilterMemory {
       if (left < 0 && !hasWarned) {
         hasWarned = true;
         LOG.atWarn()
-            .addKeyValue("bytes", indexes)
             .log("the indexes of tables take {} bytes, which is more than memoryBytes", indexes);
       }
       for (OpenTable table : fromTopToBottom) {

@@ -34,7 +34,6 @@ public final class Health {
       failure = cause;
     }
     LOG.atError()
-        .addKeyValue("name", name)
         .setCause(cause)
         .log("{}: {}; the store is read-only until it is reopened", name, what);
   }

@@ -57,7 +57,6 @@ final class RetryDelay {
       throw error;
     }
     LOG.atWarn()
-        .addKeyValue("activity", work)
         .log("{} {}, and is retried later: {}", work, error.getMessage(), cause.getMessage());
     boolean isDiskFull = cause instanceof IOException && !(cause instanceof FileSystemException);
     last = isDiskFull && reserve.free() ? null : new FailedAttempt(error, nanoTime.getAsLong());

@@ -397,10 +397,7 @@ public final class Manifest implements AutoCloseable {
     try {
       return create();
     } catch (StorageException e) {
-      LOG.atDebug()
-          .addKeyValue("bytes", limit)
-          .setCause(e)
-          .log("the manifest grows beyond {} bytes", limit);
+      LOG.atDebug().setCause(e).log("the manifest grows beyond {} bytes", limit);
       return null;
     }
   }

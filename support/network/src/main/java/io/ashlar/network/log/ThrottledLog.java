@@ -35,7 +35,7 @@ public final class ThrottledLog {
 
   public void warn(String line, @Nullable Throwable failure) {
     if (logged.size() < maxLines && logged.add(line)) {
-      logger.atWarn().addKeyValue("name", self).setCause(failure).log("{}: {}", self, line);
+      logger.atWarn().setCause(failure).log("{}: {}", self, line);
     } else if (!logged.contains(line)) {
       suppressed++;
     }
@@ -43,7 +43,7 @@ public final class ThrottledLog {
 
   public void info(String line) {
     if (logged.size() < maxLines && logged.add(line)) {
-      logger.atInfo().addKeyValue("name", self).log("{}: {}", self, line);
+      logger.atInfo().log("{}: {}", self, line);
     }
   }
 
@@ -60,8 +60,6 @@ public final class ThrottledLog {
     if (suppressed > 0) {
       logger
           .atWarn()
-          .addKeyValue("name", self)
-          .addKeyValue("count", suppressed)
           .log("{}: {} further warnings about connections were suppressed", self, suppressed);
       suppressed = 0;
     }

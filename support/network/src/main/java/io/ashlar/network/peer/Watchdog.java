@@ -67,8 +67,6 @@ final class Watchdog {
       } else if (++waited == INTERVALS) {
         blocked = true;
         LOG.atWarn()
-            .addKeyValue("name", name)
-            .addKeyValue("blocked_ms", timeoutMillis)
             .log(
                 "{}: the event loop has been blocked for {} ms, and serves no peer. Handlers and"
                     + " callbacks must not block. Its stack:{}",

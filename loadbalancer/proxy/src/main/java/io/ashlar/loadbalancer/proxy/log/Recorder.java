@@ -59,13 +59,6 @@ public final class Recorder {
           && now - next >= 0
           && nextWarnings.compareAndSet(cause.ordinal(), next, now + WARNING_INTERVAL_NANOS)) {
         LOG.atWarn()
-            .addKeyValue("status", entry.status())
-            .addKeyValue("cause", cause.label())
-            .addKeyValue("count", count)
-            .addKeyValue("cluster", entry.cluster())
-            .addKeyValue("endpoint", entry.endpoint())
-            .addKeyValue("client", entry.client())
-            .addKeyValue("request_id", entry.requestId())
             .log(
                 "{} {} ({} so far): {}; cluster={} endpoint={} client={} requestId={} detail={}",
                 entry.status(),
