@@ -16,7 +16,7 @@ enum Mutant {
       "return stored.counter() > incomingFloor ? stored : incoming;",
       "return incoming == null ? stored : incoming;"),
   STAMPS_A_WRITE_TWICE(
-      simulated(339, Workload.REVIVAL),
+      simulated(341, Workload.REVIVAL),
       "coordinator/WriteOperation",
       "      succeed(null);\n    } else {",
       // After its quorum, the write overtakes any newer one.

@@ -252,6 +252,8 @@ final class SimulatedNodes implements NodeProgram {
 
   private <B extends KvStoreBuilder<B>> B configure(B builder, SimulatedNode node) {
     builder
+        // Heartbeats carry this limit, and its default changes with the state of some collectors.
+        .memoryBytes(256 << 20)
         .maxClockSkew(MAX_SKEW)
         .startupWait(Duration.ofSeconds(node.random().nextBoolean() ? 3 : 0))
         .transport(new CallerAwareTransport(SimulatedTransport.of(node)))

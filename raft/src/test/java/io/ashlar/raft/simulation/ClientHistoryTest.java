@@ -15,6 +15,18 @@ import org.junit.jupiter.api.Test;
 class ClientHistoryTest {
   private static final int MIN_SEEDS_FOR_ALL_STEPS = 12;
 
+  /** Clients alone, on one thread. {@link MutantsTest} runs this with faulty sessions. */
+  @Test
+  void firstSeeds() {
+    RaftSimulation simulation =
+        RaftSimulation.withClients(
+            KeyValueStore::new,
+            (run, cluster) -> new HistoryClients(run, cluster, 4, 300)::assertLinearizable);
+    for (long seed = 1; seed <= 5; seed++) {
+      assertThat(MutantsTest.Trial.failureOf(simulation, seed)).isEmpty();
+    }
+  }
+
   @Test
   void everyHistoryIsLinearizable() {
     SweepResult result =

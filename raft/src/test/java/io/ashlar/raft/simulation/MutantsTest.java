@@ -370,7 +370,7 @@ public class MutantsTest {
             "engine/Sessions",
             "return resultOf(session, command.sequence());",
             "return execute.apply(command.bytes());",
-            "simulation.MapHistoryTest.firstSeeds"),
+            "simulation.ClientHistoryTest.firstSeeds"),
         // A command that is sent again is executed twice on some members (thesis, 6.3).
         new Mutant(
             "a snapshot lacks the sessions of clients",

@@ -112,7 +112,7 @@ class RaftSimulationTest {
             .runner()
             .checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0x9e1fe1478737cb2bL);
+    assertThat(result.traceHash()).isEqualTo(0x8222f9951058a769L);
   }
 
   /**
