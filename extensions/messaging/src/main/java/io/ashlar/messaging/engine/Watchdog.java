@@ -66,7 +66,6 @@ public final class Watchdog {
       expiry.setStackTrace(thread.getStackTrace());
       timeouts.increment();
       LOG.atWarn()
-          .addKeyValue("name", owner)
           .setCause(expiry)
           .log("{} interrupts a handler and aborts its transaction", owner);
       try {

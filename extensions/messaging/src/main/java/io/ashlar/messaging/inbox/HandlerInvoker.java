@@ -161,11 +161,6 @@ final class HandlerInvoker {
     String description = Failures.describe(failure.cause());
     if (failure.delayMillis() != RetryPolicy.NEVER) {
       LOG.atWarn()
-          .addKeyValue("name", group)
-          .addKeyValue("attempt", failure.attempt())
-          .addKeyValue("message_id", message.id)
-          .addKeyValue("delay_ms", failure.delayMillis())
-          .addKeyValue("cause", description)
           .log(
               "{}: attempt {} of message {} has failed; next attempt in {} ms: {}",
               group,
@@ -177,10 +172,6 @@ final class HandlerInvoker {
       return;
     }
     LOG.atError()
-        .addKeyValue("name", group)
-        .addKeyValue("message_id", message.id)
-        .addKeyValue("attempt", failure.attempt())
-        .addKeyValue("key", message.envelope.key())
         .setCause(failure.cause())
         .log(
             "{}: message {} is a dead letter after {} attempts; key {} is parked until you call"

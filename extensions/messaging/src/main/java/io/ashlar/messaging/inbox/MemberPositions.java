@@ -47,9 +47,6 @@ final class MemberPositions implements PositionStore {
   public void stop(int partition, String reason) {
     if (table.stopIfAt(partition, expected(partition), reason)) {
       LOG.atError()
-          .addKeyValue("name", group)
-          .addKeyValue("partition", partition)
-          .addKeyValue("cause", reason)
           .log(
               "{} has stopped partition {}: {}. Send lost messages again with Outbox.replay,"
                   + " and then call Inbox.resume",

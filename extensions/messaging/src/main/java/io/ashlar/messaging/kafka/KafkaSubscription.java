@@ -206,10 +206,7 @@ final class KafkaSubscription implements Subscription {
       store.stop(partition.partition(), reason);
       return;
     }
-    LOG.atWarn()
-        .addKeyValue("name", name)
-        .addKeyValue("cause", reason)
-        .log("{} continues with the oldest records, because {}", name, reason);
+    LOG.atWarn().log("{} continues with the oldest records, because {}", name, reason);
     long first = requireNonNull(consumer.beginningOffsets(List.of(partition)).get(partition));
     seek(partition, at(awaitTopicId(topics.requestId(topic)), first));
   }
@@ -350,10 +347,7 @@ final class KafkaSubscription implements Subscription {
         (attempted, failure) -> {
           if (failure != null) {
             committed = Map.of();
-            LOG.atDebug()
-                .addKeyValue("name", name)
-                .addKeyValue("cause", failure.toString())
-                .log("{} could not commit its offsets: {}", name, failure.toString());
+            LOG.atDebug().log("{} could not commit its offsets: {}", name, failure.toString());
           }
         });
   }
@@ -365,7 +359,7 @@ final class KafkaSubscription implements Subscription {
     try {
       consumer.close(CLOSE_TIMEOUT);
     } catch (KafkaException e) {
-      LOG.atWarn().addKeyValue("name", name).setCause(e).log("{} could not leave its group", name);
+      LOG.atWarn().setCause(e).log("{} could not leave its group", name);
     }
   }
 

@@ -117,8 +117,6 @@ final class TopicRelay {
       if (batch.size() == 1 && tables.reject(held, batch.get(0), Failures.describe(e))) {
         String id = envelopes.get(0).headers().get(Envelope.ID);
         LOG.atError()
-            .addKeyValue("topic", topic)
-            .addKeyValue("message_id", id)
             .setCause(e)
             .log(
                 "Message {} for {} is a dead letter; its key waits for retry or discard",

@@ -127,7 +127,6 @@ final class Scheduler {
     if (!valid.equals(expression)) {
       if (!valid.equals(entry.supersededBy)) {
         LOG.atWarn()
-            .addKeyValue("schedule", name)
             .log(
                 "schedule {}: {} is superseded by {} of another instance", name, expression, valid);
       }

@@ -87,7 +87,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
   }
 
   void start() {
-    risks().forEach(risk -> LOG.atWarn().addKeyValue("name", this).log("{}: {}", this, risk));
+    risks().forEach(risk -> LOG.atWarn().log("{}: {}", this, risk));
     if (outbox != null) {
       outbox.route(outboxTopic(), submitter);
     }

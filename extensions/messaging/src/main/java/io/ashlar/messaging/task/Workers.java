@@ -297,7 +297,6 @@ final class Workers<T> {
           }
           default ->
               LOG.atError()
-                  .addKeyValue("name", name)
                   .log(
                       "{}: task {} is lost, because its key was evicted or deleted",
                       name,
@@ -323,8 +322,6 @@ final class Workers<T> {
         lost.abort();
         fenced.increment();
         LOG.atWarn()
-            .addKeyValue("name", name)
-            .addKeyValue("task_id", id)
             .log("{}: the lease on task {} was lost, so this attempt does not count", name, id);
       }
     }
@@ -346,10 +343,6 @@ final class Workers<T> {
       Lease task = report.lease();
       if (report.action() == Action.RETRY) {
         LOG.atWarn()
-            .addKeyValue("name", name)
-            .addKeyValue("attempt", task.attempt)
-            .addKeyValue("task_id", task.id)
-            .addKeyValue("delay_ms", report.delayMillis())
             .log(
                 "{}: attempt {} of task {} has failed; next attempt in {} ms: {}",
                 name,
@@ -364,9 +357,6 @@ final class Workers<T> {
 
     private void logDeadLetter(String id, int attempts, String failure, @Nullable Throwable cause) {
       LOG.atError()
-          .addKeyValue("name", name)
-          .addKeyValue("task_id", id)
-          .addKeyValue("attempt", attempts)
           .setCause(cause)
           .log(
               "{}: task {} is dead after {} attempts; call retry or discard: {}",
@@ -382,8 +372,6 @@ final class Workers<T> {
         run();
       } catch (RuntimeException e) {
         LOG.atWarn()
-            .addKeyValue("name", name)
-            .addKeyValue("count", held.size())
             .setCause(e)
             .log("{}: {} tasks will run again when their leases expire", name, held.size());
       }
