@@ -104,11 +104,15 @@ public record TypeRegistry<H>(Map<String, Registration<H>> byName) {
     if (byName.containsKey(given)) {
       return given;
     }
+    // A declared type is never taken for a class, whose name may have stayed across versions.
+    boolean mayNameAClass = !headers.containsKey(Envelope.TYPE);
     List<String> fitting = new ArrayList<>();
     byName.forEach((name, registration) -> {
       Class<?> type = registration.type();
       if (given.isEmpty()
-          || (!isUntyped(type) && List.of(type.getName(), type.getSimpleName()).contains(given))) {
+          || (mayNameAClass
+              && !isUntyped(type)
+              && List.of(type.getName(), type.getSimpleName()).contains(given))) {
         fitting.add(name);
       }
     });

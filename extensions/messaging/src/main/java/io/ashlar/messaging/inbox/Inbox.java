@@ -23,6 +23,7 @@ import javax.sql.DataSource;
  *
  * <pre>{@code
  * Inbox inbox = Inbox.builder(dataSource, bus, "orders", "billing")
+ *     .serializer(json)
  *     .build(Order.class, (connection, message) -> insertInvoice(connection, message.payload()));
  * }</pre>
  *

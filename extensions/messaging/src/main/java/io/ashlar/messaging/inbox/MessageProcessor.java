@@ -50,10 +50,14 @@ final class MessageProcessor {
       try {
         invoker.inTransaction(attempt);
       } catch (Throwable e) {
-        if (!attempt.hasCalledHandler || !invoker.counts(first.message(), e)) {
+        if (!attempt.hasCalledHandler) {
           throw e; // The message is not to blame.
         }
-        first.message().failure = e;
+        // A backoff would hold up all keys. If the database is down, the next transaction finds
+        // out.
+        if (invoker.counts(first.message(), e)) {
+          first.message().failure = e;
+        }
         continue;
       }
       if (attempt.isStale) {

@@ -28,15 +28,18 @@ import org.slf4j.LoggerFactory;
  * A queue of background tasks in Redis, shared by all instances of a service.
  *
  * <pre>{@code
- * TaskQueue<Mail> mails = TaskQueue.builder(redis, "mails", Mail.class).build(task -> send(task.payload()));
+ * TaskQueue<Mail> mails = TaskQueue.builder(redis, "mails", Mail.class)
+ *     .serializer(json)
+ *     .build(task -> send(task.payload()));
  * mails.submit(mail);
  * mails.schedule("digest", Schedule.of("daily", nextMorning), digest);
  * }</pre>
  *
- * <p>A task runs at least once, as long as Redis keeps its data. A worker holds a lease on the task
- * and renews it while the handler runs. If the worker dies, the lease expires and another one takes
- * over. Each lease has a fencing token, so a worker that was only suspended cannot complete or fail
- * the task afterwards. All times are read from Redis's clock, so those of the workers may differ.
+ * <p>A task runs at least once or becomes a dead letter, as long as Redis keeps its data. A worker
+ * holds a lease on the task and renews it while the handler runs. If the worker dies, the lease
+ * expires and another one takes over. Each lease has a fencing token, so a worker that was only
+ * suspended cannot complete or fail the task afterwards. All times are read from Redis's clock, so
+ * those of the workers may differ.
  *
  * <p>A queue has one type of payload and one handler. Use a queue for each kind of work, or a
  * sealed interface. Thread-safe. Calls that wait for Redis end at the current {@link Deadline}, or
@@ -127,7 +130,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
   /**
    * Submits a task if and only if a database transaction commits. It travels through the
    * {@linkplain TaskQueueBuilder#outbox outbox}, so Redis need not be running. A delay begins when
-   * it gets there.
+   * it gets there. The outbox's size limit applies, and includes a few hundred bytes of headers.
    *
    * @param connection the caller's transaction
    * @param payload the content

@@ -39,6 +39,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class InboxTest {
   @RegisterExtension final Fixture test = new Fixture();
@@ -170,7 +172,12 @@ class InboxTest {
 
     test.transaction(c ->
         List.of(
-            outbox.send(c, "orders", "a", "{\"cents\": \"many\"}", Map.of(Envelope.TYPE, "Order")),
+            outbox.send(
+                c,
+                "orders",
+                "a",
+                "{\"cents\": \"many\"}",
+                Map.of(Envelope.TYPE, Order.class.getName())),
             outbox.send(c, "orders", "b", new Order(5))));
 
     eventually(() ->
@@ -464,6 +471,27 @@ class InboxTest {
 
     eventually(() -> assertThat(test.effects()).containsExactly("a1"));
     eventually(() -> assertThat(inbox.stats().failures()).isEqualTo(1));
+  }
+
+  /** With a backoff after each of these failures, the last message would wait for minutes. */
+  @ParameterizedTest
+  @ValueSource(strings = {"08001", "40001", "57P01"})
+  void failuresThatLookTransientHoldUpNoOtherKey(String state) {
+    for (int key = 0; key < 20; key++) {
+      sendForeign("order" + key, "key" + key, "fails");
+    }
+    sendForeign("last", "b", "b1");
+
+    start(
+        test.inbox().concurrency(1).backoff(Backoff.fixed(Duration.ofHours(1))),
+        (connection, message) -> {
+          if (message.payload().equals("fails")) {
+            throw new SQLException("another database is down", state);
+          }
+          Fixture.record(connection, message);
+        });
+
+    eventually(() -> assertThat(test.effects()).containsExactly("b1"));
   }
 
   @Test

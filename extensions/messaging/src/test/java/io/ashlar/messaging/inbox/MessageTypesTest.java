@@ -72,6 +72,17 @@ class MessageTypesTest {
     assertThat(handled).containsExactly(new Paid(7), new Paid(1));
   }
 
+  /** The class has kept its name, although its messages have a new type. */
+  @Test
+  void declaredTypeIsNeverTakenForTheNameOfAClass() {
+    sendForeign(Map.of("__TypeId__", Refunded.class.getName()));
+    sendForeign(Map.of(Envelope.TYPE, "Refunded"));
+
+    awaitDeadLetter(test.own(test.inbox().build(Refunded.class, collect())), "\"Refunded\"");
+
+    assertThat(handled).containsExactly(new Refunded(7));
+  }
+
   @Test
   void sealedVariantsTombstonesAndTheFallbackEachGetTheirMessages() {
     sendForeign(Map.of(Envelope.TYPE, "legacy"));
