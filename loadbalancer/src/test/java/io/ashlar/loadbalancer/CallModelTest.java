@@ -9,6 +9,8 @@ import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.health.HealthProbe;
 import io.ashlar.loadbalancer.health.HttpProbe;
 import io.ashlar.loadbalancer.health.TcpProbe;
+import io.ashlar.loadbalancer.policy.LoadProbe;
+import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.Outcome;
@@ -24,6 +26,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -413,6 +416,71 @@ class CallModelTest {
         }
       }
     }
+  }
+
+  /** The name server returns random addresses in random order, some of them twice, or it fails. */
+  @Seeds(10)
+  void dnsSourceKeepsTheLastAnswer(SeededRandom random) throws UnknownHostException {
+    List<InetAddress> answer = new ArrayList<>();
+    HostLookup.Resolver resolver =
+        host -> {
+          if (answer.isEmpty()) {
+            throw new UnknownHostException(host);
+          }
+          return answer.toArray(InetAddress[]::new);
+        };
+    EndpointSource source =
+        new PolledSource(
+                "the DNS",
+                new HostLookup("stock", 80, resolver),
+                Duration.ofSeconds(1),
+                simulation.executor())
+            .mayStartEmpty();
+    LoadBalancer balancer = builder(random, anyOf(random, POLICIES)).source(source).build();
+    List<String> ids = List.of();
+
+    for (int change = 0; change < 20; change++) {
+      answer.clear();
+      for (int i = random.nextInt(5); i > 0; i--) {
+        answer.add(InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) random.nextInt(6)}));
+      }
+      if (!answer.isEmpty()) {
+        ids =
+            answer.stream()
+                .map(address -> address.getHostAddress() + ":80")
+                .distinct()
+                .sorted()
+                .toList();
+      }
+      simulation.runFor(Duration.ofSeconds(3));
+
+      assertThat(balancer.snapshot().members())
+          .map(member -> member.endpoint().id())
+          .isEqualTo(ids);
+    }
+  }
+
+  /** Load probes respond, stay silent or throw. */
+  @Seeds(20)
+  void prequalAndItsExplanationAvoidADrainedEndpointWhateverItReports(SeededRandom random) {
+    feed.publish(endpoints(4));
+    LoadProbe probe =
+        (endpoint, callback) -> {
+          switch (random.nextInt(20)) {
+            case 0 -> throw new IllegalStateException("a broken probe");
+            case 1, 2 -> {}
+            default ->
+                callback.accept(
+                    new LoadReport(endpoint.equals(endpoint(0)) ? 0 : random.nextInt(9), 1_000));
+          }
+        };
+    LoadBalancer balancer = builder(random, "prequal").policy(Policies.prequal(probe)).build();
+    assertThat(shares(balancer, 30)).isNotEmpty();
+
+    balancer.drain(endpoint(0).id());
+
+    assertThat(shares(balancer, 30)).doesNotContainKey(endpoint(0).id());
+    assertThat(balancer.explain(random.nextLong()).endpoint()).isNotEqualTo(endpoint(0));
   }
 
   @Seeds(10)

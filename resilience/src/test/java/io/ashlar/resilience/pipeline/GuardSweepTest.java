@@ -207,6 +207,51 @@ class GuardSweepTest extends GuardSetups {
     }
   }
 
+  /**
+   * The caller leaves while a later attempt is being started, before that has returned its stage.
+   */
+  @ParameterizedTest
+  @EnumSource(names = {"RETRY", "BUSY_RATE_LIMITER", "BUSY_BULKHEAD", "BUSY_HAND_OVER"})
+  void sharedStageThatArrivesAfterTheCallerHasLeftIsNotCancelled(Setup setup) {
+    CompletableFuture<Integer> shared = new CompletableFuture<>();
+    List<CompletableFuture<Integer>> response = new ArrayList<>();
+
+    response.add(
+        create(setup)
+            .callAsync(() ->
+                response.isEmpty()
+                    ? failedFuture(new IOException())
+                    : response.get(0).cancel(true) ? shared : null));
+    simulation.runFor(Duration.ofSeconds(10));
+
+    assertThat(response.get(0)).isCancelled();
+    assertThat(shared).isNotDone();
+    shared.complete(7);
+    assertNoPermitIsHeld(setup.name());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rejectionOfOneHedgedAttemptNeverHidesTheFailureOfTheOther(boolean isRejectedFirst) {
+    for (int rejected = 0; rejected < 2; rejected++) {
+      List<CompletableFuture<Integer>> attempts =
+          List.of(new CompletableFuture<>(), new CompletableFuture<>());
+      CompletableFuture<Integer> response = hedge().callAsync(attempts.iterator()::next);
+      simulation.runFor(WAIT.plusMillis(1));
+      IOException own = new IOException("reset");
+
+      for (int index :
+          isRejectedFirst ? List.of(rejected, 1 - rejected) : List.of(1 - rejected, rejected)) {
+        attempts
+            .get(index)
+            .completeExceptionally(
+                index == rejected ? new CallRejectedException("inner", "full", 0) : own);
+      }
+
+      assertThat(response.handle((result, failure) -> failure).getNow(null)).isSameAs(own);
+    }
+  }
+
   /** The service fails or succeeds at each time around the request's limit. */
   @ParameterizedTest
   @EnumSource(names = {"ASYNC_TIMEOUT", "BLOCKING_TIMEOUT", "BLOCKING_IN_TIME", "ASYNC_AT_ONCE"})

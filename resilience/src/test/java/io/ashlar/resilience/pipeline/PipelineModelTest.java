@@ -17,6 +17,7 @@ import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBudget;
 import io.ashlar.resilience.retry.RetryBuilder;
@@ -230,6 +231,31 @@ class PipelineModelTest {
         assertThat(starts.get(i).minus(starts.get(i - 1)))
             .isBetween(floor, kind == 3 ? most : ceiling);
       }
+    }
+  }
+
+  @Seeds(20)
+  void hedgeRepeatsOnlyCallsThatAreSlowerThanTheQuantile(SeededRandom random) {
+    double share = random.nextDouble(0.5, 0.9);
+    int usualMillis = random.nextInt(10, 100);
+    Hedge hedge =
+        Hedge.builder(simulation.executor())
+            .afterQuantile(share, 20)
+            .ticker(simulation.ticker())
+            .build();
+
+    for (int call = 0; call < 100; call++) {
+      boolean isSlow = call > 40 && call % 20 == 10;
+      AtomicInteger attempts = new AtomicInteger();
+      CompletableFuture<Integer> response =
+          hedge.callAsync(() ->
+              respondAfter(
+                  Duration.ofMillis(
+                      attempts.incrementAndGet() == 1 && isSlow ? 100_000 : usualMillis)));
+      simulation.runFor(Duration.ofMillis(3L * usualMillis));
+
+      assertThat(response).isCompletedWithValue(7);
+      assertThat(attempts).as("attempts of call %d", call).hasValue(isSlow ? 2 : 1);
     }
   }
 
