@@ -46,8 +46,11 @@ final class RetryWorker implements Loop.Step {
       invoker.committed(called == null ? 0 : 1, 0);
     } catch (Throwable e) {
       ParkedKeys.First first = called;
-      if (first == null || isClosed.getAsBoolean() || !invoker.counts(first.message(), e)) {
+      if (first == null || isClosed.getAsBoolean()) {
         throw e;
+      }
+      if (!invoker.counts(first.message(), e)) {
+        return 0; // A backoff would hold up the other parked keys.
       }
       HandlerInvoker.Failure failure = invoker.judge(first.message(), first.attempts() + 1, e);
       if (parkedKeys.recordFailure(first, failure)) {
