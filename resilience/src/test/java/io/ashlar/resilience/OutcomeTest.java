@@ -187,12 +187,11 @@ class OutcomeTest {
     assertThat(waits).isEmpty();
   }
 
-  /** A further situation: a breaker inside of a time limiter whose calls are in another thread. */
   @Test
-  void opensACircuitInsideOfATimeLimiter() {
+  void timeoutsOfBlockingAndAsynchronousCallsOpenACircuit() {
     CircuitBreaker breaker = CircuitBreaker.builder().countWindow(4).minimumCalls(4).build();
-    Guard blocking = TimeLimiter.builder(SHORT).inCallerThread().build().around(breaker);
-    Guard other = TimeLimiter.of(SHORT).around(breaker);
+    Guard blocking = breaker.around(TimeLimiter.builder(SHORT).inCallerThread().build());
+    Guard other = breaker.around(TimeLimiter.of(SHORT));
 
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(() -> blocking.call(() -> new CompletableFuture<Integer>().get()))

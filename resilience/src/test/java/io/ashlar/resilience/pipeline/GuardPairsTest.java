@@ -169,16 +169,13 @@ class GuardPairsTest {
   }
 
   @Test
-  void breakerInsideATimeLimitNoticesAStageThatNeverCompletes() {
+  void breakerMustBeOutsideTheTimeLimitToNoticeAStageThatNeverCompletes() {
     CircuitBreaker breaker = CircuitBreaker.builder().minimumCalls(1).build();
+    TimeLimiter limiter = TimeLimiter.builder(Duration.ofMillis(1)).ticker(nanos::get).build();
 
-    assertThatThrownBy(
-            TimeLimiter.builder(Duration.ofMillis(1))
-                    .ticker(nanos::get)
-                    .build()
-                    .around(breaker)
-                    .callAsync(CompletableFuture::new)
-                ::join)
+    assertThatThrownBy(() -> limiter.around(breaker))
+        .hasMessageContaining("Use breaker.around(timeLimiter)");
+    assertThatThrownBy(breaker.around(limiter).callAsync(CompletableFuture::new)::join)
         .hasCauseInstanceOf(TimeLimitExceededException.class);
     assertThat(breaker.state()).isEqualTo(CircuitState.OPEN);
   }

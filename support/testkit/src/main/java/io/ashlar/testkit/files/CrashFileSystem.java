@@ -72,7 +72,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unsynced changes accumulate in memory. If a program writes a lot and never fsyncs, call {@link
  * #sync()} periodically to simulate the kernel's background writeback. The class {@code PowerLoss}
- * and {@code docs/design.md} describe what survives a crash, and which papers the model follows.
+ * and {@code docs/guide.md} describe what survives a crash, and which papers the model follows.
  *
  * <h2>Limitations</h2>
  *
