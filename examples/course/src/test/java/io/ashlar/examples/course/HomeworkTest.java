@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.examples.course.Grader.Grade;
 import io.ashlar.examples.course.Grader.Status;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,14 @@ class HomeworkTest {
 
   static List<Exercise> exercises() {
     return Exercise.ALL;
+  }
+
+  static List<EmptyAnswer> emptyAnswers() throws IOException {
+    List<EmptyAnswer> answers = new ArrayList<>();
+    for (Exercise exercise : Exercise.ALL) {
+      answers.addAll(EmptyAnswer.allOf(exercise));
+    }
+    return answers;
   }
 
   private static Mistake typicalMistake(Exercise exercise) {
@@ -86,6 +96,14 @@ class HomeworkTest {
 
     assertThat(grade.status()).as(grade.details()).isEqualTo(Status.FAILED);
     assertThat(grade.details()).contains(mistake.message());
+  }
+
+  @ParameterizedTest
+  @MethodSource("emptyAnswers")
+  void solutionFailsIfOneMethodIsEmpty(EmptyAnswer answer) throws Exception {
+    Grade grade = grade(answer.exercise(), answer.source());
+
+    assertThat(grade.status()).as("%s%n%s", answer, grade.details()).isEqualTo(Status.FAILED);
   }
 
   @Test

@@ -36,6 +36,29 @@ class EvictionPolicyTest {
   }
 
   @Test
+  void neverEvictsARemovedEntry() {
+    SimpleLru policy = new SimpleLru(10);
+    add(policy, 1, 2, 3);
+
+    policy.remove(1);
+
+    assertThat(policy.evict())
+        .as("Of the entries 1, 2 and 3, entry 1 was removed, so entry 2 is now the oldest")
+        .isEqualTo(2);
+  }
+
+  @Test
+  void forgetsAllEntriesWhenCleared() {
+    SimpleLru policy = new SimpleLru(10);
+    add(policy, 1, 2);
+
+    policy.clear();
+    add(policy, 3);
+
+    assertThat(policy.evict()).as("Only entry 3 was added after clear()").isEqualTo(3);
+  }
+
+  @Test
   void worksInARealCache() {
     LocalCache<Integer, Integer> cache = Cache.builder().maximumSize(100).policy(YOURS).build();
 
@@ -47,6 +70,13 @@ class EvictionPolicyTest {
     assertThat(cache.size())
         .withFailMessage("A cache for 100 entries holds %d with your policy.", cache.size())
         .isBetween(1L, 100L);
+  }
+
+  private static void add(SimpleLru policy, int... ids) {
+    for (int id : ids) {
+      policy.prepare(id);
+      policy.add(id, id, 1);
+    }
   }
 
   /** Requests a key, and adds it if it is absent. */
