@@ -20,6 +20,32 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks the homework itself. It runs only in CI, because learners change the skeletons. */
 @Tag("ci")
 class HomeworkTest {
+  private static final String ATOMIC_APPEND = "values.merge(key, text, String::concat);";
+
+  /** Giving up the processor between the read and the write makes the lost update certain. */
+  private static final Mistake LOST_UPDATE =
+      new Mistake(
+          ATOMIC_APPEND,
+          """
+          String old = values.getOrDefault(key, "");
+          java.util.concurrent.locks.LockSupport.parkNanos(100_000);
+          values.put(key, old + text);
+          """,
+          "was lost, which happens when two threads");
+
+  /** The appends exclude each other, but a reader can see the gap between the two steps. */
+  private static final Mistake HALF_WRITTEN_VALUE =
+      new Mistake(
+          ATOMIC_APPEND,
+          """
+          synchronized (key.intern()) {
+            String old = values.remove(key);
+            java.util.concurrent.locks.LockSupport.parkNanos(100_000);
+            values.put(key, old == null ? text : old + text);
+          }
+          """,
+          "stale or half-written value");
+
   @TempDir Path folder;
 
   /** A change to a solution, and words that the resulting failure must contain. */
@@ -27,6 +53,10 @@ class HomeworkTest {
 
   static List<Exercise> exercises() {
     return Exercise.ALL;
+  }
+
+  static List<Mistake> races() {
+    return List.of(LOST_UPDATE, HALF_WRITTEN_VALUE);
   }
 
   static List<EmptyAnswer> emptyAnswers() throws IOException {
@@ -50,16 +80,7 @@ class HomeworkTest {
           new Mistake("database.credit(", "database.commit(); database.credit(", "before call 3");
       case "SimpleBreaker" -> new Mistake("== State.CLOSED", "!= State.OPEN", "Only one probe");
       case "Voter" -> new Mistake("candidateLog.term() == ownLog.term()", "true", "older term");
-      // Giving up the processor between the read and the write makes the lost update certain.
-      case "SimpleStore" ->
-          new Mistake(
-              "values.merge(key, text, String::concat);",
-              """
-              String old = values.getOrDefault(key, "");
-              java.util.concurrent.locks.LockSupport.parkNanos(100_000);
-              values.put(key, old + text);
-              """,
-              "linearizable");
+      case "SimpleStore" -> LOST_UPDATE;
       case "LatencyHistogram" -> new Mistake("100 < total", "100 <= total", "P98 is still fast");
       case "ReplayGuard" ->
           new Mistake("(nonce, sentAtSeconds)", "(nonce, nowSeconds)", "again at 1301");
@@ -104,6 +125,19 @@ class HomeworkTest {
     Grade grade = grade(answer.exercise(), answer.source());
 
     assertThat(grade.status()).as("%s%n%s", answer, grade.details()).isEqualTo(Status.FAILED);
+  }
+
+  @ParameterizedTest
+  @MethodSource("races")
+  void raceIsExplainedInOneSentence(Mistake race) throws Exception {
+    Exercise store = Exercise.select("SimpleStore").get(0);
+
+    Grade grade =
+        grade(store, Files.readString(store.solution()).replace(race.right(), race.wrong()));
+
+    assertThat(grade.details())
+        .contains(race.message())
+        .matches("StoreTest\\.isLinearizable\\(\\)\n  [^.\n]{1,160}\\.\n");
   }
 
   @Test
