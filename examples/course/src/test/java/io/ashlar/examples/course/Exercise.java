@@ -22,6 +22,7 @@ record Exercise(int week, String name, String test) {
           new Exercise(6, "IdempotentConsumer", "IdempotentConsumerTest"),
           new Exercise(7, "SimpleBreaker", "SimpleBreakerTest"),
           new Exercise(8, "Voter", "VoterTest"),
+          new Exercise(8, "Replica", "ReplicaTest"),
           new Exercise(8, "SimpleStore", "StoreTest"),
           new Exercise(9, "LatencyHistogram", "LatencyHistogramTest"),
           new Exercise(10, "ReplayGuard", "ReplayGuardTest"),

@@ -80,6 +80,7 @@ class HomeworkTest {
           new Mistake("database.credit(", "database.commit(); database.credit(", "before call 3");
       case "SimpleBreaker" -> new Mistake("== State.CLOSED", "!= State.OPEN", "Only one probe");
       case "Voter" -> new Mistake("candidateLog.term() == ownLog.term()", "true", "older term");
+      case "Replica" -> new Mistake(" && termAt(index) == currentTerm", "", "Figure 8");
       case "SimpleStore" -> LOST_UPDATE;
       case "LatencyHistogram" -> new Mistake("100 < total", "100 <= total", "P98 is still fast");
       case "ReplayGuard" ->
@@ -160,7 +161,7 @@ class HomeworkTest {
 
   @Test
   void showsProgressWithoutArguments() throws Exception {
-    assertThat(check("", 0)).contains("week 12  TimelineMerge", "0 of 15 passed");
+    assertThat(check("", 0)).contains("week 12  TimelineMerge", "0 of 16 passed");
   }
 
   @Test

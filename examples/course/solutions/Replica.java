@@ -1,0 +1,80 @@
+package io.ashlar.examples.course.homework;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Week 8: Raft's log replication, from sections 5.3 and 5.4.2 of the paper. Log indexes start at 1,
+ * so the entry with index {@code i} is {@code log.get(i - 1)}. A real member also writes its log to
+ * disk before it responds.
+ */
+public final class Replica {
+  /** A command, and the term of the leader that created the entry. */
+  public record Entry(long term, String command) {}
+
+  final List<Entry> log;
+  private int commitIndex;
+
+  public Replica(List<Entry> log, int commitIndex) {
+    this.log = new ArrayList<>(log);
+    this.commitIndex = commitIndex;
+  }
+
+  /** Returns the index of the last entry that is known to be committed. It never decreases. */
+  public int commitIndex() {
+    return commitIndex;
+  }
+
+  /**
+   * Handles a request as a follower, and returns whether it passed the consistency check. A request
+   * that fails the check changes nothing. The caller has already rejected leaders of older terms,
+   * but the current leader's requests can arrive late or twice.
+   *
+   * @param previousIndex the index that precedes the new entries, or 0 at the start of the log
+   * @param previousTerm the term at that index in the leader's log
+   * @param entries the next entries of the leader's log, which may have more. A heartbeat has none.
+   * @param leaderCommit the leader's commit index
+   */
+  public boolean appendEntries(
+      int previousIndex, long previousTerm, List<Entry> entries, int leaderCommit) {
+    if (previousIndex > log.size() || termAt(previousIndex) != previousTerm) {
+      return false;
+    }
+    int index = previousIndex;
+    for (Entry entry : entries) {
+      index++;
+      if (index <= log.size() && termAt(index) != entry.term()) {
+        log.subList(index - 1, log.size()).clear();
+      }
+      if (index > log.size()) {
+        log.add(entry);
+      }
+    }
+    // Entries beyond this request may still differ from the leader's.
+    commitIndex = Math.max(commitIndex, Math.min(leaderCommit, index));
+    return true;
+  }
+
+  /**
+   * Advances the commit index as the leader, as far as is safe. Figure 8 of the paper shows why it
+   * is not always enough that a majority has stored an entry.
+   *
+   * @param matchIndexes for each follower, the index up to which its log is known to match this one
+   */
+  public void advanceCommit(long currentTerm, List<Integer> matchIndexes) {
+    List<Integer> stored = new ArrayList<>(matchIndexes);
+    stored.add(log.size());
+    stored.sort(null);
+    int majority = stored.size() / 2 + 1;
+    int index = stored.get(stored.size() - majority);
+    // A later leader can still overwrite an entry of an older term, even on a majority.
+    if (index > commitIndex && termAt(index) == currentTerm) {
+      commitIndex = index;
+    }
+  }
+
+  /** Returns the term of an entry of the log, or 0 for index 0. */
+  long termAt(int index) {
+    return index == 0 ? 0 : log.get(index - 1).term();
+  }
+}
