@@ -19,7 +19,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,8 @@ final class HistoryService implements AutoCloseable {
           .expireAfterWrite(Duration.ofSeconds(10))
           .build(this::render);
   private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+  private final Semaphore idleThreads = new Semaphore(THREADS);
+  private final LongAdder served = new LongAdder();
   private final ScheduledExecutorService flusher = Executors.newSingleThreadScheduledExecutor();
   private final HttpServer server =
       HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 2 * THREADS);
@@ -69,6 +73,7 @@ final class HistoryService implements AutoCloseable {
     } else {
       visits.addUnderLock(customer);
     }
+    served.increment();
     return page;
   }
 
@@ -85,6 +90,7 @@ final class HistoryService implements AutoCloseable {
   }
 
   private void serve(HttpExchange exchange) throws IOException {
+    idleThreads.acquireUninterruptibly();
     try (exchange) {
       try {
         byte[] page =
@@ -97,11 +103,11 @@ final class HistoryService implements AutoCloseable {
       } catch (NumberFormatException e) {
         exchange.sendResponseHeaders(404, -1);
       } catch (SQLException e) {
-        if (!threads.isShutdown()) {
-          LOG.warn("A request has failed", e);
-        }
+        LOG.warn("A request has failed", e);
         exchange.sendResponseHeaders(503, -1);
       }
+    } finally {
+      idleThreads.release();
     }
   }
 
@@ -118,11 +124,23 @@ final class HistoryService implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/history/");
   }
 
-  /** Aborts the running requests, and writes the queued visits. */
+  /** Returns the number of pages served, including those whose client has left. */
+  long served() {
+    return served.sum();
+  }
+
+  /** Waits until no request is running. */
+  void awaitIdle() {
+    idleThreads.acquireUninterruptibly(THREADS);
+    idleThreads.release(THREADS);
+  }
+
+  /** Waits for the running requests, and writes the queued visits. */
   @Override
   public void close() {
     server.stop(0);
-    threads.shutdownNow();
+    threads.shutdown();
+    awaitIdle();
     CompletableFuture.runAsync(this::flush, flusher).join();
     flusher.shutdown();
     pool.close();

@@ -27,7 +27,12 @@ final class Lab {
    */
   record Plan(int customers, int connections, int rounds, Duration settle, Duration time) {}
 
-  private record Run(Load.Result result, long roundTrips, List<String> gcLog) {}
+  private record Run(
+      long requests, double seconds, double p99Millis, long roundTrips, List<String> gcLog) {
+    double perSecond() {
+      return requests / seconds;
+    }
+  }
 
   private final Database database;
   private final Load load;
@@ -65,8 +70,11 @@ final class Lab {
     return results;
   }
 
-  private Load.Result load(HistoryService service, Duration time) throws IOException {
-    return load.run(service.url(), plan.customers(), plan.connections(), time);
+  /** Runs the load, waits for the requests that it has abandoned, and returns its p99 in ms. */
+  private double load(HistoryService service, Duration time) throws IOException {
+    double p99Millis = load.run(service.url(), plan.customers(), plan.connections(), time);
+    service.awaitIdle();
+    return p99Millis;
   }
 
   private void profile(Step step) throws IOException, SQLException {
@@ -90,17 +98,23 @@ final class Lab {
     }
   }
 
+  /**
+   * Measures from one idle moment to the next, and lets the service count the requests. A load
+   * generator omits those in flight when it stops, which in the slowest step are much of the work.
+   */
   private Run measure(Step step, GcLog gcLog) throws IOException, SQLException {
     try (HistoryService service = new HistoryService(step, database)) {
-      if (step.has(Step.JOIN)) { // In slower steps, the unfinished requests would delay the run.
-        load(service, plan.settle());
-      }
+      load(service, plan.settle());
+      long served = service.served();
       long roundTrips = database.roundTrips();
       int gcLines = gcLog.lines().size();
-      Load.Result result =
-          load(service, step.has(Step.JOIN) ? plan.time() : plan.time().multipliedBy(2));
+      long start = System.nanoTime();
+      double p99Millis = load(service, plan.time());
+      double seconds = (System.nanoTime() - start) / 1e9;
       return new Run(
-          result,
+          service.served() - served,
+          seconds,
+          p99Millis,
           database.roundTrips() - roundTrips,
           gcLog.lines().stream().skip(gcLines).toList());
     }
@@ -108,7 +122,7 @@ final class Lab {
 
   private List<Run> byThroughput(Step step) {
     return runs.getOrDefault(step, List.of()).stream()
-        .sorted(Comparator.comparingDouble(run -> run.result().perSecond()))
+        .sorted(Comparator.comparingDouble(Run::perSecond))
         .toList();
   }
 
@@ -121,19 +135,19 @@ final class Lab {
         new StringBuilder(
             "| step | change | requests/s | slowest to fastest round | times step 0 | p99, ms | round trips per request |\n|--:|---|--:|--:|--:|--:|--:|\n");
     for (Step step : Step.values()) {
-      Load.Result result = median(step).result();
+      Run result = median(step);
       table.append(
           String.format(
               Locale.ROOT,
-              "| %d | %s | %,.0f | %,.0f to %,.0f | %,.1f | %,.0f | %.1f |\n",
+              "| %d | %s | %,.0f | %,.0f to %,.0f | %,.1f | %s | %.1f |\n",
               step.number,
               step.change,
               result.perSecond(),
-              byThroughput(step).get(0).result().perSecond(),
-              byThroughput(step).get(plan.rounds() - 1).result().perSecond(),
-              result.perSecond() / median(Step.BASELINE).result().perSecond(),
-              result.p99Millis(),
-              (double) median(step).roundTrips() / result.requests()));
+              byThroughput(step).get(0).perSecond(),
+              byThroughput(step).get(plan.rounds() - 1).perSecond(),
+              result.perSecond() / median(Step.BASELINE).perSecond(),
+              p99(step),
+              (double) result.roundTrips() / result.requests()));
     }
     Runtime runtime = Runtime.getRuntime();
     return table
@@ -146,13 +160,18 @@ final class Lab {
                 runtime.availableProcessors());
   }
 
+  /** Omits the two slow steps, in which the load ends before the slowest requests do. */
+  private String p99(Step step) {
+    return step.has(Step.JOIN) ? String.format(Locale.ROOT, "%,.0f", median(step).p99Millis()) : "";
+  }
+
   private String gcExcerpt(Step step) {
     Run run = median(step);
     return String.format(
         Locale.ROOT,
         "\nThe GC log in step %d, with %,d KB of garbage per request:\n\n```text\n%s\n```\n",
         step.number,
-        GcLog.freedBytes(run.gcLog()) / 1_000 / Math.max(1, run.result().requests()),
+        GcLog.freedBytes(run.gcLog()) / 1_000 / Math.max(1, run.requests()),
         String.join("\n", run.gcLog().stream().limit(3).toList()));
   }
 }

@@ -6,13 +6,11 @@ import java.time.Duration;
 
 /** A closed loop: each connection sends its next request when it has the last response. */
 interface Load {
-  /** The successful requests of a run. */
-  record Result(long requests, double seconds, double p99Millis) {
-    double perSecond() {
-      return requests / seconds;
-    }
-  }
-
-  /** Requests the pages of random customers, and throws if a request fails. */
-  Result run(URI service, int customers, int connections, Duration time) throws IOException;
+  /**
+   * Requests the pages of random customers, and throws if a request fails. The last requests may
+   * still be running when this method returns.
+   *
+   * @return the p99 latency of the requests that have completed, in milliseconds
+   */
+  double run(URI service, int customers, int connections, Duration time) throws IOException;
 }

@@ -21,7 +21,7 @@ final class Threads implements Load {
   }
 
   @Override
-  public Result run(URI service, int customers, int connections, Duration time) {
+  public double run(URI service, int customers, int connections, Duration time) {
     long start = System.nanoTime();
     List<CompletableFuture<LongStream>> clients =
         Stream.generate(() ->
@@ -31,8 +31,7 @@ final class Threads implements Load {
             .limit(connections)
             .toList();
     long[] nanos = clients.stream().flatMapToLong(CompletableFuture::join).sorted().toArray();
-    return new Result(
-        nanos.length, (System.nanoTime() - start) / 1e9, nanos[(int) (0.99 * nanos.length)] / 1e6);
+    return nanos[(int) (0.99 * nanos.length)] / 1e6;
   }
 
   private static LongStream request(URI service, int customers, long end) {

@@ -21,11 +21,11 @@ final class Wrk implements Load {
       request = function() return wrk.format("GET", wrk.path .. math.random(0, %d)) end
       done = function(summary, latency)
         local e = summary.errors
-        print("result", summary.requests, summary.duration, math.floor(latency:percentile(99)), e.connect + e.read + e.write + e.status + e.timeout)
+        print("result", math.floor(latency:percentile(99)), e.connect + e.read + e.write + e.status + e.timeout)
       end
       """;
 
-  private static final Pattern RESULT = Pattern.compile("result\t(\\d+)\t(\\d+)\t(\\d+)\t0\n");
+  private static final Pattern RESULT = Pattern.compile("result\t(\\d+)\t0\n");
 
   static boolean isInstalled() {
     return Stream.of(
@@ -34,7 +34,7 @@ final class Wrk implements Load {
   }
 
   @Override
-  public Result run(URI service, int customers, int connections, Duration time) throws IOException {
+  public double run(URI service, int customers, int connections, Duration time) throws IOException {
     Path script =
         Files.writeString(Files.createTempFile("tuning-", ".lua"), SCRIPT.formatted(customers - 1));
     try {
@@ -56,10 +56,7 @@ final class Wrk implements Load {
       if (!result.find()) {
         throw new IOException("wrk reports errors: " + output);
       }
-      return new Result(
-          Long.parseLong(result.group(1)),
-          Long.parseLong(result.group(2)) / 1e6,
-          Long.parseLong(result.group(3)) / 1e3);
+      return Long.parseLong(result.group(1)) / 1e3;
     } finally {
       Files.delete(script);
     }

@@ -9,6 +9,8 @@ import io.ashlar.testkit.postgres.PostgresServer;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -19,9 +21,13 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class TuningTest {
+  private static final byte[] REQUEST =
+      "GET /history/7 HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8);
+
   private static Database database() throws IOException, SQLException {
     return new Database(PostgresServer.shared().createDatabase(), 10);
   }
@@ -30,6 +36,31 @@ class TuningTest {
     try (InputStream page = service.url().resolve(customer).toURL().openStream()) {
       return new String(page.readAllBytes(), UTF_8);
     }
+  }
+
+  /** Ends as {@code wrk} does: it closes its connections while requests are in flight. */
+  private static double abandoningLoad(URI service, int customers, int connections, Duration time)
+      throws IOException {
+    double p99Millis = new Threads().run(service, customers, connections, time);
+    try (Socket first = new Socket(service.getHost(), service.getPort());
+        Socket second = new Socket(service.getHost(), service.getPort());
+        Socket third = new Socket(service.getHost(), service.getPort())) {
+      for (Socket socket : List.of(first, second, third)) {
+        socket.getOutputStream().write(REQUEST);
+      }
+      assertThat(first.getInputStream().read()).isNotNegative();
+    }
+    return p99Millis;
+  }
+
+  private static double roundTripsPerRequest(String results, Step step) {
+    String row =
+        results
+            .lines()
+            .filter(line -> line.startsWith("| " + step.number))
+            .findFirst()
+            .orElseThrow();
+    return Double.parseDouble(row.replaceAll(".* (\\S+) \\|", "$1"));
   }
 
   @Test
@@ -93,12 +124,29 @@ class TuningTest {
 
   @Test
   @Tag("ci")
+  @Timeout(60)
+  void closeWaitsForAnAbandonedRequest() throws IOException, SQLException {
+    try (Database database = database()) {
+      try (HistoryService service = new HistoryService(Step.BASELINE, database);
+          Socket client = new Socket(service.url().getHost(), service.url().getPort())) {
+        client.getOutputStream().write(REQUEST);
+        while (database.roundTrips() == 0 && !Thread.interrupted()) {
+          Thread.yield();
+        }
+      }
+
+      assertThat(database.run("SELECT customer_id FROM visit")).containsExactly("7");
+    }
+  }
+
+  @Test
+  @Tag("ci")
   void labReportsEachStepWithItsEvidence(@TempDir Path report) throws IOException, SQLException {
     try (Database database = database()) {
       String results =
           new Lab(
                   database,
-                  new Threads(),
+                  TuningTest::abandoningLoad,
                   new Lab.Plan(10, 2, 1, Duration.ZERO, Duration.ofMillis(50)),
                   report)
               .run(step -> {});
@@ -109,6 +157,9 @@ class TuningTest {
               "EXPLAIN ANALYZE in step 0",
               "Seq Scan on purchase",
               "The GC log in step 4");
+      // The pool adds a round trip when it validates a connection that has been idle.
+      assertThat(roundTripsPerRequest(results, Step.BASELINE)).isBetween(52.0, 53.0);
+      assertThat(roundTripsPerRequest(results, Step.INDEX)).isBetween(52.0, 53.0);
       assertThat(report.resolve("step-1.svg"))
           .content()
           .contains("Purchases.productName", "[Socket Read]");
