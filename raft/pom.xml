@@ -94,6 +94,15 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <additionalOptions combine.children="append">
+            <!-- Exported only to the replicated map, and no part of the API. -->
+            <additionalOption>-Xdoclint/package:-io.ashlar.raft.client,-io.ashlar.raft.wire</additionalOption>
+          </additionalOptions>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 
