@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * such a call is dropped, so a call should close its own resources.
  *
  * <p><b>The limit is the call's {@link Deadline}</b> while the call runs. Asynchronous work that
- * the call starts begins no further attempt once the limit expires, and goes on without a limit if
+ * the call starts begins no retry or hedge once the limit expires, and goes on without a limit if
  * the call returns in time. The timer of an asynchronous call starts when the call has returned its
  * stage.
  *

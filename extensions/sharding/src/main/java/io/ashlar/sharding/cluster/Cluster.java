@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * stays in use if both maps give it the same buckets.
  */
 public final class Cluster {
-  /** Limits the attempts of one operation. Each further attempt needs a change of the map. */
+  /** Limits the attempts of one operation. Each retry needs a change of the map. */
   public static final int MAX_ATTEMPTS = 20;
 
   public final String name;

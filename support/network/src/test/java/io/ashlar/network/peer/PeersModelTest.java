@@ -160,7 +160,7 @@ class PeersModelTest {
         } else {
           simulation.network().partitionOneWay(Set.of(other), Set.of(one));
         }
-        // Neither messages nor heartbeats that a node sends are a sign of life from its peer.
+        // A node's own messages and heartbeats must not reset its peer's timeout.
         for (int i = 0; i < 20; i++) {
           node.channels.get(0).send(other, 4);
           simulation.runFor(shortestTimeout.dividedBy(5));
