@@ -5,6 +5,7 @@ import io.ashlar.raft.core.Member;
 import io.ashlar.raft.core.MemberStatus;
 import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.core.Role;
 import io.ashlar.raft.wire.Change;
 import io.ashlar.raft.wire.Handshake;
 import io.ashlar.raft.wire.Reply;
@@ -51,7 +52,9 @@ final class Reconfiguration {
 
   /** Appends the next membership, if one is due. Called at each tick. */
   void tick() {
-    if (isDue && core.canChangeMembership()) {
+    if (core.role() != Role.LEADER) {
+      goal = Long.MAX_VALUE; // That of an earlier leadership would promote a learner too early.
+    } else if (isDue && core.canChangeMembership()) {
       Membership present = core.membership();
       Membership next = promote(present);
       next = next.equals(present) ? admit(present) : next;
