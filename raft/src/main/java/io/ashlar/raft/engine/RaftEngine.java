@@ -612,7 +612,7 @@ final class RaftEngine implements Network.Inputs {
 
     @Override
     public boolean isReady(Request.Kind kind) {
-      return core.leader() != 0;
+      return core.leader() != 0 || (kind == Request.Kind.CHANGE && reconfiguration.hasLeft());
     }
 
     @Override

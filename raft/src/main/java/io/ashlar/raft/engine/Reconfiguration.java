@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Reconfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(Reconfiguration.class);
-  private static final Reply DONE = Reply.ok(0, new byte[0]);
+  static final Reply DONE = Reply.ok(0, new byte[0]);
 
   private final String label;
   private final RaftCore core;
@@ -170,6 +170,26 @@ final class Reconfiguration {
             .filter(member -> member.isVoter() || !leaves.test(member))
             .map(member -> leaves.test(member) ? member.withStatus(Member.Status.OUTGOING) : member)
             .toList());
+  }
+
+  /** Returns whether this member knows that it was removed. No leader talks to it after that. */
+  boolean hasLeft() {
+    return core.membershipIndex() <= core.commitIndex()
+        && core.membership().find(network.id()) == null;
+  }
+
+  /** Returns whether a change is the one that has removed this member. */
+  boolean hasLeftBy(Change change) {
+    Membership present = core.membership();
+    Member member = newest(present, change.name());
+    boolean isDone =
+        change.type() == Change.Type.REMOVE
+            ? member == null
+            : !change.replaces().isEmpty()
+                && newest(present, change.replaces()) == null
+                && member != null
+                && member.isVoter();
+    return isDone && hasLeft() && change.isRetry() && core.membershipIndex() > change.basis();
   }
 
   /** Starts a change or reports its progress. Only a final reply ends the client's retries. */

@@ -103,7 +103,9 @@ final class Requests {
 
   private void onLeader(
       Request.Kind kind, byte[] bytes, boolean mayForward, Consumer<Reply> onReply) {
-    if (parts.core.role() != Role.LEADER && mayForward) {
+    if (kind == Request.Kind.CHANGE && parts.reconfiguration.hasLeftBy(Change.decode(bytes))) {
+      onReply.accept(Reconfiguration.DONE);
+    } else if (parts.core.role() != Role.LEADER && mayForward) {
       parts.forwarding.forward(kind, bytes, onReply);
     } else if (parts.core.role() != Role.LEADER) {
       onReply.accept(Forwarding.NO_LEADER);
