@@ -237,12 +237,13 @@ public final class RaftClient implements AutoCloseable {
   /**
    * Writes a backup while the group runs. It contains every command that was acknowledged before
    * this call. {@link RaftRecovery#restore} reads it. Requires the same permission as {@link
-   * #changeAsync}.
+   * #changeAsync}. One member makes the snapshot: a member's own client uses that member, and an
+   * outside client turns to another one after a backup has failed.
    *
    * @param file is created or replaced atomically, after its checksums were verified. Only its
    *     owner can read it
    * @return the last entry that the backup covers
-   * @throws IllegalArgumentException if the state machine has no snapshots
+   * @throws IllegalArgumentException if the state machine has no snapshots, or the snapshot fails
    * @throws UncheckedIOException if the file cannot be written
    */
   public long backup(Path file) {

@@ -189,7 +189,13 @@ public final class Caller {
           new CallRejectedException(
               settings.name, reason, TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)));
     }
-    Object unused = call.result.whenComplete((value, failure) -> queuedBytes.addAndGet(-size));
+    Object unused =
+        call.result.whenComplete((value, failure) -> {
+          queuedBytes.addAndGet(-size);
+          if (failure != null) {
+            route.failed(kind);
+          }
+        });
     added.add(call);
     route.wake();
     abortAdded();

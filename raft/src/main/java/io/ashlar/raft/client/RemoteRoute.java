@@ -171,6 +171,15 @@ public final class RemoteRoute implements Route {
     }
   }
 
+  /** The member that serves backups may have a full or hanging disk, so the next one takes over. */
+  @Override
+  public void failed(Request.Kind kind) {
+    if (kind == Request.Kind.BACKUP) {
+      caller.schedule(
+          () -> adminTarget().filter(adminConnections::remove).ifPresent(adminConnections::add), 0);
+    }
+  }
+
   @Override
   public void wake() {
     if (!isDue.getAndSet(true)) {
