@@ -110,9 +110,7 @@ public final class RaftClient implements AutoCloseable {
    * @param <R> the type of results
    */
   public <C, R> CompletableFuture<R> callAsync(CommandTypes<C, R> types, C command) {
-    return CompletableFuture.completedFuture(command)
-        .thenCompose(value -> callAsync(types.encodeCommand(value)))
-        .thenApply(types::decodeResult);
+    return send(Request.Kind.SESSION, types, command);
   }
 
   /**
@@ -156,9 +154,14 @@ public final class RaftClient implements AutoCloseable {
    * @param <R> the type of results
    */
   public <C, R> CompletableFuture<R> queryAsync(CommandTypes<C, R> types, C query) {
-    return CompletableFuture.completedFuture(query)
-        .thenCompose(value -> queryAsync(types.encodeCommand(value)))
-        .thenApply(types::decodeResult);
+    return send(Request.Kind.QUERY, types, query);
+  }
+
+  private <C, R> CompletableFuture<R> send(Request.Kind kind, CommandTypes<C, R> types, C request) {
+    return caller.deliver(
+        CompletableFuture.completedFuture(request)
+            .thenCompose(value -> send(kind, types.encodeCommand(value))),
+        types::decodeResult);
   }
 
   private CompletableFuture<byte[]> send(Request.Kind kind, byte[] bytes) {

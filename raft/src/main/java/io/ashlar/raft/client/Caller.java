@@ -343,14 +343,24 @@ public final class Caller {
 
   /** Returns a future whose stages run outside the event loop, with an unwrapped exception. */
   public <T extends @Nullable Object> CompletableFuture<T> deliver(CompletableFuture<T> internal) {
-    CompletableFuture<T> result = new CompletableFuture<>();
+    return deliver(internal, value -> value);
+  }
+
+  /** Does the same, and decodes the result outside the event loop. */
+  public <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> deliver(
+      CompletableFuture<T> internal, Function<T, R> decoder) {
+    CompletableFuture<R> result = new CompletableFuture<>();
     Object unused =
         internal.whenComplete((value, failure) ->
             settings.callbacks.execute(() -> {
-              if (failure == null) {
-                result.complete(value);
-              } else {
+              if (failure != null) {
                 result.completeExceptionally(causeOf(failure));
+                return;
+              }
+              try {
+                result.complete(decoder.apply(value));
+              } catch (RuntimeException | Error e) {
+                result.completeExceptionally(e);
               }
             }));
     return result;
