@@ -114,7 +114,7 @@ public final class RemoteRoute implements Route {
     isDue.set(false);
     caller.pump();
     peers.flush();
-    if (closing.get() && (target.isEmpty() || !caller.hasOpenCommands())) {
+    if (closing.get() && !caller.hasOpenCommands()) {
       end();
     }
   }
@@ -273,7 +273,7 @@ public final class RemoteRoute implements Route {
       EngineMessage message = MessageFormat.decodeOther(bytes);
       if (message instanceof Response response) {
         outstanding.complete(peer.name(), response);
-      } else if (message instanceof Announcement view && !closing.get()) {
+      } else if (message instanceof Announcement view && !drained.isDone()) {
         views.put(peer.name(), view);
 
         chooseTarget();
