@@ -34,6 +34,7 @@ record MemberDirectory(
     boolean mayFound,
     @Nullable Path temporary) {
   static final String FOLDER = "raft";
+  static final String DRAFT = "raft.new";
   static final String SNAPSHOTS = "snapshots";
   private static final String CORRUPT = "raft.corrupt";
   private static final Logger LOG = LoggerFactory.getLogger(MemberDirectory.class);
@@ -65,6 +66,12 @@ record MemberDirectory(
     Path aside = parent.resolve(CORRUPT);
     StoreKind.NODE.requireNoOtherIn(parent);
     if (!Files.exists(own)) {
+      if (Files.exists(parent.resolve(DRAFT))) {
+        throw new StorageException(
+            parent.resolve(DRAFT)
+                + " is left from an unfinished RaftRecovery: repeat that, or delete this directory to start empty",
+            null);
+      }
       requireMayStartEmpty(settings.cluster()); // before any file exists that would block a restore
     }
     try {

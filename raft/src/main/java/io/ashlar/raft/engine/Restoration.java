@@ -56,7 +56,7 @@ public final class Restoration {
             .directory()
             .orElseThrow(() -> new IllegalArgumentException(cluster + " must have a directory"))
             .resolve(MemberDirectory.FOLDER);
-    draft = own.resolveSibling("raft.new");
+    draft = own.resolveSibling(MemberDirectory.DRAFT);
   }
 
   /** Creates the directory from a backup. */
@@ -89,7 +89,12 @@ public final class Restoration {
 
   /** Rewrites the directory of a survivor. */
   public void recover(StateMachine machine) {
+    Path old = own.resolveSibling("raft.old");
     try {
+      if (Files.notExists(own) && Files.exists(old) && Files.exists(draft)) {
+        install(); // An earlier run was interrupted between its two renames.
+        return;
+      }
       try (MemberStorage storage = MemberStorage.open(own, Tuning.DEFAULTS.segmentBytes())) {
         MemberRecord record = storage.member();
         StoredState stored = storage.stored();
@@ -117,7 +122,6 @@ public final class Restoration {
         task.write();
         finish(store, state, replayed.membership(), Math.max(last, stored.term()));
       }
-      Path old = own.resolveSibling("raft.old");
       SnapshotStore.delete(old);
       Files.move(own, old, StandardCopyOption.ATOMIC_MOVE);
       install();
