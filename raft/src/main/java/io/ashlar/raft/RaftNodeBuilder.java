@@ -55,7 +55,7 @@ public final class RaftNodeBuilder {
   /**
    * Sets the state machine that the members replicate. Default: none, which is enough to elect a
    * leader. A group without a state machine commits plain proposals without any effect, and rejects
-   * calls.
+   * calls. It cannot gain a state machine later: start a new group instead.
    *
    * @param stateMachine applies the commands on this member. Use a new instance for each node that
    *     you build, because the node replays its log at startup

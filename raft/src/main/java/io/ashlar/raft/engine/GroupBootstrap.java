@@ -83,7 +83,7 @@ final class GroupBootstrap {
         && !(network.isNew() && settings.founders().contains(settings.cluster().self()))) {
       return "has no log and founds no group: it waits until a leader adds or heals it";
     }
-    return "is %s and has not joined yet: all of %s must meet once, with the same members and%s empty directories; it waits for %s"
+    return "is %s and has not joined yet: all of %s must meet once, with the same members and%s empty directories and state machines; it waits for %s"
         .formatted(
             isRestored() ? "restored" : "new",
             settings.founders(),
