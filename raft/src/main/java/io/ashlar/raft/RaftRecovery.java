@@ -10,10 +10,11 @@ import java.time.InstantSource;
  * Starts a new group from the state of one that has lost its majority.
  *
  * <p>Stop all members. Run one of these methods on <b>one</b> member, empty the directories of the
- * others, delete the state of their {@link DurableStateMachine}s if any, and start all of them. The new group has a new cluster id, so it rejects members of the
- * old one. Sessions, leases and watches end. An outside client that keeps running does not use the
- * new group, unless it {@linkplain Cluster#withFollowReplacement follows replacements}. Stop the
- * holders of locks, too. After an interruption, repeat the call: the member refuses to start empty.
+ * others, delete the state of their {@link DurableStateMachine}s if any, and start all of them. The
+ * new group has a new cluster id, so it rejects members of the old one. Sessions, leases and
+ * watches end. An outside client that keeps running does not use the new group, unless it
+ * {@linkplain Cluster#withFollowReplacement follows replacements}. Stop the holders of locks, too.
+ * After an interruption, repeat the call: the member refuses to start empty.
  *
  * <p>Indexes and terms, and so revisions and fencing tokens, continue at a new <i>epoch</i>, which
  * is derived from the system clock. They exceed those of the old group even if the backup is old or
