@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 record BlockingBucket(
     @Nullable Bucket<Integer, String> plain, @Nullable SiblingBucket<Integer, String> siblings) {
   static BlockingBucket open(KvStore store, String name, Model model, BucketStorage storage) {
-    BucketOptions options = BucketOptions.ofDefaults().withStorage(storage);
+    return open(store, name, model, BucketOptions.ofDefaults().withStorage(storage));
+  }
+
+  static BlockingBucket open(KvStore store, String name, Model model, BucketOptions options) {
     return model == Model.SIBLINGS
         ? new BlockingBucket(null, store.siblingBucket(name, Integer.class, String.class, options))
         : new BlockingBucket(

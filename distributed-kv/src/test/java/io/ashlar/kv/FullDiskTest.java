@@ -134,7 +134,7 @@ class FullDiskTest {
         .hasMessageContainingAll("had no effect", "has a full disk", "delete values");
   }
 
-  private static long sizeOf(Path directory) {
+  static long sizeOf(Path directory) {
     try (Stream<Path> files = Files.walk(directory)) {
       long bytes = 0;
       for (Path file : files.filter(Files::isRegularFile).toList()) {

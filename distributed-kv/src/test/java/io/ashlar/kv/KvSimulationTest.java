@@ -9,11 +9,14 @@ import io.ashlar.testkit.simulation.SweepResult;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@link SimulatedCluster} with many seeds. */
+/** Runs {@link SimulatedCluster}, each {@link Episode} and {@link OptionPairs} with many seeds. */
 @Tag("ci")
 class KvSimulationTest {
   static final long FIRST = SeededRandom.of(0).fork("kv").seed();
@@ -22,6 +25,48 @@ class KvSimulationTest {
   private static final int MIN_SEEDS_FOR_FULL_COVERAGE = 300;
 
   private static final int MIN_SEEDS_FOR_ALL_OPERATIONS = 12;
+  private static final int MIN_ROUNDS_FOR_ALL_SITUATIONS = 4;
+  private static final String SKIP = "ashlar.seeds.skip";
+  private static final String SALT = "ashlar.seeds.salt";
+
+  @Test
+  void guaranteesHoldInEachEpisode() {
+    int episodes = Episode.values().length;
+    SweepPlan rounds = seeds(0, Tier.select(1, 4, 500));
+    Map<String, Integer> reached = new TreeMap<>();
+
+    // A sweep reports only at its end, so each round is one of its own.
+    try (LoggedLines expectedErrors = new LoggedLines("io.ashlar")) {
+      for (int round = 0; round < rounds.seeds(); round++) {
+        SweepPlan plan =
+            new SweepPlan((rounds.firstSeed() + round) * episodes, episodes, rounds.threads());
+        Episode.check()
+            .sweep(plan)
+            .reached()
+            .forEach((situation, count) -> reached.merge(situation, count, Integer::sum));
+      }
+      assertThat(expectedErrors.all()).noneMatch(line -> line.endsWith(", and continues"));
+    }
+
+    System.out.println(rounds.seeds() + " rounds of episodes, reached " + reached);
+    if (isExhaustive(rounds, MIN_ROUNDS_FOR_ALL_SITUATIONS)) {
+      assertThat(reached.keySet()).containsAll(Episode.situations());
+    }
+  }
+
+  @Test
+  void everyPairOfOptionsWorks() {
+    SweepPlan plan = seeds(0, Tier.select(1, OptionPairs.SEEDS, 500));
+
+    Set<String> missing = OptionPairs.all();
+    int pairs = missing.size();
+    missing.removeAll(OptionPairs.check().sweep(plan).reached().keySet());
+
+    System.out.println(pairs - missing.size() + " of " + pairs + " pairs of options");
+    if (isExhaustive(plan, OptionPairs.SEEDS)) {
+      assertThat(missing).isEmpty();
+    }
+  }
 
   @Test
   void guaranteesHoldUnderFaultsAndMoves() {
@@ -79,7 +124,7 @@ class KvSimulationTest {
     SweepResult result = SimulatedCluster.checkWithAdministrator().sweep(plan);
 
     System.out.println(result);
-    if (result.runs() >= MIN_SEEDS_FOR_ALL_OPERATIONS) {
+    if (isExhaustive(plan, MIN_SEEDS_FOR_ALL_OPERATIONS)) {
       assertThat(result.reached()).containsKeys(demanded.toArray(String[]::new));
     }
   }
@@ -102,14 +147,23 @@ class KvSimulationTest {
     return table.toString();
   }
 
-  /**
-   * Returns fixed seeds, or fresh ones in the soak tier unless {@code ashlar.seeds.skip} is set.
-   */
+  /** The fixed seeds are known to reach every situation. Others need a margin for chance. */
+  private static boolean isExhaustive(SweepPlan plan, int fixedSeeds) {
+    return plan.seeds() >= (areSeedsFresh() || Long.getLong(SKIP) != null ? 10 : 1) * fixedSeeds;
+  }
+
+  private static boolean areSeedsFresh() {
+    return Long.getLong(SKIP) == null
+        && (Tier.current() == Tier.SOAK || System.getProperty(SALT) != null);
+  }
+
+  /** Returns fixed seeds, or others with a salt or in the soak tier. */
   private static SweepPlan seeds(long first, int count) {
-    boolean isFresh = Tier.current() == Tier.SOAK && Long.getLong("ashlar.seeds.skip") == null;
-    long skip = isFresh ? new SecureRandom().nextLong(1L << 40) : 0;
-    if (isFresh) {
-      System.out.println("To repeat these seeds: -Dashlar.seeds.skip=" + skip);
+    long skip = 0;
+    if (areSeedsFresh()) {
+      String salt = System.getProperty(SALT);
+      skip = (salt == null ? new SecureRandom() : SeededRandom.of(0).fork(salt)).nextLong(1L << 40);
+      System.out.println("To repeat these seeds: -D" + SKIP + "=" + skip);
     }
     return SweepPlan.ofProperties(first + skip, count);
   }

@@ -27,6 +27,9 @@ import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -94,12 +97,14 @@ final class SimulatedNodes implements NodeProgram {
 
     @Override
     public Listener listen(InetSocketAddress address, HandlerFactory handlers) {
-      return transport.listen(address, handlers);
+      return transport.listen(
+          address, connection -> handlers.create(isClientLocal ? local(connection) : connection));
     }
 
     @Override
     public ScheduledExecutorService executor() {
-      return transport.executor();
+      ScheduledExecutorService loop = transport.executor();
+      return isClosable ? inlineWhileClosing(loop) : loop;
     }
 
     @Override
@@ -122,12 +127,18 @@ final class SimulatedNodes implements NodeProgram {
   private final List<LsmStore> stores = new ArrayList<>();
 
   private boolean isReopening;
+  private boolean isClosing;
   private final Map<String, Server> servers = new TreeMap<>();
   private Set<String> receivers = Set.of();
   private long receiversLayout;
 
   /** The nodes whose disk threads are stuck in a system call, and the tasks that wait for them. */
   private final Map<String, List<Runnable>> hungDisks = new TreeMap<>();
+
+  private final Set<String> workingLogs = new HashSet<>();
+
+  /** The processes whose callbacks are blocked, and the tasks that wait for them. */
+  private final Map<String, List<Runnable>> blockedCallbacks = new TreeMap<>();
 
   /** Whether the code of a blocking call is running, outside all event loops. */
   private boolean isInCaller;
@@ -137,6 +148,17 @@ final class SimulatedNodes implements NodeProgram {
 
   /** The partition count with which the cluster forms. */
   int partitions = 4;
+
+  /** The options of the three buckets that each process opens. */
+  BucketOptions bucketOptions = BucketOptions.ofDefaults();
+
+  boolean hasDirectories = true;
+
+  /** Whether the client seems to connect over loopback, which makes it an administrator. */
+  boolean isClientLocal;
+
+  /** Whether processes that start from now on support {@link #close}, which slows them down. */
+  boolean isClosable;
 
   /** Changes the options of the processes that start from now on. */
   Consumer<KvStoreBuilder<?>> options = builder -> {};
@@ -177,6 +199,11 @@ final class SimulatedNodes implements NodeProgram {
   /** Returns whether there is a copy of a node's directory from before its present start. */
   boolean hasBackup(String name) {
     return backups.containsKey(name);
+  }
+
+  /** Makes the next start of a node replace that copy. */
+  void discardBackup(String name) {
+    backups.remove(name);
   }
 
   /** Stops a node, whose next start has that copy. */
@@ -224,19 +251,11 @@ final class SimulatedNodes implements NodeProgram {
     KvStore store =
         node.name().equals(CLIENT)
             ? configure(KvClient.builder(Cluster.ofClient(members)), node).build()
-            : configure(
-                    KvNode.builder(
-                        Cluster.of(node.name(), members)
-                            .withDirectory(node.fileSystem().getPath("/data"))),
-                    node)
-                .partitions(partitions)
-                .storeMemoryBytes(8 << 20)
-                .serveClients()
-                .build();
+            : configure(nodeBuilder(node, members), node).build();
     if (store instanceof KvNode) {
       servers.put(node.name(), store.runtime.server());
     }
-    BucketOptions usual = BucketOptions.ofDefaults().withStorage(storage);
+    BucketOptions usual = bucketOptions.withStorage(storage);
     incarnations.put(
         node.name(),
         new Incarnation(
@@ -248,6 +267,62 @@ final class SimulatedNodes implements NodeProgram {
                 String.class,
                 usual.withConsistency(Consistency.LAST_WRITE_WINS)),
             store.siblingBucket("all", String.class, String.class, usual)));
+  }
+
+  private KvNodeBuilder nodeBuilder(SimulatedNode node, String[] members) {
+    Cluster cluster = Cluster.of(node.name(), members);
+    return KvNode.builder(
+            hasDirectories ? cluster.withDirectory(node.fileSystem().getPath("/data")) : cluster)
+        .partitions(partitions)
+        .storeMemoryBytes(8 << 20)
+        .serveClients();
+  }
+
+  private static Connection local(Connection connection) {
+    if (!connection.remoteAddress().getHostString().equals(CLIENT)) {
+      return connection;
+    }
+    InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    return proxyOf(
+        Connection.class,
+        (proxy, method, arguments) ->
+            method.getName().equals("remoteAddress")
+                ? loopback
+                : method.invoke(connection, arguments));
+  }
+
+  private ScheduledExecutorService inlineWhileClosing(ScheduledExecutorService loop) {
+    return proxyOf(
+        ScheduledExecutorService.class,
+        (proxy, method, arguments) -> {
+          if (isClosing && method.getName().equals("execute")) {
+            ((Runnable) arguments[0]).run();
+            return null;
+          }
+          return method.invoke(loop, arguments);
+        });
+  }
+
+  private static <T> T proxyOf(Class<T> type, InvocationHandler handler) {
+    return type.cast(
+        Proxy.newProxyInstance(Connection.class.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  /** Closes a process in one event, because its threads cannot wait for each other. */
+  void close(String name) {
+    call(
+            name,
+            at -> {
+              isClosing = true;
+              try {
+                at.store.close();
+              } finally {
+                isClosing = false;
+              }
+              return CompletableFuture.completedFuture(true);
+            })
+        .join();
+    servers.remove(name);
   }
 
   private <B extends KvStoreBuilder<B>> B configure(B builder, SimulatedNode node) {
@@ -282,8 +357,13 @@ final class SimulatedNodes implements NodeProgram {
   private Executor threadOf(SimulatedNode node, String purpose) {
     Executor thread = node.executor(purpose);
     return task -> {
-      List<Runnable> waiting = hungDisks.get(node.name());
-      if (waiting != null && purpose.endsWith("disk")) {
+      List<Runnable> waiting =
+          purpose.endsWith(workingLogs.contains(node.name()) ? "kv-disk" : "disk")
+              ? hungDisks.get(node.name())
+              : purpose.equals("callbacks") ? blockedCallbacks.get(node.name()) : null;
+      if (isClosing) {
+        task.run();
+      } else if (waiting != null) {
         waiting.add(() -> thread.execute(task));
       } else {
         thread.execute(task);
@@ -296,9 +376,22 @@ final class SimulatedNodes implements NodeProgram {
     hungDisks.putIfAbsent(name, new ArrayList<>());
   }
 
+  /** Like {@link #hangDisk}, but spares the log of the metadata group. */
+  void hangBuckets(String name) {
+    hangDisk(name);
+    workingLogs.add(name);
+  }
+
+  /** Completes no futures of a process, until the result is run. */
+  Runnable blockCallbacks(String name) {
+    blockedCallbacks.put(name, new ArrayList<>());
+    return () -> blockedCallbacks.remove(name).forEach(Runnable::run);
+  }
+
   void resumeDisks() {
     List<List<Runnable>> waiting = List.copyOf(hungDisks.values());
     hungDisks.clear();
+    workingLogs.clear();
     waiting.forEach(tasks -> tasks.forEach(Runnable::run));
   }
 

@@ -105,7 +105,7 @@ final class SingleFaults {
         nodes.members().stream()
             .map(name -> (CrashFileSystem) simulation.node(name).fileSystem())
             .toList();
-    disks.forEach(disk -> disk.inject(FileFault.noSpace(), write -> needsTheReserve(disk, write)));
+    disks.forEach(disk -> leaveOnlyTheReserve(disk));
     for (int i = 0; i < KEYS; i++) {
       assertThat(nodes.call(SimulatedNodes.CLIENT, at -> at.linear().putAsync("large", LARGE)))
           .isCompleted();
@@ -131,6 +131,10 @@ final class SingleFaults {
   }
 
   /** Lets a log grow only after the reserve file has been deleted. */
+  void leaveOnlyTheReserve(CrashFileSystem disk) {
+    disk.inject(FileFault.noSpace(), write -> needsTheReserve(disk, write));
+  }
+
   private boolean needsTheReserve(CrashFileSystem disk, FileOperation write) {
     try {
       boolean isRejected =

@@ -51,6 +51,8 @@ final class Workload {
   private @Nullable String violation;
   private boolean isCalling = true;
   private boolean expectsFullDisks;
+  private int maxPauseMillis = 250;
+  private String padding = "";
   private int written;
   private int calls;
   private int successes;
@@ -66,6 +68,14 @@ final class Workload {
     IntStream.range(0, CALLERS).forEach(caller -> callLater());
   }
 
+  /** Starts twice as many callers, which hardly pause, and whose values have some more bytes. */
+  void startDensely(int paddingBytes) {
+    maxPauseMillis = 10;
+    padding = " ".repeat(paddingBytes);
+    start();
+    start();
+  }
+
   void expectFullDisks() {
     expectsFullDisks = true;
   }
@@ -79,7 +89,9 @@ final class Workload {
   }
 
   private void callLater() {
-    simulation.executor().schedule(this::call, random.nextInt(250), TimeUnit.MILLISECONDS);
+    simulation
+        .executor()
+        .schedule(this::call, random.nextInt(maxPauseMillis), TimeUnit.MILLISECONDS);
   }
 
   private void call() {
@@ -114,7 +126,7 @@ final class Workload {
 
   private CompletableFuture<?> anyCall(Incarnation at, String key) {
     return switch (random.nextInt(16)) {
-      case 0, 1, 2, 3 -> write(at, key, "v" + ++written);
+      case 0, 1, 2, 3 -> write(at, key, "v" + ++written + padding);
       case 4 -> write(at, key, null);
       case 5, 6, 7 -> read(at, key);
       case 8, 9 -> readDeleteRead(at, key);
@@ -203,7 +215,7 @@ final class Workload {
   // Last write wins
 
   private CompletableFuture<?> writeTimestamped(Incarnation at, String key) {
-    String value = random.nextInt(3) == 0 ? null : "t" + ++written;
+    String value = random.nextInt(3) == 0 ? null : "t" + ++written + padding;
     Calls.Call call = timestamped.begin(key, true, value, now());
     return counted(
             "timestamped write",
@@ -244,7 +256,7 @@ final class Workload {
       oldReads.put(key, fresh);
     }
     Context context = Context.parse(used.context().token());
-    String value = random.nextInt(3) == 0 ? null : "s" + ++written;
+    String value = random.nextInt(3) == 0 ? null : "s" + ++written + padding;
     SiblingWrites.Write write = siblings.begin(key, value, used.values(), now());
     return counted(
             "write of siblings",

@@ -1,0 +1,256 @@
+package io.ashlar.kv;
+
+import static io.ashlar.kv.SimulatedNodes.CLIENT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.kv.Ledger.Change;
+import io.ashlar.kv.Ledger.Key;
+import io.ashlar.kv.Stage.Outage;
+import io.ashlar.kv.link.Links;
+import io.ashlar.kv.node.KvRuntime;
+import io.ashlar.kv.topology.Model;
+import io.ashlar.network.peer.Channel;
+import io.ashlar.network.peer.Peers;
+import io.ashlar.testkit.simulation.CrashKind;
+import io.ashlar.testkit.simulation.Disturbance;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Episodes in which calls must succeed, and memory must stay bounded, despite a fault. */
+final class AvailabilityEpisodes {
+  private static final long BUDGET = 4 << 20;
+  private static final int LARGE_VALUE = 100_000;
+
+  private AvailabilityEpisodes() {}
+
+  /** One node fails, and after its recovery another one. */
+  static void oneOutage(Stage stage) {
+    stage.form();
+    List<Key> keys = stage.fill(12);
+    for (String victim : stage.shuffled(stage.ledger.replicasOf(keys.get(0))).subList(0, 2)) {
+      Outage outage = stage.any(List.of(Outage.values()));
+      Runnable end = stage.begin(outage, victim);
+      boolean isVictimUsable = outage == Outage.DISK_HUNG || outage == Outage.DISK_FULL;
+      List<String> processes =
+          Stage.without(stage.processes(), isVictimUsable ? List.of() : List.of(victim));
+      // A sibling write cannot ask a second replica, so it needs the fault to be noticed first.
+      List<Key> plain = keys.stream().filter(key -> key.model() != Model.SIBLINGS).toList();
+      for (String process : processes) {
+        keys.forEach(key -> stage.read(process, List.of(key)));
+        stage.change(process, plain);
+      }
+      stage.run(Stage.DETECTION_MILLIS);
+      for (String process : processes) {
+        keys.forEach(key -> stage.change(process, List.of(key)));
+        stage.scan(process);
+      }
+      if (stage.random.nextInt(3) == 0) {
+        stage.run(15_000); // long enough for a purge that does not wait for the victim
+        stage.read(stage.any(processes), keys);
+      }
+      end.run();
+      stage.converge();
+      stage.reconnect();
+    }
+  }
+
+  /** The disks of all nodes are full, also across a restart and beside a lagging replica. */
+  static void fullDisks(Stage stage) {
+    stage.onDisk().form();
+    List<Key> keys = stage.fill(15);
+    List<String> members = stage.nodes.members();
+    Context first = stage.blocking(CLIENT, at -> addTwoSiblings(at.all()));
+    boolean hadReserve = stage.random.nextInt(3) == 0;
+    if (hadReserve) {
+      stage.setFreeSpace(members, 100 << 20);
+    }
+    String lagging = stage.any(members);
+    boolean restarts = stage.random.nextBoolean();
+    if (!restarts) {
+      stage.setFreeSpace(List.of(lagging), Stage.SCARCE_BYTES);
+      stage.change(CLIENT, keys);
+    }
+    stage.run(20);
+    long freeBytes =
+        stage.any(
+            restarts
+                ? List.of(0L, 1L << 20, Stage.SCARCE_BYTES)
+                : List.of(Stage.SCARCE_BYTES, 5L << 20));
+    stage.setFreeSpace(members, freeBytes);
+    if (hadReserve) {
+      assertThat(
+              Files.exists(
+                  stage
+                      .diskOf(stage.any(Stage.without(members, List.of(lagging))))
+                      .getPath("/data/kv-reserve")))
+          .as("whether the reserve is kept with %d free bytes", freeBytes)
+          .isEqualTo(freeBytes >= Stage.SCARCE_BYTES);
+    }
+    if (restarts) {
+      if (stage.random.nextBoolean()) {
+        stage.crashAll();
+      } else {
+        stage.restart(lagging, CrashKind.PROCESS_KILL);
+      }
+      stage.reconnect();
+      stage.simulation.reached("a restart with a full disk");
+    }
+    for (String process : stage.shuffled(stage.processes()).subList(0, 2)) {
+      assertThat(
+              stage.attempt(
+                  stage.ledger.newKeys(3),
+                  key -> stage.ledger.beginWrite(process, key, Change.PUT)))
+          .hasSize(3)
+          .allSatisfy(failure ->
+              assertThat(failure)
+                  .isInstanceOf(OverloadedException.class)
+                  .hasMessageContaining("full disk"));
+      stage.read(process, keys);
+      stage.scan(process);
+      stage.write(process, stage.shuffled(keys).subList(0, 6), Change.DELETE);
+      stage.write(process, stage.ledger.newKeys(3), Change.DELETE);
+    }
+    stage.await(stage.nodes.begin(CLIENT, at -> at.all().deleteAsync("two", first)));
+    assertThat(stage.blocking(CLIENT, at -> at.all().get("two")).values())
+        .containsExactly("second");
+    stage.setFreeSpace(members, Long.MAX_VALUE);
+    stage.write(CLIENT, keys, Change.PUT);
+  }
+
+  /** Returns the context of the first sibling. */
+  private static Context addTwoSiblings(SiblingBucket<String, String> bucket) {
+    bucket.put("two", "first", bucket.emptyContext("two"));
+    Context first = bucket.get("two").context();
+    bucket.put("two", "second", bucket.emptyContext("two"));
+    return first;
+  }
+
+  /** Values fill the memory budgets or small disks, and deleting them makes room again. */
+  static void exhaustedSpace(Stage stage) {
+    stage.replicas = 3;
+    stage.founders = 3;
+    stage.nodeOptions = node -> node.memoryBytes(2 << 20);
+    stage.form();
+    boolean isOnDisk = stage.storage != BucketStorage.MEMORY;
+    if (isOnDisk) {
+      for (String name : stage.nodes.members()) {
+        long capacity =
+            FullDiskTest.sizeOf(stage.diskOf(name).getPath("/data")) + (15 << 20) + (1 << 19);
+        stage.nodes.freeSpace.put(name, directory -> capacity - FullDiskTest.sizeOf(directory));
+      }
+    }
+    stage.ledger.valueBytes = 40_000;
+    Model model = stage.any(List.of(Model.values()));
+    List<Key> keys = new ArrayList<>();
+    do {
+      assertThat(keys).as("values that have been accepted").hasSizeLessThan(50);
+      keys.add(stage.ledger.newKey(model));
+      stage.run(isOnDisk ? 260 : 5);
+    } while (stage.await(stage.ledger.beginWrite(CLIENT, keys.get(keys.size() - 1), Change.PUT))
+        == null);
+    assertThat(keys).as("values that have been accepted").hasSizeGreaterThan(3);
+    String process = stage.any(stage.processes());
+    keys.forEach(key -> stage.read(process, List.of(key)));
+    keys.forEach(key -> stage.write(process, List.of(key), Change.DELETE));
+    stage.run(2_000);
+    stage.write(process, List.of(stage.ledger.newKey(model)), Change.PUT);
+  }
+
+  /** A burst of large reads meets a caller whose callbacks block, or that stops reading. */
+  static void largeReads(Stage stage) {
+    stage.nodeOptions = node -> node.memoryBytes(BUDGET);
+    stage.form();
+    stage.ledger.valueBytes = LARGE_VALUE;
+    List<Key> keys = stage.fill(3);
+    requireBoundedMemory(stage);
+    for (String reader : stage.shuffled(stage.nodes.members()).subList(0, 2)) {
+      Key key = stage.any(keys);
+      if (stage.random.nextBoolean()) {
+        stage.read(reader, List.of(key));
+      }
+      stage.run(10);
+      Runnable unblock = stage.nodes.blockCallbacks(reader);
+      List<CompletableFuture<@Nullable Throwable>> reads = new ArrayList<>();
+      int pauseMillis = stage.any(List.of(0, 10));
+      for (int i = 0; i < 70; i++) {
+        reads.add(stage.ledger.beginRead(reader, key));
+        stage.run(pauseMillis);
+      }
+      stage.run(500);
+      unblock.run();
+      assertThat(reads.stream().filter(read -> stage.await(read) == null).count() * LARGE_VALUE)
+          .as("bytes that were held for blocked callbacks")
+          .isBetween(1L, BUDGET);
+      stage.read(reader, List.of(key));
+    }
+    List<Disturbance> pauses =
+        stage.nodes.members().stream()
+            .map(name -> stage.simulation.network().pause(name, CLIENT))
+            .toList();
+    Key key = stage.any(keys);
+    List<CompletableFuture<?>> reads =
+        Stream.<CompletableFuture<?>>generate(() -> stage.ledger.beginRead(CLIENT, key))
+            .limit(120)
+            .toList();
+    stage.run(300);
+    pauses.forEach(Disturbance::end);
+    reads.forEach(stage::await);
+  }
+
+  /** A replica takes nothing while large values are written. Afterwards, calls depend on it. */
+  static void unresponsivePeer(Stage stage) {
+    stage.replicas = 3;
+    stage.founders = 3;
+    stage.nodeOptions = node -> node.memoryBytes(BUDGET);
+    stage.clientOptions = client -> client.memoryBytes(BUDGET);
+    stage.form();
+    stage.ledger.valueBytes = LARGE_VALUE;
+    Key key = stage.ledger.newKey(stage.any(List.of(Model.values())));
+    List<String> members = stage.shuffled(stage.nodes.members());
+    String writer = stage.any(List.of(members.get(1), CLIENT));
+    Outage outage =
+        stage.storage != BucketStorage.MEMORY && stage.random.nextInt(3) > 0
+            ? Outage.DISK_HUNG
+            : Outage.CUT_OFF;
+    requireBoundedMemory(stage);
+    Runnable end = stage.begin(outage, members.get(0));
+    stage.run(key.model() == Model.SIBLINGS ? Stage.DETECTION_MILLIS : 0);
+    for (int i = 0; i < 60; i++) {
+      stage.write(writer, List.of(key), Change.PUT);
+    }
+    if (stage.random.nextBoolean()) {
+      stage.simulation.network().resetConnections(writer, members.get(0));
+    }
+    end.run();
+    stage.converge();
+    stage.reconnect();
+    end = stage.begin(Outage.SUSPENDED, members.get(2));
+    stage.run(Stage.DETECTION_MILLIS);
+    stage.write(writer, List.of(key), Change.PUT);
+    stage.read(writer, List.of(key));
+    end.run();
+  }
+
+  /** Asks the connections too, because a budget shows only what was reported to it. */
+  private static void requireBoundedMemory(Stage stage) {
+    List<String> members = stage.processes();
+    for (String name : members) {
+      KvRuntime runtime = stage.nodes.incarnation(name).store().runtime;
+      Peers peers = (Peers) Stage.fieldOf(runtime, "peers");
+      Links links = stage.linksOf(name);
+      Channel channel = (Channel) Stage.fieldOf(links, "channel");
+      stage.simulation.always(
+          name + " keeps to its memory budget",
+          () ->
+              runtime.budget.used() <= runtime.budget.limit() * 5 / 4
+                  && links.all().stream()
+                          .mapToLong(peer -> peers.unsentBytes(peer.name, channel))
+                          .sum()
+                      <= runtime.budget.limit());
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.ashlar.kv;
+
+import io.ashlar.kv.Ledger.Change;
+import io.ashlar.kv.Stage.Outage;
+import io.ashlar.kv.topology.Model;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.simulation.CrashKind;
+import io.ashlar.testkit.simulation.NodeDisk;
+import io.ashlar.testkit.simulation.SimulationCheck;
+import java.nio.file.FileSystem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Short simulations, each of which steers a new cluster into one kind of situation that random
+ * faults rarely produce. The seed determines the episode, the cluster, the keys, the victims and
+ * the timing. The {@link Ledger} checks all episodes in the same way.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // method references without state
+enum Episode {
+  PARTIAL_WRITE(OrderingEpisodes::partialWrite),
+  LOSS_BESIDE_A_LAGGING_REPLICA(DurabilityEpisodes::lossBesideALaggingReplica),
+  ONE_OUTAGE(AvailabilityEpisodes::oneOutage),
+  CRASH_OF_ALL_NODES(DurabilityEpisodes::crashOfAllNodes),
+  WRONG_CLOCK(ClockEpisodes::wrongClock),
+  BACKUP(AdministrationEpisodes::backup),
+  OLD_DIRECTORY(DurabilityEpisodes::oldDirectory),
+  FULL_DISKS(AvailabilityEpisodes::fullDisks),
+  LARGE_READS(AvailabilityEpisodes::largeReads),
+  UNRESPONSIVE_PEER(AvailabilityEpisodes::unresponsivePeer),
+  CONCURRENT_CALLS(OrderingEpisodes::concurrentCalls),
+  SIMULTANEOUS_WRITES(OrderingEpisodes::simultaneousWrites),
+  LOST_ACKNOWLEDGEMENT(DurabilityEpisodes::lostAcknowledgement),
+  LOST_RESPONSES(OrderingEpisodes::lostResponses),
+  DELAYED_WRITE(OrderingEpisodes::delayedWrite),
+  FAILING_DISKS(DurabilityEpisodes::failingDisks),
+  LARGE_REPAIR(DurabilityEpisodes::largeRepair),
+  DROP(AdministrationEpisodes::drop),
+  OUTDATED_ADMINISTRATOR(AdministrationEpisodes::outdatedAdministrator),
+  MEMBERSHIP_CHANGES(MoveEpisodes::membershipChanges),
+  WRITES_DURING_A_MOVE(MoveEpisodes::writesDuringAMove),
+  MISSED_SWITCH(MoveEpisodes::missedSwitch),
+  LOSS_DURING_A_COPY(MoveEpisodes::lossDuringACopy),
+  CLOCK_AHEAD(ClockEpisodes::clockAhead),
+  EXHAUSTED_SPACE(AvailabilityEpisodes::exhaustedSpace),
+  CLOSE(DurabilityEpisodes::close);
+
+  /** A power loss keeps nothing that was not synced, so that one attempt finds a missing fsync. */
+  private static final NodeDisk STRICT_DISK =
+      new NodeDisk() {
+        @Override
+        public FileSystem create(String node) {
+          return CrashFileSystem.create();
+        }
+
+        @Override
+        public FileSystem afterCrash(FileSystem before, CrashKind kind, RandomGenerator random) {
+          return ((CrashFileSystem) before)
+              .crash(
+                  kind == CrashKind.PROCESS_KILL
+                      ? CrashPolicy.PROCESS_KILL
+                      : CrashPolicy.LOSE_UNSYNCED,
+                  random);
+        }
+      };
+
+  private final Consumer<Stage> script;
+
+  Episode(Consumer<Stage> script) {
+    this.script = script;
+  }
+
+  /** Returns what the episodes must have reached after a few rounds. */
+  static List<String> situations() {
+    List<String> situations =
+        new ArrayList<>(
+            List.of(
+                "3 replicas",
+                "4 replicas",
+                "5 replicas",
+                "no directories",
+                "SCAN and SIZE",
+                "a value has expired",
+                "a read has returned a write in progress",
+                "a restart with a full disk",
+                "a client was closed",
+                "a node was closed",
+                "a backup was restored",
+                "POWER_LOSS of all nodes",
+                "PROCESS_KILL of all nodes",
+                "an administration through a client",
+                "UnknownWriteOutcomeException",
+                "NotEnoughReplicasException",
+                "OverloadedException",
+                "ClockSkewException",
+                "weights",
+                "zones"));
+    Stream.of(values()).forEach(episode -> situations.add("episode " + episode));
+    Stream.of(BucketStorage.values()).forEach(storage -> situations.add(storage.name()));
+    Stream.of(Outage.values()).forEach(outage -> situations.add(outage.name()));
+    Stream.of("change", "join", "leave", "replace")
+        .forEach(method -> situations.add(method + "()"));
+    for (Model model : Model.values()) {
+      Stream.of("GET", Change.PUT, Change.DELETE, Change.ADD)
+          .forEach(call -> situations.add(call + " " + model));
+    }
+    return situations;
+  }
+
+  /** Returns a check in which consecutive seeds run the episodes in turn. */
+  static SimulationCheck check() {
+    return check(stage -> {
+      Episode episode = values()[Math.floorMod(stage.simulation.seed(), values().length)];
+      stage.simulation.reached("episode " + episode);
+      try {
+        episode.script.accept(stage);
+        stage.finish();
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError(
+            "%s with %d of %d nodes, %d partitions, %s: %s"
+                .formatted(
+                    episode, stage.replicas, stage.founders, stage.partitions, stage.storage, e),
+            e);
+      }
+    });
+  }
+
+  /** Returns the check of a script. It has no planned faults that a reduction could leave out. */
+  static SimulationCheck check(Consumer<Stage> script) {
+    return SimulationCheck.of(
+            simulation -> {
+              Stage stage = new Stage(simulation);
+              try {
+                script.accept(stage);
+              } finally {
+                stage.nodes.release();
+              }
+            })
+        .withMaxRuns(1)
+        .withOptions(builder -> builder.disk(STRICT_DISK));
+  }
+}
