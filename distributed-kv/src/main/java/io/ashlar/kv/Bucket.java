@@ -186,8 +186,9 @@ public interface Bucket<K, V> {
   }
 
   /**
-   * Deletes the bucket with all its data, on all nodes. Later calls through existing bucket objects
-   * fail. Opening the name again creates an empty bucket. Idempotent.
+   * Deletes the bucket with all its data, on all nodes. Later calls through this object fail, and
+   * so do those through others that have used the bucket. Opening the name again creates an empty
+   * bucket. Idempotent.
    *
    * @throws NotEnoughReplicasException if the metadata group has no majority
    * @throws UnknownWriteOutcomeException if the bucket was dropped, but most replicas of a

@@ -79,7 +79,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * a {@link io.ashlar.network.codec.Default}.
    *
    * <p>A bucket can be opened before the cluster is available. Its calls then wait for the cluster,
-   * and throw what this method would have thrown.
+   * and throw what this method would have thrown. Such an object is opened only by its first call,
+   * which creates the bucket even if that name was dropped meanwhile.
    *
    * @param name from 1 to 200 characters; the bucket is created if it is new
    * @param keys the type of the keys

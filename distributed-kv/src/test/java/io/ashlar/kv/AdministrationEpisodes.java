@@ -15,6 +15,7 @@ import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Disturbance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -214,6 +215,24 @@ final class AdministrationEpisodes {
     assertThat(stage.blocking(away, at -> fresh.get("k0")).values())
         .containsExactlyInAnyOrder("first", "second");
     dropDuringABackup(stage);
+    dropThroughANewClient(stage, away);
+  }
+
+  /** A client opens a bucket before it knows its cluster, and its first call is the drop. */
+  private static void dropThroughANewClient(Stage stage, String node) {
+    if (stage.random.nextBoolean()) {
+      openDoomed(stage, node);
+    }
+    stage.restart(CLIENT, CrashKind.PROCESS_KILL);
+    SiblingBucket<String, String> early = openDoomed(stage, CLIENT);
+    stage.administer(CLIENT, store -> early.drop());
+    assertThatThrownBy(() -> stage.blocking(CLIENT, at -> early.get("k0")))
+        .hasMessageContaining("was dropped");
+    stage.run(300);
+    SiblingBucket<String, String> fresh = openDoomed(stage, node);
+    stage.blocking(node, at -> fresh.merge("k0", none -> "new"));
+    stage.administer(CLIENT, store -> early.drop());
+    assertThat(stage.blocking(node, at -> fresh.get("k0")).values()).containsExactly("new");
   }
 
   private static void dropDuringABackup(Stage stage) {

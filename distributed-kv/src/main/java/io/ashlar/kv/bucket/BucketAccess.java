@@ -184,7 +184,11 @@ public final class BucketAccess<K, V> {
   void drop() {
     Topology topology = runtime.latestTopology();
     BucketDefinition bucket = topology.bucket(name());
-    if (bucket != null && !binding.isOfEarlierBucket(topology)) {
+    if (binding.isOfEarlierBucket(topology)) {
+      return;
+    }
+    binding.pin(topology); // It may have been opened before the cluster was known.
+    if (bucket != null) {
       runtime.drop(topology, bucket);
     }
   }

@@ -27,6 +27,9 @@ public final class Binding {
 
   private volatile @Nullable Bound bound;
 
+  /** The topology that has decided which bucket the name means, or null if none has yet. */
+  private volatile @Nullable Topology pinned;
+
   /** The request to define the bucket, while it is in progress. Confined to the event loop. */
   @Nullable CompletableFuture<?> definition;
 
@@ -61,17 +64,28 @@ public final class Binding {
       return null;
     }
     Bound next = new Bound(topology, bucket, topology.tableOf(bucket), type);
+    pinned = topology;
     bound = next;
     return next;
   }
 
   /** Returns whether the bucket that this was bound to has been dropped. */
   public boolean isOfEarlierBucket(Topology topology) {
-    Bound last = bound;
+    Topology last = pinned;
+    if (last == null || last.clusterId() != topology.clusterId()) {
+      return false;
+    }
+    BucketDefinition own = last.bucket(request.name());
     BucketDefinition bucket = topology.bucket(request.name());
-    return last != null
-        && last.topology.clusterId() == topology.clusterId()
-        && (bucket == null || bucket.id() != last.bucket.id());
+    return own == null || bucket == null || bucket.id() != own.id();
+  }
+
+  /**
+   * Ties this to the bucket of its name in a topology, so that it never creates or uses a later
+   * one. If there is no such bucket, it counts as dropped.
+   */
+  public void pin(Topology topology) {
+    pinned = topology;
   }
 
   /** Returns whether another thread has bound a newer topology than the caller has read. */
