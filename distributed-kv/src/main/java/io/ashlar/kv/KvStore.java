@@ -27,8 +27,10 @@ import java.util.function.LongSupplier;
  * {@link KvClient}, which does not. Both send each call directly to the replicas of its key.
  *
  * <p><b>Threads.</b> All methods are thread-safe. Futures complete on a callback thread, where
- * dependent stages may block. A blocking method throws a {@link CallAbandonedException} if its
- * thread is interrupted. All threads are daemons.
+ * dependent stages may block, also in a blocking method of this store. They must not wait for one
+ * of its futures, because at most 512 stages run at a time and the others wait for them: use {@code
+ * thenCompose} instead. A blocking method throws a {@link CallAbandonedException} if its thread is
+ * interrupted. All threads are daemons.
  */
 public abstract sealed class KvStore implements AutoCloseable permits KvNode, KvClient {
   /** A move is given up on by its caller if a node that it needs is away for so long. */
