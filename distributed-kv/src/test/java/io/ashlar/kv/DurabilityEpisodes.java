@@ -238,8 +238,8 @@ final class DurabilityEpisodes {
     String victim = stage.any(stage.nodes.members());
     String other = stage.any(Stage.without(stage.nodes.members(), List.of(victim)));
     Runnable end = stage.begin(stage.any(List.of(Outage.KILLED, Outage.WIPED)), victim);
-    stage.run(10);
-    stage.change(CLIENT, keys);
+    stage.run(Stage.DETECTION_MILLIS);
+stage.change(CLIENT, keys);
     if (stage.random.nextBoolean()) {
       // With one source left, no second pull makes up for the mistakes of the first.
       stage.cut(List.of(victim), List.of(other));
