@@ -15,6 +15,7 @@ import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Disturbance;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -31,8 +32,10 @@ final class AvailabilityEpisodes {
   static void oneOutage(Stage stage) {
     stage.form();
     List<Key> keys = stage.fill(12);
+    List<Outage> outages = new ArrayList<>(List.of(Outage.values()));
     for (String victim : stage.shuffled(stage.ledger.replicasOf(keys.get(0))).subList(0, 2)) {
-      Outage outage = stage.any(List.of(Outage.values()));
+      Collections.rotate(outages, 3);
+      Outage outage = stage.inTurn(outages);
       Runnable end = stage.begin(outage, victim);
       boolean isVictimUsable = outage == Outage.DISK_HUNG || outage == Outage.DISK_FULL;
       List<String> processes =
@@ -133,6 +136,7 @@ final class AvailabilityEpisodes {
   static void exhaustedSpace(Stage stage) {
     stage.replicas = 3;
     stage.founders = 3;
+    stage.storage = stage.inTurn(List.of(BucketStorage.values()));
     stage.nodeOptions = node -> node.memoryBytes(2 << 20);
     stage.form();
     boolean isOnDisk = stage.storage != BucketStorage.MEMORY;

@@ -30,7 +30,8 @@ final class ClockEpisodes {
   /** Values expire on time, and never early, whatever one clock says. */
   static void wrongClock(Stage stage) {
     stage.founders = stage.replicas;
-    Circumstance circumstance = stage.draw(Circumstance.class);
+    Circumstance circumstance = stage.inTurn(List.of(Circumstance.values()));
+    stage.simulation.reached(circumstance.name());
     if (circumstance == Circumstance.WRONG_CLOCK_STARTS_FIRST) {
       stage.onDisk();
     }

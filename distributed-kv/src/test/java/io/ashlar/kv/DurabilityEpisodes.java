@@ -239,7 +239,7 @@ final class DurabilityEpisodes {
     String other = stage.any(Stage.without(stage.nodes.members(), List.of(victim)));
     Runnable end = stage.begin(stage.any(List.of(Outage.KILLED, Outage.WIPED)), victim);
     stage.run(Stage.DETECTION_MILLIS);
-stage.change(CLIENT, keys);
+    stage.change(CLIENT, keys);
     if (stage.random.nextBoolean()) {
       // With one source left, no second pull makes up for the mistakes of the first.
       stage.cut(List.of(victim), List.of(other));

@@ -98,11 +98,9 @@ final class Stage {
         .toList();
   }
 
-  /** Returns a random constant, and counts it. */
-  <E extends Enum<E>> E draw(Class<E> type) {
-    E constant = any(List.of(type.getEnumConstants()));
-    simulation.reached(constant.name());
-    return constant;
+  /** Returns the next choice in each round of episodes, so that a few rounds make them all. */
+  <T> T inTurn(List<T> choices) {
+    return choices.get(Math.floorMod(simulation.seed() / Episode.values().length, choices.size()));
   }
 
   Stage onDisk() {
