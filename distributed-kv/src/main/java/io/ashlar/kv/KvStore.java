@@ -80,9 +80,9 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * the value type are matched by name, so you can remove or reorder them, and add components with
    * a {@link io.ashlar.network.codec.Default}.
    *
-   * <p>A bucket can be opened before the cluster is available. Its calls then wait for the cluster,
-   * and throw what this method would have thrown. Such an object is opened only by its first call,
-   * which creates the bucket even if that name was dropped meanwhile.
+   * <p>A bucket can be opened before this process has reached the cluster. Its calls then wait for
+   * the cluster, and throw what this method would have thrown. Such an object is opened only by its
+   * first call, which creates the bucket even if that name was dropped meanwhile.
    *
    * @param name from 1 to 200 characters; the bucket is created if it is new
    * @param keys the type of the keys

@@ -27,7 +27,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Episodes about backups and dropped buckets. */
 final class AdministrationEpisodes {
@@ -43,11 +42,10 @@ final class AdministrationEpisodes {
     stage.form();
     boolean isCrowded = stage.random.nextInt(3) == 0;
     stage.ledger.valueBytes = isCrowded ? 1_200 : 25_000;
-    Model crowded = stage.any(List.of(Model.values()));
-    List<Key> keys = new ArrayList<>(stage.ledger.newKeys(9));
-    Stream.generate(() -> stage.ledger.newKey(crowded))
-        .limit(isCrowded ? 500 : 40)
-        .forEach(keys::add);
+    List<Model> models =
+        stage.inTurn(List.of(List.of(Model.values()), List.of(Model.LINEARIZABLE, Model.SIBLINGS)));
+    List<Key> keys = new ArrayList<>(stage.ledger.newKeys(stage.any(models), isCrowded ? 500 : 40));
+    models.forEach(model -> keys.addAll(stage.ledger.newKeys(model, 3)));
     stage.write(CLIENT, stage.shuffled(keys).subList(0, keys.size() / 2), Change.PUT);
     stage.ledger.timeToLive = TIME_TO_LIVE;
     Key expiring = stage.fill(1).get(0);
@@ -100,7 +98,10 @@ final class AdministrationEpisodes {
       Path damaged = damagedCopyOf(file, stage.random);
       assertThatThrownBy(() -> other.administer(process, store -> store.restore(damaged)))
           .isInstanceOf(KvException.class);
-      other.simulation.node(process).clock().jump(CLOCK_ERROR.negated());
+      // A process with a wrong clock can write everything but timestamps.
+      if (stage.ledger.keys().stream().anyMatch(key -> key.model() == Model.LAST_WRITE_WINS)) {
+        other.simulation.node(process).clock().jump(CLOCK_ERROR.negated());
+      }
       assertThat(other.<Long>blocking(process, at -> at.store().restore(file)))
           .as("restored values")
           .isEqualTo(values);

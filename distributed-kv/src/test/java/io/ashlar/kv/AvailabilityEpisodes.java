@@ -14,6 +14,7 @@ import io.ashlar.network.peer.Peers;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Disturbance;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,6 +31,10 @@ final class AvailabilityEpisodes {
 
   /** One node fails, and after its recovery another one. */
   static void oneOutage(Stage stage) {
+    // Calls must not wait until the fault is noticed, which takes longer than this.
+    Duration timeout = Duration.ofMillis(300);
+    stage.nodeOptions = node -> node.timeout(timeout).maxClockSkew(timeout);
+    stage.clientOptions = client -> client.timeout(timeout);
     stage.form();
     List<Key> keys = stage.fill(12);
     List<Outage> outages = new ArrayList<>(List.of(Outage.values()));
@@ -45,6 +50,7 @@ final class AvailabilityEpisodes {
       for (String process : processes) {
         keys.forEach(key -> stage.read(process, List.of(key)));
         stage.change(process, plain);
+        stage.scan(process);
       }
       stage.run(Stage.DETECTION_MILLIS);
       for (String process : processes) {
@@ -52,7 +58,7 @@ final class AvailabilityEpisodes {
         stage.scan(process);
       }
       if (stage.random.nextInt(3) == 0) {
-        stage.run(15_000); // long enough for a purge that does not wait for the victim
+        stage.run(7_000); // long enough for a purge that does not wait for the victim
         stage.read(stage.any(processes), keys);
       }
       end.run();
@@ -196,13 +202,55 @@ final class AvailabilityEpisodes {
             .map(name -> stage.simulation.network().pause(name, CLIENT))
             .toList();
     Key key = stage.any(keys);
-    List<CompletableFuture<?>> reads =
-        Stream.<CompletableFuture<?>>generate(() -> stage.ledger.beginRead(CLIENT, key))
-            .limit(120)
-            .toList();
-    stage.run(300);
+    List<CompletableFuture<?>> reads = new ArrayList<>();
+    for (int i = 0; i < 120; i++) {
+      reads.add(stage.ledger.beginRead(CLIENT, key));
+      stage.run(i < 60 ? 0 : 3);
+    }
+    stage.run(100);
     pauses.forEach(Disturbance::end);
     reads.forEach(stage::await);
+    if (stage.inTurn(List.of(true, false))) {
+      readLargePages(stage, key.model());
+    } else {
+      writeInABurst(stage);
+    }
+  }
+
+  private static void readLargePages(Stage stage, Model model) {
+    stage.ledger.newKeys(model, 12).forEach(key -> stage.write(CLIENT, List.of(key), Change.PUT));
+    Page<String, ?> page =
+        stage.blocking(
+            CLIENT,
+            at ->
+                switch (model) {
+                  case LINEARIZABLE -> at.linear().scan("");
+                  case LAST_WRITE_WINS -> at.last().scan("");
+                  case SIBLINGS -> at.all().scan("");
+                });
+    assertThat(page.entries().size()).as("large values in one page").isLessThan(8);
+    stage.scan(stage.any(stage.processes()));
+  }
+
+  private static void writeInABurst(Stage stage) {
+    String value = "x".repeat(LARGE_VALUE);
+    String writer = stage.any(stage.nodes.members());
+    List<CompletableFuture<Boolean>> writes =
+        stage.await(
+            stage.nodes.begin(
+                writer,
+                at ->
+                    CompletableFuture.completedFuture(
+                        Stream.generate(() ->
+                                at.linear()
+                                    .putAsync("burst", value)
+                                    .handle(
+                                        (done, failure) -> failure instanceof OverloadedException))
+                            .limit(60)
+                            .toList())));
+    assertThat(writes.stream().filter(isRejected -> !stage.await(isRejected)).count() * LARGE_VALUE)
+        .as("bytes of the writes that were admitted together")
+        .isBetween(1L, BUDGET);
   }
 
   /** A replica takes nothing while large values are written. Afterwards, calls depend on it. */

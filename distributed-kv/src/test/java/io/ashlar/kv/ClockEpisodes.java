@@ -7,6 +7,7 @@ import io.ashlar.kv.Ledger.Change;
 import io.ashlar.kv.Ledger.Key;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.testkit.simulation.CrashKind;
+import io.ashlar.testkit.simulation.NodeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +95,32 @@ final class ClockEpisodes {
     stage.reconnect();
     useAll(stage, stage.processes());
     stage.run(1_000);
+  }
+
+  /** A client reaches the replicas of some keys, but too few nodes for a majority of clocks. */
+  static void fewClocks(Stage stage) {
+    stage.replicas = 3;
+    stage.founders = 5;
+    stage.partitions = 4;
+    stage.clientOptions = client -> client.timeout(Duration.ofMillis(200));
+    stage.form();
+    stage.ledger.timeToLive = LONG_LIFE;
+    List<Key> keys = stage.fill(6);
+    List<String> reached = stage.shuffled(stage.ledger.replicasOf(keys.get(0))).subList(0, 2);
+    List<String> others = Stage.without(stage.nodes.members(), reached);
+    stage.cut(List.of(CLIENT), others);
+    others.forEach(name -> stage.simulation.network().resetConnections(CLIENT, name));
+    NodeClock clock = stage.simulation.node(stage.inTurn(List.of(CLIENT, reached.get(0)))).clock();
+    if (stage.random.nextBoolean()) {
+      stage.restart(CLIENT, CrashKind.PROCESS_KILL); // It then remembers no confirmed time.
+    }
+    for (int hours : List.of(-2, 4)) {
+      clock.jump(Duration.ofHours(hours));
+      stage.run(hours < 0 ? 11_000 : 500);
+      stage.attempt(keys, key -> stage.ledger.beginRead(CLIENT, key));
+      stage.attempt(keys, key -> stage.ledger.beginWrite(CLIENT, key, Change.PUT));
+      stage.read(others.get(0), keys);
+    }
   }
 
   /**

@@ -28,6 +28,13 @@ final class DurabilityEpisodes {
    * only those that have missed the writes.
    */
   static void lossBesideALaggingReplica(Stage stage) {
+    stage.storage =
+        stage.inTurn(
+            List.of(
+                BucketStorage.OS_BUFFERED,
+                BucketStorage.MEMORY,
+                BucketStorage.OS_BUFFERED,
+                BucketStorage.SYNC));
     stage.founders = stage.replicas;
     stage.form();
     List<Key> keys =
@@ -59,6 +66,10 @@ final class DurabilityEpisodes {
       stage.isolate(holders);
     }
     lag.end();
+    if (stage.random.nextInt(3) == 0) {
+      // It must not take the replica that has lost its data for a complete one.
+      stage.restart(lagging.get(0), CrashKind.PROCESS_KILL);
+    }
     for (int start = stage.random.nextInt(2); start < 2; start++) {
       stage.restart(loser, CrashKind.PROCESS_KILL);
       List<CompletableFuture<?>> reads = new ArrayList<>();
@@ -164,12 +175,16 @@ final class DurabilityEpisodes {
     stage.onDisk().form();
     List<Key> keys = stage.fill(6);
     List<String> members = stage.nodes.members();
-    if (stage.random.nextBoolean()) {
+    if (stage.inTurn(List.of(false, true))) {
       stage.setFreeSpace(members, 100 << 20); // little enough for a reserve file
       members.forEach(name ->
           new SingleFaults(stage.simulation, stage.nodes).leaveOnlyTheReserve(stage.diskOf(name)));
       stage.ledger.valueBytes = 30_000;
-      for (Key key : keys) {
+
+      for (int i = 0;
+          i < 40 && !stage.simulation.reached().containsKey(SingleFaults.NO_SPACE);
+          i++) {
+        Key key = keys.get(0);
         stage.write(CLIENT, List.of(key), Change.PUT);
         if (stage.storage == BucketStorage.SYNC) {
           stage.ledger.requireDurable(key);
@@ -231,15 +246,22 @@ final class DurabilityEpisodes {
     boolean isCrowded = stage.random.nextInt(4) == 0;
     stage.ledger.valueBytes = isCrowded ? 5 : 2_000;
     Model model = stage.any(List.of(Model.values()));
-    List<Key> keys =
-        Stream.generate(() -> stage.ledger.newKey(model)).limit(isCrowded ? 2_400 : 400).toList();
+    List<Key> keys = stage.ledger.newKeys(model, isCrowded ? 2_400 : 400);
     stage.write(
         CLIENT, keys.subList(0, stage.any(List.of(keys.size() / 8, keys.size()))), Change.PUT);
     String victim = stage.any(stage.nodes.members());
     String other = stage.any(Stage.without(stage.nodes.members(), List.of(victim)));
-    Runnable end = stage.begin(stage.any(List.of(Outage.KILLED, Outage.WIPED)), victim);
-    stage.run(Stage.DETECTION_MILLIS);
-    stage.change(CLIENT, keys);
+    Runnable end;
+    if (stage.inTurn(List.of(true, false))) {
+      // Whatever a pull skips below a purge floor counts as deleted afterwards.
+      stage.change(CLIENT, keys);
+      stage.purge();
+      end = stage.begin(Outage.WIPED, victim);
+    } else {
+      end = stage.begin(stage.any(List.of(Outage.KILLED, Outage.KILLED, Outage.WIPED)), victim);
+      stage.run(Stage.DETECTION_MILLIS);
+      stage.change(CLIENT, keys);
+    }
     if (stage.random.nextBoolean()) {
       // With one source left, no second pull makes up for the mistakes of the first.
       stage.cut(List.of(victim), List.of(other));

@@ -45,6 +45,7 @@ enum Episode {
   WRITES_DURING_A_MOVE(MoveEpisodes::writesDuringAMove),
   MISSED_SWITCH(MoveEpisodes::missedSwitch),
   LOSS_DURING_A_COPY(MoveEpisodes::lossDuringACopy),
+  FEW_CLOCKS(ClockEpisodes::fewClocks),
   CLOCK_AHEAD(ClockEpisodes::clockAhead),
   EXHAUSTED_SPACE(AvailabilityEpisodes::exhaustedSpace),
   CLOSE(DurabilityEpisodes::close);
@@ -97,6 +98,7 @@ enum Episode {
                 "NotEnoughReplicasException",
                 "OverloadedException",
                 "ClockSkewException",
+                SingleFaults.NO_SPACE,
                 "weights",
                 "zones"));
     Stream.of(values()).forEach(episode -> situations.add("episode " + episode));

@@ -67,6 +67,8 @@ final class Ledger {
   /** Heartbeats take time, so clocks are compared only this exactly. */
   private static final Duration CLOCK_ERROR = Duration.ofMillis(20);
 
+  private static final Duration LONGER_THAN_A_RUN = Duration.ofDays(30);
+
   /** What is known about a key. */
   private static final class Entry {
     /** The value of the last acknowledged write; or the siblings that must exist. */
@@ -114,6 +116,10 @@ final class Ledger {
     return key;
   }
 
+  List<Key> newKeys(Model model, int count) {
+    return Stream.generate(() -> newKey(model)).limit(count).toList();
+  }
+
   /** Returns keys of all models in turn. */
   List<Key> newKeys(int count) {
     Model[] models = Model.values();
@@ -154,7 +160,8 @@ final class Ledger {
             : SwarmConfiguration.any(random, List.of(5, 5, 5, 5, 300, 300, 2_000, 40_000));
     String value =
         change == Change.DELETE ? null : "v" + ++written + "/" + size + ":" + "x".repeat(size);
-    Duration duration = timeToLive;
+    Duration duration =
+        timeToLive == null && random.nextInt(5) == 0 ? LONGER_THAN_A_RUN : timeToLive;
     return outcomeOf(
         change + " " + key.model,
         nodes.begin(

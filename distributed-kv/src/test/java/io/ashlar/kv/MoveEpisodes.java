@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.kv.Ledger.Change;
 import io.ashlar.kv.Ledger.Key;
+import io.ashlar.kv.Stage.Outage;
 import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Model;
@@ -13,13 +14,14 @@ import io.ashlar.testkit.simulation.Disturbance;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Episodes in which partitions move. */
 final class MoveEpisodes {
-  private static final long SLOW_REPAIR = 4 << 10;
+  private static final long SLOW_REPAIR = 256 << 10;
 
   private MoveEpisodes() {}
 
@@ -62,11 +64,15 @@ final class MoveEpisodes {
     stage.change(CLIENT, keys);
 
     String leaver = stage.any(stage.nodes.members());
-    boolean isDown = stage.random.nextBoolean();
-    if (isDown) {
+    String silent = stage.any(Stage.without(stage.nodes.members(), List.of(leaver)));
+    if (stage.random.nextBoolean()) {
       stage.crash(leaver, CrashKind.PROCESS_KILL);
+    } else {
+      // Its last heartbeat says that it has nothing to copy.
+      Runnable resume = stage.begin(Outage.SUSPENDED, silent);
+      stage.simulation.executor().schedule(resume, 3, TimeUnit.SECONDS);
     }
-    change(stage, "leave", List.of(leaver), store -> store.leave(leaver));
+    change(stage, "leave", List.of(leaver, silent), store -> store.leave(leaver));
     stage.run(Stage.DETECTION_MILLIS);
     stage.change(CLIENT, keys);
     if (stage.random.nextBoolean()) {
@@ -88,11 +94,11 @@ final class MoveEpisodes {
   }
 
   private static void change(
-      Stage stage, String method, List<String> leavers, Consumer<KvStore> call) {
+      Stage stage, String method, List<String> absent, Consumer<KvStore> call) {
     String process =
         stage.random.nextBoolean()
             ? CLIENT
-            : stage.any(Stage.without(stage.nodes.members(), leavers));
+            : stage.any(Stage.without(stage.nodes.members(), absent));
     stage.administer(process, call);
     assertThat(stage.nodes.topology().isMoving())
         .as("whether partitions move after %s", method)
@@ -187,10 +193,16 @@ final class MoveEpisodes {
     stage.founders = 3;
     stage.partitions = 4;
     stage.form();
-    stage.ledger.valueBytes = 300;
-    List<Key> keys = stage.fill(72);
+    // Each pull has a second page, which waits for its turn while the source restarts.
+    stage.ledger.valueBytes = 20_000;
+    Model model = stage.any(List.of(Model.values()));
+    List<Key> keys = stage.ledger.newKeys(model, 68);
+    stage.write(CLIENT, keys, Change.PUT);
+    stage.ledger.valueBytes = 5;
     if (stage.random.nextInt(4) > 0) {
-      stage.write(CLIENT, stage.fill(24), Change.DELETE);
+      List<Key> deleted = stage.ledger.newKeys(model, 16);
+      stage.write(CLIENT, deleted, Change.PUT);
+      stage.write(CLIENT, deleted, Change.DELETE);
       stage.purge();
     }
     stage.nodeOptions = node -> node.repairBytesPerSecond(SLOW_REPAIR);
@@ -207,6 +219,11 @@ final class MoveEpisodes {
       stage.restart(
           stage.random.nextInt(4) == 0 ? joiner : stage.any(members), CrashKind.DISK_LOSS);
     }
-    stage.nodes.awaitHealthy();
+    stage.runUntil("the switch", () -> !stage.nodes.topology().isMoving());
+    if (stage.storage != BucketStorage.MEMORY
+        && stage.nodes.areHealthy()
+        && stage.random.nextBoolean()) {
+      stage.crashAll();
+    }
   }
 }

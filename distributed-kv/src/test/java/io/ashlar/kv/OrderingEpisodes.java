@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.kv.Ledger.Change;
 import io.ashlar.kv.Ledger.Key;
-import io.ashlar.kv.node.Server;
+import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.testkit.simulation.CrashKind;
@@ -155,6 +155,10 @@ final class OrderingEpisodes {
       added.add(sibling);
       stage.run(1);
     }
+    // Only anti-entropy can decide between these, which have one timestamp.
+    members.forEach(
+        name -> stage.nodes.begin(name, at -> at.last().withQuorums(1, 1).putAsync("tie", name)));
+    stage.run(20);
     members.forEach(
         one -> members.forEach(other -> stage.simulation.network().resetConnections(one, other)));
     stage.simulation.network().heal();
@@ -172,7 +176,7 @@ final class OrderingEpisodes {
   static void lostResponses(Stage stage) {
     stage.form();
     List<Key> keys = stage.fill(24);
-    String writer = stage.any(stage.processes());
+    String writer = stage.any(List.of(CLIENT, stage.any(stage.processes())));
     List<String> others = Stage.without(stage.nodes.members(), List.of(writer));
     if (stage.random.nextInt(3) == 0) {
       stage.setFreeSpace(
@@ -187,7 +191,7 @@ final class OrderingEpisodes {
     List<Disturbance> pauses =
         others.stream().map(other -> stage.simulation.network().pause(other, writer)).toList();
     stage.run(20);
-    switch (stage.random.nextInt(4)) {
+    switch (stage.inTurn(List.of(0, 1, 2, 0, 3))) {
       case 0 -> others.forEach(other -> stage.simulation.network().resetConnections(writer, other));
       case 1 -> stage.restart(stage.any(others), CrashKind.PROCESS_KILL);
       case 2 -> stage.run(1_500);
@@ -201,7 +205,15 @@ final class OrderingEpisodes {
   static void delayedWrite(Stage stage) {
     stage.partitions = 1;
     stage.clientOptions = client -> client.timeout(Duration.ofMinutes(1));
+    stage.nodeOptions =
+        node -> node.timeout(Duration.ofMillis(200)).maxClockSkew(Duration.ofMillis(200));
     stage.form();
+    for (String name : stage.nodes.members()) {
+      // Otherwise all nodes would take each step of the purge at the same moment.
+      stage.run(stage.random.nextInt(1_000));
+      stage.restart(name, CrashKind.PROCESS_KILL);
+      stage.reconnect();
+    }
     List<Key> late =
         Stream.concat(stage.fill(6).stream(), stage.ledger.newKeys(6).stream()).toList();
     List<Key> deleted = stage.fill(6);
@@ -214,19 +226,27 @@ final class OrderingEpisodes {
           .forEach(key -> writes.add(stage.beginAnyWrite(CLIENT, key)));
       stage.run(30);
     }
-    stage.isolate(List.of(CLIENT));
+    members.forEach(name -> stage.simulation.network().pause(CLIENT, name));
     members.forEach(name -> stage.delay(CLIENT, name, 1));
     for (Change change : List.of(Change.PUT, Change.PUT, Change.PUT, Change.DELETE)) {
       stage.write(stage.any(members), deleted, change);
     }
-    if (stage.random.nextBoolean()) {
-      stage.purge();
-    } else {
-      Server server = stage.nodes.server(stage.any(stage.ledger.replicasOf(late.get(0))));
-      Shard shard = stage.any(server.shards());
-      stage.nodes.await("a shard is sealed", () -> shard.sealed() > 0);
+    int bucket = stage.nodes.topology().bucket(stage.any(late).bucket()).id();
+    List<Shard> shards =
+        members.stream()
+            .flatMap(name -> stage.nodes.server(name).shards().stream())
+            .filter(shard -> KeyLayout.bucket(shard.prefix) == bucket)
+            .toList();
+    switch (stage.inTurn(List.of(0, 1, 0, 2))) {
+      case 0 ->
+          stage.runUntil(
+              "one replica has purged",
+              () -> shards.stream().anyMatch(shard -> shard.purged() > 0));
+      case 1 -> stage.purge();
+      default ->
+          stage.runUntil(
+              "one replica is sealed", () -> shards.stream().anyMatch(shard -> shard.sealed() > 0));
     }
-    members.forEach(name -> stage.simulation.network().resetConnections(CLIENT, name));
     stage.simulation.network().heal();
     writes.forEach(stage::await);
     stage.purge();

@@ -313,6 +313,7 @@ final class SimulatedNodes implements NodeProgram {
     call(
             name,
             at -> {
+              servers.remove(name);
               isClosing = true;
               try {
                 at.store.close();
@@ -322,7 +323,6 @@ final class SimulatedNodes implements NodeProgram {
               return CompletableFuture.completedFuture(true);
             })
         .join();
-    servers.remove(name);
   }
 
   private <B extends KvStoreBuilder<B>> B configure(B builder, SimulatedNode node) {
