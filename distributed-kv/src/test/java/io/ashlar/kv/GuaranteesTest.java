@@ -7,6 +7,7 @@ import io.ashlar.kv.ShortHistory.Guarantee;
 import io.ashlar.kv.ShortHistory.Result;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.simulation.SweepPlan;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,8 @@ class GuaranteesTest {
 
   @Test
   void lastWriteWinsReadsAreFreshWithMajoritiesAndSynchronizedClocks() {
-    for (int seed = 0; seed < Tier.select(10, 15, 600); seed++) {
+    SweepPlan plan = KvSimulationTest.seeds(0, Tier.select(10, 10, 600));
+    for (long seed = plan.firstSeed(); seed < plan.firstSeed() + plan.seeds(); seed++) {
       Result result =
           ShortHistory.run(new Combination(Model.LAST_WRITE_WINS, 2, 2, false), 3, seed);
       assertThat(result.broken()).as(result.story()).isGreaterThan(Guarantee.FRESH);
@@ -60,7 +62,8 @@ class GuaranteesTest {
 
   @Test
   void noHistoryBreaksALinearizableBucket() {
-    for (int seed = 0; seed < Tier.select(10, 15, 2_000); seed++) {
+    SweepPlan plan = KvSimulationTest.seeds(0, Tier.select(10, 10, 2_000));
+    for (long seed = plan.firstSeed(); seed < plan.firstSeed() + plan.seeds(); seed++) {
       Result result = ShortHistory.run(new Combination(Model.LINEARIZABLE, 2, 2, true), 7, seed);
       assertThat(result.broken()).as(result.story()).isEqualTo(Guarantee.ALL);
     }

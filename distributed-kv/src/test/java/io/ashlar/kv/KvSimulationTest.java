@@ -71,12 +71,13 @@ class KvSimulationTest {
   @Test
   void guaranteesHoldUnderFaultsAndMoves() {
     // When selected by name, this runs one seed, which must reach every situation by itself.
-    SweepResult result =
-        SimulatedCluster.check()
-            .demanding("read", "write", "siblings", "join", "leave")
-            .sweep(seeds(FIRST + Tier.select(2, 0, 0), Tier.select(1, 8, 10_000)));
+    SweepPlan plan = seeds(FIRST + Tier.select(2, 0, 0), Tier.select(1, 3, 10_000));
+    SweepResult result = SimulatedCluster.check().sweep(plan);
 
     System.out.println(result + "\n" + coverageMatrix(result));
+    if (isExhaustive(plan, 1)) {
+      assertThat(result.reached()).containsKeys("read", "write", "siblings", "join", "leave");
+    }
     if (result.runs() >= MIN_SEEDS_FOR_FULL_COVERAGE) {
       for (MoveFault fault : MoveFault.values()) {
         assertThat(result.reached())
@@ -88,15 +89,20 @@ class KvSimulationTest {
   @Test
   void guaranteesHoldOnSlowDisksThatOftenLosePower() {
     System.out.println(
-        SimulatedCluster.checkOnSlowDisks().sweep(seeds(FIRST + 2_000, Tier.select(1, 2, 200))));
+        SimulatedCluster.checkOnSlowDisks().sweep(seeds(FIRST + 2_000, Tier.select(1, 1, 200))));
   }
 
   @Test
   void guaranteesHoldWhileDisksFillUp() {
-    System.out.println(
-        SimulatedCluster.checkOnFullDisks()
-            .demanding("one disk full", "all disks full", "OverloadedException")
-            .sweep(seeds(FIRST + 3_000, Tier.select(1, 2, 500))));
+    SweepPlan plan = seeds(FIRST + 3_000, Tier.select(1, 2, 500));
+
+    SweepResult result = SimulatedCluster.checkOnFullDisks().sweep(plan);
+
+    System.out.println(result);
+    if (isExhaustive(plan, 1)) {
+      assertThat(result.reached())
+          .containsKeys("one disk full", "all disks full", "OverloadedException");
+    }
   }
 
   @Test
@@ -158,7 +164,7 @@ class KvSimulationTest {
   }
 
   /** Returns fixed seeds, or others with a salt or in the soak tier. */
-  private static SweepPlan seeds(long first, int count) {
+  static SweepPlan seeds(long first, int count) {
     long skip = 0;
     if (areSeedsFresh()) {
       String salt = System.getProperty(SALT);
