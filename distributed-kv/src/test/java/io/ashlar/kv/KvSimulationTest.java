@@ -36,16 +36,18 @@ class KvSimulationTest {
     Map<String, Integer> reached = new TreeMap<>();
 
     // A sweep reports only at its end, so each round is one of its own.
-    try (LoggedLines expectedErrors = new LoggedLines("io.ashlar")) {
-      for (int round = 0; round < rounds.seeds(); round++) {
+    for (int round = 0; round < rounds.seeds(); round++) {
+      try (LoggedLines log = new LoggedLines("io.ashlar")) {
         SweepPlan plan =
             new SweepPlan((rounds.firstSeed() + round) * episodes, episodes, rounds.threads());
         Episode.check()
             .sweep(plan)
             .reached()
             .forEach((situation, count) -> reached.merge(situation, count, Integer::sum));
+        assertThat(log.all())
+            .as("exceptions that a node has caught")
+            .noneMatch(line -> line.endsWith(", and continues"));
       }
-      assertThat(expectedErrors.all()).noneMatch(line -> line.endsWith(", and continues"));
     }
 
     System.out.println(rounds.seeds() + " rounds of episodes, reached " + reached);
