@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.simulation.SimulationCheck;
 import io.ashlar.testkit.simulation.SweepPlan;
 import io.ashlar.testkit.simulation.SweepResult;
 import java.security.SecureRandom;
@@ -74,15 +75,15 @@ class KvSimulationTest {
   void guaranteesHoldUnderFaultsAndMoves() {
     // When selected by name, this runs one seed, which must reach every situation by itself.
     SweepPlan plan = seeds(FIRST + Tier.select(2, 0, 0), Tier.select(1, 3, 10_000));
-    SweepResult result = SimulatedCluster.check().sweep(plan);
+    Map<String, Integer> reached = sweep(SimulatedCluster.check(), plan);
 
-    System.out.println(result + "\n" + coverageMatrix(result));
+    System.out.println(coverageMatrix(reached));
     if (isExhaustive(plan, 1)) {
-      assertThat(result.reached()).containsKeys("read", "write", "siblings", "join", "leave");
+      assertThat(reached).containsKeys("read", "write", "siblings", "join", "leave");
     }
-    if (result.runs() >= MIN_SEEDS_FOR_FULL_COVERAGE) {
+    if (plan.seeds() >= MIN_SEEDS_FOR_FULL_COVERAGE) {
       for (MoveFault fault : MoveFault.values()) {
-        assertThat(result.reached())
+        assertThat(reached)
             .containsKeys(Stream.of(MoveStep.values()).map(fault::during).toArray(String[]::new));
       }
     }
@@ -90,20 +91,17 @@ class KvSimulationTest {
 
   @Test
   void guaranteesHoldOnSlowDisksThatOftenLosePower() {
-    System.out.println(
-        SimulatedCluster.checkOnSlowDisks().sweep(seeds(FIRST + 2_000, Tier.select(1, 1, 200))));
+    sweep(SimulatedCluster.checkOnSlowDisks(), seeds(FIRST + 2_000, Tier.select(1, 1, 200)));
   }
 
   @Test
   void guaranteesHoldWhileDisksFillUp() {
     SweepPlan plan = seeds(FIRST + 3_000, Tier.select(1, 2, 500));
 
-    SweepResult result = SimulatedCluster.checkOnFullDisks().sweep(plan);
+    Map<String, Integer> reached = sweep(SimulatedCluster.checkOnFullDisks(), plan);
 
-    System.out.println(result);
     if (isExhaustive(plan, 1)) {
-      assertThat(result.reached())
-          .containsKeys("one disk full", "all disks full", "OverloadedException");
+      assertThat(reached).containsKeys("one disk full", "all disks full", "OverloadedException");
     }
   }
 
@@ -129,11 +127,10 @@ class KvSimulationTest {
             "all nodes suspended"));
     SweepPlan plan = seeds(FIRST + 4_000, Tier.select(1, 12, 5_000));
 
-    SweepResult result = SimulatedCluster.checkWithAdministrator().sweep(plan);
+    Map<String, Integer> reached = sweep(SimulatedCluster.checkWithAdministrator(), plan);
 
-    System.out.println(result);
     if (isExhaustive(plan, MIN_SEEDS_FOR_ALL_OPERATIONS)) {
-      assertThat(result.reached()).containsKeys(demanded.toArray(String[]::new));
+      assertThat(reached).containsKeys(demanded.toArray(String[]::new));
     }
   }
 
@@ -142,14 +139,34 @@ class KvSimulationTest {
     System.out.println(SimulatedCluster.check().checkReproducible(FIRST));
   }
 
+  /**
+   * Returns what was reached. Unlike a sweep, a few fresh seeds need not inject each planned fault.
+   */
+  private static Map<String, Integer> sweep(SimulationCheck check, SweepPlan plan) {
+    if (isExhaustive(plan, 1)) {
+      SweepResult result = check.sweep(plan);
+      System.out.println(result);
+      return result.reached();
+    }
+    Map<String, Integer> reached = new TreeMap<>();
+    for (int i = 0; i < plan.seeds(); i++) {
+      check
+          .check(plan.firstSeed() + i)
+          .reached()
+          .forEach((situation, count) -> reached.merge(situation, count, Integer::sum));
+    }
+    System.out.println(plan.seeds() + " seeds reached " + reached);
+    return reached;
+  }
+
   /** Returns a table of how often each fault has hit each step of a move. */
-  private static String coverageMatrix(SweepResult result) {
+  private static String coverageMatrix(Map<String, Integer> reached) {
     StringBuilder table = new StringBuilder(" ".repeat(12));
     Stream.of(MoveStep.values()).forEach(step -> table.append("%10s".formatted(step)));
     for (MoveFault fault : MoveFault.values()) {
       table.append("%n%-12s".formatted(fault));
       for (MoveStep step : MoveStep.values()) {
-        table.append("%10d".formatted(result.reached().getOrDefault(fault.during(step), 0)));
+        table.append("%10d".formatted(reached.getOrDefault(fault.during(step), 0)));
       }
     }
     return table.toString();
