@@ -66,25 +66,33 @@ public final class Restoration {
           own + " exists: stop the member, and move this directory away", null);
     }
     try (InputStream in = Files.newInputStream(backup)) {
-      SnapshotStore store = newStore();
-      SnapshotReceiver receiver = store.receive();
-      for (byte[] piece = in.readNBytes(PIECE_BYTES);
-          piece.length > 0;
-          piece = in.readNBytes(PIECE_BYTES)) {
-        receiver.write(ByteBuffer.wrap(piece));
+      try {
+        restore(in);
+      } finally {
+        SnapshotStore.delete(draft); // A partial one would keep the member from starting.
       }
-      Snapshot old = receiver.complete();
-      Path state = store.begin();
-      Files.delete(state);
-      Files.move(old.state(), state, StandardCopyOption.ATOMIC_MOVE);
-      finish(store, state, old.membership(), Math.max(old.mark().index(), old.mark().term()));
-      install();
     } catch (CorruptionException e) {
       throw new CorruptionException(
           backup + " is no intact backup, use another one: " + e.getMessage(), e);
     } catch (IOException e) {
       throw new StorageException("cannot restore " + backup + " to " + own, e);
     }
+  }
+
+  private void restore(InputStream in) throws IOException {
+    SnapshotStore store = newStore();
+    SnapshotReceiver receiver = store.receive();
+    for (byte[] piece = in.readNBytes(PIECE_BYTES);
+        piece.length > 0;
+        piece = in.readNBytes(PIECE_BYTES)) {
+      receiver.write(ByteBuffer.wrap(piece));
+    }
+    Snapshot old = receiver.complete();
+    Path state = store.begin();
+    Files.delete(state);
+    Files.move(old.state(), state, StandardCopyOption.ATOMIC_MOVE);
+    finish(store, state, old.membership(), Math.max(old.mark().index(), old.mark().term()));
+    install();
   }
 
   /** Rewrites the directory of a survivor. */
