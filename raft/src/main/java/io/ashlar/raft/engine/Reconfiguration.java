@@ -68,6 +68,7 @@ final class Reconfiguration {
   }
 
   private void append(Membership next) {
+    goal = core.commitIndex();
     long index = core.changeMembership(next);
     LOG.atInfo().log(
         "{} changes the membership at entry {} to version {} with {}",
