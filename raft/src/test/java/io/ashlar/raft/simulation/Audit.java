@@ -54,6 +54,9 @@ final class Audit {
   /** The hash of the log up to each entry that was ever written, by index and term. */
   private final Map<Place, Long> written = new HashMap<>();
 
+  /** The commit index at the time when each id became a learner. */
+  private final Map<Integer, Long> admittedAt = new HashMap<>();
+
   private final LogDigest committed;
   private final long maxUnappliedBytes;
   private final ObjIntConsumer<Moment> onMoment;
@@ -112,6 +115,10 @@ final class Audit {
       member.durableTerm = stored.term();
       member.durableVote = stored.vote();
     }
+    require(
+        Invariant.CAUGHT_UP_VOTERS,
+        stored.term() > 0 || disksOf(id).stream().allMatch(disk -> disk.durableTerm == 0),
+        () -> "member " + number + " has an empty disk and its old id");
     if (member.id != id) {
       register(member, id);
     }
@@ -123,6 +130,23 @@ final class Audit {
         Invariant.DURABLE_SNAPSHOTS,
         stored.snapshotIndex() >= member.acknowledgedSnapshot,
         () -> "member " + number + " has lost its snapshot " + member.acknowledgedSnapshot);
+  }
+
+  /** Checks what a running member would find after a power loss at this moment. */
+  void wouldRecover(int number, StoredState stored) {
+    AuditedMember member = member(number);
+    require(
+        Invariant.DURABLE_PROMISES,
+        member.isKeptBy(stored) && stored.snapshotIndex() >= member.acknowledgedSnapshot,
+        () -> "a power loss would erase something that member " + number + " has confirmed");
+  }
+
+  /** A running member could not read its directory after a power loss at this moment. */
+  void wouldBeCorrupt(int number, RuntimeException cause) {
+    require(
+        Invariant.DURABLE_PROMISES,
+        false,
+        () -> "a power loss would corrupt the directory of member " + number + ": " + cause);
   }
 
   /** The next start of a member need not find what its disk held. Its old id keeps its promises. */
@@ -250,8 +274,24 @@ final class Audit {
           Invariant.LOG_MATCHING,
           known == null || known == hash,
           () -> "member " + member.number + " has another log up to entry " + entry);
+      if (known == null && entry.type() == Entry.Type.MEMBERSHIP) {
+        Membership.decode(entry.command()).members().forEach(next -> listed(member, next));
+      }
     }
     member.unconfirmed.add(persist);
+  }
+
+  /** A leader has appended a membership that lists a member. */
+  private void listed(AuditedMember leader, Member member) {
+    if (!member.isVoter()) {
+      admittedAt.putIfAbsent(member.id(), leader.commitIndex);
+    } else if (member.status() == Member.Status.INCOMING) {
+      long goal = admittedAt.getOrDefault(member.id(), Long.MAX_VALUE);
+      require(
+          Invariant.CAUGHT_UP_VOTERS,
+          disksOf(member.id()).stream().anyMatch(disk -> disk.durableLog.agrees(committed, goal)),
+          () -> member + " is promoted without entry " + goal);
+    }
   }
 
   private void install(AuditedMember member, SnapshotMark snapshot) {

@@ -94,9 +94,8 @@ final class AuditedMember {
    * @return whether that is all that was confirmed, and perhaps more
    */
   boolean recover(StoredState stored) {
-    LogDigest found = new LogDigest(committed, Math.max(committed.start(), stored.snapshotIndex()));
-    found.write(stored.entries());
-    boolean complete = hasVoteOf(stored) && found.agrees(durableLog, lastUntouched());
+    LogDigest found = logOf(stored);
+    boolean complete = isKeptBy(stored);
     unconfirmed.clear();
     durableLog = found;
     durableTerm = stored.term();
@@ -109,6 +108,17 @@ final class AuditedMember {
 
     leads = 0;
     return complete;
+  }
+
+  /** Returns whether a disk holds all that was confirmed. */
+  boolean isKeptBy(StoredState stored) {
+    return hasVoteOf(stored) && logOf(stored).agrees(durableLog, lastUntouched());
+  }
+
+  private LogDigest logOf(StoredState stored) {
+    LogDigest found = new LogDigest(committed, Math.max(committed.start(), stored.snapshotIndex()));
+    found.write(stored.entries());
+    return found;
   }
 
   private boolean hasVoteOf(StoredState stored) {

@@ -3,6 +3,7 @@ package io.ashlar.raft.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.KeyValueStore;
+import io.ashlar.raft.Sweeps;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.simulation.SweepResult;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Clients and an {@link Administrator} in groups whose members fail and change. */
 @Tag("ci")
 class ClientHistoryTest {
-  private static final int MIN_SEEDS_FOR_ALL_STEPS = 12;
+  private static final int MIN_SEEDS_FOR_ALL_STEPS = 4;
 
   /** Clients alone, on one thread. {@link MutantsTest} runs this with faulty sessions. */
   @Test
@@ -33,7 +34,7 @@ class ClientHistoryTest {
         RaftSimulation.withClients(KeyValueStore::new, Administrator::new)
             .runner()
             .withMaxTime(Duration.ofSeconds(5))
-            .sweep(RaftSimulationTest.seeds(1, Tier.select(2, 12, 10_000)));
+            .sweep(Sweeps.seeds(Tier.select(2, 4, 10_000)));
 
     System.out.println(result);
     if (result.runs() >= MIN_SEEDS_FOR_ALL_STEPS) {

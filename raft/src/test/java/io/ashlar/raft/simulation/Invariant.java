@@ -20,6 +20,7 @@ enum Invariant {
   ANNOUNCED_LEADERSHIP("listeners learn of each leadership in order, after all earlier commands"),
   TRUTHFUL_STATUS("a member reports only elected leaders and committed entries"),
   QUORUM("an entry is committed only if a majority of both halves of the voters has it"),
+  CAUGHT_UP_VOTERS("a new or emptied member votes only under a new id, and once it has caught up"),
   EQUAL_RESULTS("the state machines of all members return the same results");
 
   private final String text;

@@ -12,6 +12,7 @@ import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.core.VoteResponse;
 import io.ashlar.raft.engine.EngineObserver;
 import io.ashlar.raft.engine.ReplicatedState;
 import io.ashlar.raft.engine.Tuning;
@@ -21,7 +22,9 @@ import io.ashlar.raft.storage.MemberStorage;
 import io.ashlar.raft.wire.EncodedEntries;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
+import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.files.OperationKind;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
@@ -30,6 +33,7 @@ import io.ashlar.testkit.simulation.NodeProgram;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +49,11 @@ import org.jspecify.annotations.Nullable;
  * the {@link Audit}. Like a supervisor, it restarts the machine after an I/O error.
  */
 final class MemberProcess implements NodeProgram {
+  private static final int OPERATIONS_PER_IMAGE = 400;
+  private static final int NAMES_PER_IMAGE = 10;
+  private static final List<CrashPolicy> POWER_LOSSES =
+      List.of(CrashPolicy.LOSE_UNSYNCED, CrashPolicy.RANDOM_SUBSET, CrashPolicy.REORDERED);
+
   private final int number;
   private final ClusterPlan plan;
   private final Audit audit;
@@ -55,6 +64,7 @@ final class MemberProcess implements NodeProgram {
 
   private @Nullable Incarnation current;
   private boolean isPrepared;
+  private boolean wasChanged;
 
   /** The name under which the process runs, if that is not the name of its machine. */
   private @Nullable String alias;
@@ -88,6 +98,7 @@ final class MemberProcess implements NodeProgram {
     }
     DirectoryChange due = change;
     if (due != null) {
+      wasChanged = true;
       due.apply(directory);
       ((CrashFileSystem) node.fileSystem()).sync();
       if (!node.isUp()) {
@@ -122,6 +133,10 @@ final class MemberProcess implements NodeProgram {
       SnapshotStore.delete(directory.resolve("raft")); // as the operator does after this message
       started.raft = builder.build();
     }
+    if (!wasChanged && node.isUp() && Files.exists(directory.resolve("raft.corrupt"))) {
+      throw new AssertionError("a crash has corrupted the directory of " + name);
+    }
+    ((CrashFileSystem) node.fileSystem()).onOperation(started::beforeOperation);
     SeededRandom random = node.random().fork("disk errors");
     if (plan.diskErrors()
         && random.nextInt(8) == 0
@@ -232,8 +247,38 @@ final class MemberProcess implements NodeProgram {
     boolean hasFaultyDisk;
     boolean hasHungDisk;
 
+    private final SeededRandom images;
+    private boolean hasRemovedAName;
+
     Incarnation(SimulatedNode node) {
       this.node = node;
+      this.images = node.random().fork("images");
+    }
+
+    void beforeOperation(FileOperation operation) {
+      if (images.nextInt(hasRemovedAName ? NAMES_PER_IMAGE : OPERATIONS_PER_IMAGE) == 0) {
+        checkImage(POWER_LOSSES.get(images.nextInt(POWER_LOSSES.size())));
+      }
+      hasRemovedAName =
+          operation.kind() == OperationKind.DELETE || operation.kind() == OperationKind.RENAME;
+    }
+
+    /** Recovers a copy of the disk. Real crashes are too rare to meet a missing fsync. */
+    private void checkImage(CrashPolicy policy) {
+      if (!isAlive() || raft == null || hasFaultyDisk) {
+        return;
+      }
+      Path copy = ((CrashFileSystem) node.fileSystem()).crash(policy, images).getPath("/raft");
+      try (MemberStorage storage = MemberStorage.open(copy, plan.tuning().segmentBytes())) {
+        Objects.requireNonNull(storage.member(), "the member's id");
+        long snapshot = storage.stored().snapshotIndex();
+        if (snapshot > 0) {
+          Object unused = new SnapshotStore(copy.resolve("snapshots")).open(snapshot);
+        }
+        audit.wouldRecover(number, storage.stored());
+      } catch (RuntimeException e) {
+        audit.wouldBeCorrupt(number, e);
+      }
     }
 
     Executor executor(String purpose) {
@@ -291,6 +336,9 @@ final class MemberProcess implements NodeProgram {
     public void sent(Message message, int bytes) {
       if (isAlive()) {
         audit.sent(number, message, bytes);
+      }
+      if (message instanceof VoteResponse vote && vote.granted() && !vote.preVote()) {
+        checkImage(CrashPolicy.LOSE_UNSYNCED);
       }
     }
 

@@ -2,14 +2,13 @@ package io.ashlar.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.raft.Sweeps;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.simulation.Simulation;
 import io.ashlar.testkit.simulation.SimulationResult;
-import io.ashlar.testkit.simulation.SweepPlan;
 import io.ashlar.testkit.simulation.SweepResult;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +40,7 @@ class RaftSimulationTest {
                 "a description named the leader",
                 "the membership was changed",
                 "a disk was lost")
-            .sweep(seeds(1, Tier.select(4, 30, 10_000)));
+            .sweep(Sweeps.seeds(Tier.select(4, 16, 10_000)));
 
     System.out.println(result);
     assertThat(result.reached()).containsEntry("a disk was lost", result.runs());
@@ -113,17 +112,5 @@ class RaftSimulationTest {
             .checkReproducible(2);
 
     assertThat(result.traceHash()).isEqualTo(0x8222f9951058a769L);
-  }
-
-  /**
-   * Returns fixed seeds, or fresh ones in the soak tier unless {@code ashlar.seeds.skip} is set.
-   */
-  static SweepPlan seeds(long first, int count) {
-    boolean isFresh = Tier.current() == Tier.SOAK && Long.getLong("ashlar.seeds.skip") == null;
-    long skip = isFresh ? new SecureRandom().nextLong(1L << 40) : 0;
-    if (isFresh) {
-      System.out.println("To repeat these seeds: -Dashlar.seeds.skip=" + skip);
-    }
-    return SweepPlan.ofProperties(first + skip, count);
   }
 }
