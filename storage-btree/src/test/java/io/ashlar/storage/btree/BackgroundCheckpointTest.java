@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
@@ -18,12 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -69,6 +73,116 @@ class BackgroundCheckpointTest {
       mayFinish.complete(null);
       await().until(() -> store.stats().checkpoints() == 2);
     }
+  }
+
+  /**
+   * A checkpoint in the background hangs in a write or an fsync. Commits continue up to the limit
+   * of the log or of the memory, and no further. A commit that then waits for longer than {@code
+   * maxWait} writes nothing.
+   */
+  @Seeds(value = 8, quick = 2)
+  void commitsContinueUpToTheLimitsAndNoFurther(SeededRandom random) throws Exception {
+    boolean isMemoryTheLimit = random.nextBoolean();
+    Thread own = Thread.currentThread();
+    Semaphore hanging = new Semaphore(0);
+    Semaphore resumed = new Semaphore(0);
+    CrashFileSystem slow =
+        CrashFileSystem.builder()
+            .sleeper(nanos -> {
+              assertThat(Thread.currentThread()).as("the thread of a checkpoint").isNotSameAs(own);
+              hanging.release();
+              resumed.acquireUninterruptibly();
+            })
+            .build();
+    Queue<Runnable> scheduled = new ConcurrentLinkedQueue<>();
+    BTreeOptions options =
+        options()
+            .pageBytes(512)
+            .logBytes(isMemoryTheLimit ? 1 << 30 : LOG_BYTES << random.nextInt(2))
+            .memoryBytes(isMemoryTheLimit ? 128 << 10 : 1 << 20)
+            .durability(random.nextBoolean() ? Durability.SYNC : Durability.OS_BUFFERED)
+            .maxWait(Duration.ofMillis(50))
+            .executor(scheduled::add)
+            .build();
+    try (BTreeStore store = BTreeStore.open(Stores.directory(slow), options)) {
+      // The share of the limit: a checkpoint is due at 1/2 of that of the log, and at 2/3 of that
+      // of the memory.
+      DoubleSupplier load =
+          () ->
+              isMemoryTheLimit
+                  ? store.stats().dirtyBytes() / (0.75 * options.memoryBytes())
+                  : store.stats().logBytes() / (2.0 * options.logBytes());
+      AtomicInteger commits = new AtomicInteger();
+      Runnable commit =
+          () -> {
+            Stores.put(
+                store, commits.get(), commits.get() + 1, "v".repeat(isMemoryTheLimit ? 230 : 100));
+            commits.incrementAndGet();
+          };
+      for (int cycle = 0; cycle < 3; cycle++) {
+        while (scheduled.isEmpty()) {
+          assertThat(load.getAsDouble())
+              .as("load without a checkpoint")
+              .isLessThan(isMemoryTheLimit ? 0.72 : 0.55);
+          commit.run();
+        }
+        // Later writes of the checkpoint would have relieved the memory.
+        OperationKind kind =
+            isMemoryTheLimit || random.nextBoolean() ? OperationKind.WRITE : OperationKind.FORCE;
+        slow.injectAt(
+            isMemoryTheLimit ? 1 : 1 + random.nextInt(3),
+            FileFault.delay(Duration.ofSeconds(1)),
+            kind.and(operation -> operation.path().endsWith("pages")));
+        CompletableFuture<Void> checkpoint = Stores.inThread(scheduled.remove());
+        FutureTask<Boolean> writer;
+        try {
+          assertThat(hanging.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+          Stores.inThread(
+                  () -> {
+                    while (load.getAsDouble() < 0.94) {
+                      commit.run();
+                    }
+                  })
+              .get(20, TimeUnit.SECONDS);
+          writer =
+              startUntil(
+                  Thread.State.WAITING,
+                  () -> {
+                    while (!checkpoint.isDone()) {
+                      assertThat(load.getAsDouble())
+                          .as("load during a checkpoint")
+                          .isLessThan(1.08);
+                      commit.run();
+                    }
+                  });
+          assertThat(Stores.content(store)).hasSize(commits.get());
+          if (!isMemoryTheLimit) {
+            assertThatThrownBy(() -> Stores.put(store, -1, 0, "late"))
+                .hasMessageContaining("maxWait");
+          }
+        } finally {
+          resumed.release();
+        }
+        writer.get(20, TimeUnit.SECONDS);
+        checkpoint.get(20, TimeUnit.SECONDS);
+        while (!scheduled.isEmpty()) {
+          scheduled.remove().run();
+        }
+        assertThat(Stores.afterCrash(slow, CrashPolicy.PROCESS_KILL)).hasSize(commits.get());
+      }
+    }
+  }
+
+  private static FutureTask<Boolean> startUntil(Thread.State state, Runnable call) {
+    FutureTask<Boolean> task = new FutureTask<>(call, true);
+    Thread thread = new Thread(task);
+    thread.setDaemon(true);
+    thread.start();
+    await()
+        .atMost(Duration.ofSeconds(20))
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> task.isDone() || thread.getState() == state);
+    return task;
   }
 
   /** Whoever has started the checkpoint, and whoever waits for it, every kind of commit ends. */

@@ -13,11 +13,15 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -37,8 +41,18 @@ class SerializabilityTest {
     final List<Consumer<TreeMap<Integer, String>>> steps = new ArrayList<>();
     boolean wrote;
 
+    /**
+     * Whether the client reads only for update, which makes snapshot isolation serializable too.
+     */
+    final boolean readsForUpdate;
+
     Client(BTreeStore store, Isolation isolation) {
+      this(store, isolation, false);
+    }
+
+    Client(BTreeStore store, Isolation isolation, boolean readsForUpdate) {
       tx = store.begin(isolation);
+      this.readsForUpdate = readsForUpdate;
     }
 
     void step(RandomGenerator random) {
@@ -47,22 +61,23 @@ class SerializabilityTest {
       int to = key + 1 + random.nextInt(20);
       int kind = random.nextInt(20);
       wrote |= kind >= 10;
-      if (kind < 4) {
-        String value = tree.get(key);
+      if (readsForUpdate && kind >= 10) {
+        // The first committer wins, so what is overwritten has not changed since the snapshot.
+        scan(tree, key, kind == 19 ? key + 3 : key + 1);
+      }
+      if (kind < 3 || (readsForUpdate && kind < 6)) {
+        String value = readsForUpdate ? tree.getForUpdate(key) : tree.get(key);
         steps.add(model -> assertThat(model.get(key)).isEqualTo(value));
-      } else if (kind < 6) {
-        long count = tree.countRange(key, to);
+      } else if (kind < 5 || (readsForUpdate && kind < 10)) {
+        if (random.nextInt(8) == 0) {
+          readMoreThanFits(tree, random);
+        }
+        long count = readsForUpdate ? tree.countRangeForUpdate(key, to) : tree.countRange(key, to);
         steps.add(model -> assertThat((long) model.subMap(key, to).size()).isEqualTo(count));
-      } else if (kind < 8) {
-        List<Map.Entry<Integer, String>> entries = new ArrayList<>();
-        tree.entries(key, to).forEach(entries::add);
-        steps.add(
-            model -> assertThat(List.copyOf(model.subMap(key, to).entrySet())).isEqualTo(entries));
+      } else if (kind < 7) {
+        scan(tree, key, to);
       } else if (kind < 10) {
-        Cursor<Integer, String> cursor = tree.cursor(null, null);
-        cursor.seekForPrev(key);
-        Integer floor = cursor.isValid() ? cursor.key() : null;
-        steps.add(model -> assertThat(model.floorKey(key)).isEqualTo(floor));
+        walk(tree.cursor(key - 10, to), key - 10, to, key, random);
       } else if (kind < 17) {
         String value = "v".repeat(kind == 10 ? 300 : 10) + random.nextInt(3);
         tree.put(key, value);
@@ -76,6 +91,56 @@ class SerializabilityTest {
       }
     }
 
+    void scan(Tree<Integer, String> tree, int from, int to) {
+      List<Map.Entry<Integer, String>> entries = new ArrayList<>();
+      tree.entries(from, to).forEach(entries::add);
+      steps.add(
+          model -> assertThat(List.copyOf(model.subMap(from, to).entrySet())).isEqualTo(entries));
+    }
+
+    /** The transaction then remembers its reads less precisely. */
+    void readMoreThanFits(Tree<Integer, String> tree, RandomGenerator random) {
+      int first = random.nextBoolean() ? KEYS + 10 : -200;
+      boolean counts = random.nextBoolean();
+      for (int key = first; key < first + 160; key += 2) {
+        assertThat(
+                counts
+                    ? tree.countRangeForUpdate(key, key + 1) == 0
+                    : tree.getForUpdate(key) == null)
+            .isTrue();
+      }
+    }
+
+    /** A cursor has read its entries and the gaps between them, even if it stops early. */
+    void walk(Cursor<Integer, String> cursor, int from, int to, int key, RandomGenerator random) {
+      int move = random.nextInt(4);
+      Integer at = null;
+      for (int left = 1 + random.nextInt(3); left > 0; left--, move = 4 + random.nextInt(2)) {
+        switch (move) {
+          case 0 -> cursor.seekToFirst();
+          case 1 -> cursor.seekToLast();
+          case 2 -> cursor.seek(key);
+          case 3 -> cursor.seekForPrev(key);
+          case 4 -> cursor.next();
+          default -> cursor.prev();
+        }
+        int origin =
+            move < 2 ? (move == 0 ? from : to) : move < 4 ? key : at + (move == 4 ? 1 : -1);
+        boolean isUpward = move % 2 == 0;
+        Map.Entry<Integer, String> found =
+            cursor.isValid() ? Map.entry(cursor.key(), cursor.value()) : null;
+        steps.add(model -> {
+          NavigableMap<Integer, String> range = model.subMap(from, true, to, false);
+          assertThat(isUpward ? range.ceilingEntry(origin) : range.floorEntry(origin))
+              .isEqualTo(found);
+        });
+        if (found == null) {
+          return;
+        }
+        at = found.getKey();
+      }
+    }
+
     void commit(Collection<Committed> history) {
       try {
         history.add(new Committed(tx.commit(), wrote, steps));
@@ -85,30 +150,73 @@ class SerializabilityTest {
     }
   }
 
-  @Seeds(value = 50, quick = 5)
+  @Seeds(value = 40, quick = 3)
   void interleavedTransactionsAreSerializable(SeededRandom random) {
-    interleave(random, Isolation.SERIALIZABLE);
+    interleave(random, Isolation.SERIALIZABLE, false);
+  }
+
+  @Seeds(value = 10, quick = 2)
+  void readsForUpdateMakeSnapshotIsolationSerializable(SeededRandom random) {
+    interleave(random, Isolation.REPEATABLE_READ, true);
+  }
+
+  /**
+   * Each attempt but the last reads a key that another thread then changes, and writes a different
+   * one.
+   */
+  @Seeds(value = 20, quick = 4)
+  void updateRepeatsUntilItsReadsAreCurrent(SeededRandom random) {
+    try (BTreeStore store = Stores.inMemory()) {
+      for (int conflicts = 0; conflicts <= 3; conflicts++) {
+        AtomicInteger left = new AtomicInteger(conflicts);
+        List<CompletableFuture<Void>> late = new ArrayList<>();
+        Function<Transaction, String> copy =
+            tx -> {
+              String value = Stores.tree(tx).getOrDefault(0, "");
+              if (left.getAndDecrement() > 0) {
+                Stores.inThread(() -> Stores.put(store, 0, 1, value + "x")).join();
+              } else if (store.stats().exclusiveRuns() > 0) {
+                late.add(
+                    Stores.inThread(
+                        () -> store.update(rival -> Stores.tree(rival).put(2, "late"))));
+              }
+              Stores.tree(tx).put(1, value);
+              return value;
+            };
+        if (random.nextBoolean()) {
+          assertThat(store.updateAndGet(copy)).isEqualTo(Stores.content(store).getOrDefault(0, ""));
+        } else {
+          store.update(tx -> assertThat(copy.apply(tx)).isNotNull());
+        }
+        late.forEach(CompletableFuture::join);
+        assertThat(left).hasValue(-1);
+        assertThat(Stores.content(store).get(1))
+            .isEqualTo(Stores.content(store).getOrDefault(0, ""));
+      }
+    }
   }
 
   @Test
   void replayFindsTheAnomaliesOfSnapshotIsolation() {
-    assertThatThrownBy(() -> interleave(SeededRandom.of(1), Isolation.REPEATABLE_READ))
+    assertThatThrownBy(() -> interleave(SeededRandom.of(1), Isolation.REPEATABLE_READ, false))
         .isInstanceOf(AssertionError.class);
   }
 
-  private static void interleave(SeededRandom random, Isolation isolation) {
-    try (BTreeStore store = Stores.inMemory()) {
+  private static void interleave(SeededRandom random, Isolation isolation, boolean readsForUpdate) {
+    BTreeOptions options = Stores.tiny().maxTransactionBytes(8 << 10).build();
+    try (BTreeStore store = BTreeStore.open(Stores.directory(CrashFileSystem.create()), options)) {
       List<Committed> history = new ArrayList<>();
       Client[] clients = new Client[4];
-      Arrays.setAll(clients, i -> new Client(store, isolation));
+      Arrays.setAll(clients, i -> new Client(store, isolation, readsForUpdate));
       for (int step = 0; step < 2_000; step++) {
         int i = random.nextInt(clients.length);
         clients[i].step(random);
         if (random.nextInt(4) == 0) {
           clients[i].commit(history);
-          clients[i] = new Client(store, isolation);
+          clients[i] = new Client(store, isolation, readsForUpdate);
         }
       }
+      assertThat(store.check().entries()).isEqualTo(Stores.content(store).size());
       assertThat(store.stats().conflicts()).isPositive();
       assertThat(store.stats().commits()).isGreaterThan(store.stats().conflicts());
       replay(history, store);

@@ -13,13 +13,17 @@ import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -146,6 +150,113 @@ class StoreFaultTest {
     try (BTreeStore store = Stores.open(disk)) {
       Stores.put(store, 1, 2, "x");
     }
+  }
+
+  /** A commit that exceeds the memory writes its pages early, and fsyncs them in portions. */
+  @Seeds(1)
+  @Tag("ci")
+  void losesNothingAcknowledgedWhicheverFsyncOfALargeCommitFails(SeededRandom random) {
+    BTreeOptions options =
+        Stores.tiny().pageBytes(4_096).memoryBytes(128 << 10).logBytes(1 << 30).build();
+    for (int nth = 1; nth <= 8; nth++) {
+      CrashFileSystem disk = CrashFileSystem.create();
+      Map<Integer, String> acknowledged = new TreeMap<>();
+      try (BTreeStore store = BTreeStore.open(Stores.directory(disk), options)) {
+        Stores.put(store, -1, 0, "durable");
+        disk.injectAt(
+            nth,
+            FileFault.ioError(),
+            OperationKind.FORCE.and(operation -> operation.path().endsWith("pages")));
+        for (int commit = 0; commit < 3; commit++) {
+          String value = Integer.toString(commit).repeat(random.nextInt(1_700, 2_000));
+          try {
+            Stores.put(store, 400 * commit, 400 * commit + 400, value);
+            IntStream.range(400 * commit, 400 * commit + 400)
+                .forEach(key -> acknowledged.put(key, value));
+          } catch (StorageException e) {
+            assertThat(store.stats().writable()).isFalse();
+          }
+        }
+      }
+      assertThat(
+              Stores.afterCrash(disk, CrashPolicy.LOSE_UNSYNCED)
+                  .entrySet()
+                  .containsAll(acknowledged.entrySet()))
+          .as("fsync %s", nth)
+          .isTrue();
+    }
+  }
+
+  /** The documented procedure works on a disk of any size, with or without restarts. */
+  @Seeds(value = 8, quick = 1)
+  void deletingAndCompactingFreesAFullDisk(SeededRandom random) {
+    long capacity = random.nextInt(700 << 10, 1 << 20);
+    BTreeOptions options =
+        Stores.tiny()
+            .pageBytes(1_024 << random.nextInt(2))
+            .memoryBytes(32L << 10 << random.nextInt(7))
+            .logBytes(16L << 10 << random.nextInt(7))
+            .reserveBytes(192 << 10)
+            .build();
+    CrashFileSystem disk = CrashFileSystem.create();
+    disk.setCapacity(capacity);
+    NavigableMap<Integer, String> model = new TreeMap<>();
+    BTreeStore store = BTreeStore.open(Stores.directory(disk), options);
+    for (int cycle = 0; cycle < 2; cycle++) {
+      int before = model.size();
+      int valueBytes = random.nextInt(4) == 0 ? 2_500 : 200;
+      fill(store, model, valueBytes, random);
+      assertThat(model.size() - before).as("entries in cycle %s", cycle).isGreaterThan(20);
+      for (int restarts = random.nextInt(3); restarts > 0; restarts--) {
+        if (random.nextBoolean()) {
+          store.close();
+        }
+        disk = disk.crash(CrashPolicy.PROCESS_KILL, random);
+        disk.setCapacity(capacity);
+        store = BTreeStore.open(Stores.directory(disk), options);
+        fill(store, model, valueBytes, random);
+      }
+      long fullBytes = store.stats().fileBytes();
+      deleteMost(store, model, random);
+      store.compact();
+      assertThat(store.stats().fileBytes()).isLessThan(fullBytes * 3 / 4);
+      assertThat(Stores.content(store).equals(model)).isTrue();
+      assertThat(store.check().snapshotPages()).isZero();
+    }
+    Stores.put(store, 0, 100, "fits again");
+    store.close();
+  }
+
+  private static void fill(
+      BTreeStore store, NavigableMap<Integer, String> model, int valueBytes, SeededRandom random) {
+    boolean isAscending = random.nextBoolean();
+    for (int rejections = 0; rejections < 10; ) {
+      int key = isAscending && !model.isEmpty() ? model.lastKey() + 1 : random.nextInt(1 << 30);
+      int count = 1 + random.nextInt(4);
+      String value = "v".repeat(valueBytes);
+      try {
+        Stores.put(store, key, key + count, value);
+        IntStream.range(key, key + count).forEach(each -> model.put(each, value));
+      } catch (StorageException full) {
+        rejections++;
+      }
+    }
+  }
+
+  private static void deleteMost(
+      BTreeStore store, NavigableMap<Integer, String> model, SeededRandom random) {
+    List<Integer> keys = new ArrayList<>(model.keySet());
+    int count = keys.size() * 2 / 3;
+    if (random.nextBoolean()) {
+      store.update(tx -> Stores.tree(tx).deleteRange(null, keys.get(count)));
+    } else {
+      Collections.shuffle(keys, new Random(random.nextLong()));
+      for (int from = 0; from < count; from += 5) {
+        List<Integer> batch = keys.subList(from, Math.min(count, from + 5));
+        store.update(tx -> batch.forEach(Stores.tree(tx)::delete));
+      }
+    }
+    keys.subList(0, count).forEach(model::remove);
   }
 
   /** Guards against this pitfall: deleting needs space on a full disk. */

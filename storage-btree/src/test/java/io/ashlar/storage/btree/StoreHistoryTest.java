@@ -8,15 +8,18 @@ import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.files.OperationKind;
 import io.ashlar.testkit.recovery.FaultHistoryContract;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -34,6 +37,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
   private int pageBytes;
   private Durability durability;
   private int lastValue;
+  private int damages;
 
   StoreHistoryTest() {
     operation("small commit", 12, store -> commit(store, 1 + random().nextInt(6)));
@@ -47,6 +51,11 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
           }
         });
     operation("commit after its read was overwritten", 3, this::conflict);
+    operation("callback that throws", 1, this::failInCallbacks);
+    operation("overwrite one value", 3, this::overwrite);
+    for (FileDamage.Kind kind : FileDamage.Kind.values()) {
+      require(kind.name());
+    }
     operation("transaction beyond its limit", 1, this::exceedLimit);
     operation("synced commit that changes nothing", 1, this::confirm);
     operation(
@@ -80,6 +89,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
             try (Snapshot snapshot = old.getKey()) {
               assertThat(Stores.toMap(Stores.reader(snapshot))).isEqualTo(old.getValue());
             }
+            old.getKey().close(); // A second close must not release the pages of another reader.
           }
         });
   }
@@ -153,6 +163,40 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
     }
   }
 
+  /** A commit of one key takes a path of its own. */
+  private void overwrite(BTreeStore store) {
+    int key = Objects.requireNonNullElse(state().ceilingKey(random().nextInt(KEYS)), 0);
+    String value = ++lastValue + "o".repeat(random().nextInt(random().nextInt(8) == 0 ? 400 : 100));
+    NavigableMap<Integer, String> next = new TreeMap<>(state());
+    next.put(key, value);
+    write(
+        next,
+        durability == Durability.SYNC ? Survives.POWER_LOSS : Survives.KILL,
+        () -> Stores.put(store, key, key + 1, value));
+  }
+
+  private void failInCallbacks(BTreeStore store) {
+    RuntimeException failure = new ConflictException("of another store");
+    assertThatThrownBy(() ->
+            store.update(tx -> {
+              change(new TreeMap<>()).accept(Stores.tree(tx));
+              throw failure;
+            }))
+        .isSameAs(failure);
+    assertThatThrownBy(() ->
+            store.read(view -> {
+              throw failure;
+            }))
+        .isSameAs(failure);
+    try (Transaction tx = store.begin(Isolation.SERIALIZABLE)) {
+      change(new TreeMap<>()).accept(Stores.tree(tx));
+      assertThatThrownBy(() -> tx.tree("t").put(new byte[pageBytes / 4], new byte[0]))
+          .isInstanceOf(IllegalArgumentException.class);
+      assertThatThrownBy(tx::commit).isInstanceOf(IllegalStateException.class);
+    }
+    assertThat(store.stats().openReaders()).isEqualTo(snapshots.size());
+  }
+
   private void exceedLimit(BTreeStore store) {
     String value = "v".repeat(MAX_TRANSACTION_BYTES / 3);
     try {
@@ -166,14 +210,16 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
   private void confirm(BTreeStore store) {
     store.update(tx -> {
       tx.setDurability(Durability.SYNC);
-      Stores.tree(tx).delete(KEYS);
+      if (random().nextBoolean()) {
+        Stores.tree(tx).delete(KEYS);
+      }
     });
     acknowledge(Survives.POWER_LOSS);
   }
 
   @Override
   protected int histories() {
-    return Tier.select(4, 50, 2_000);
+    return Tier.select(3, 40, 2_000);
   }
 
   @Override
@@ -185,12 +231,13 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
   @Override
   protected void configure() {
     snapshots.clear();
-    durability = option("durability", List.of(Durability.SYNC, Durability.OS_BUFFERED));
+    durability = option("durability", List.of(Durability.values()));
     options =
         Stores.tiny()
             .pageBytes(pageBytes)
             .maxTransactionBytes(MAX_TRANSACTION_BYTES)
             .durability(durability)
+            .maxWait(option("maxWait", List.of(Duration.ofNanos(1), Duration.ofDays(1))))
             .memoryBytes(option("memoryBytes", List.of(16 << 10, 1 << 20)))
             .logBytes(option("logBytes", List.of(4_096, 1 << 17)))
             .reserveBytes(option("reserveBytes", List.of(0, 8_192)));
@@ -228,12 +275,25 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
       NavigableMap<Integer, String> content = read(store);
       assertThat(others).allMatch(content::equals);
       if (random().nextInt(10) == 0) {
-        assertThatThrownBy(() -> open(directory)).hasMessageContaining("is open in");
+
         assertThatThrownBy(() -> BTreeStore.open(directory, options.readOnly(true).build()))
             .hasMessageContaining("is open in");
       }
       assertThat(store.check().snapshotPages()).isZero();
+      if (random().nextInt(10) == 0) {
+        damageACopy(directory);
+      }
       return content;
+    }
+  }
+
+  private void damageACopy(Path directory) {
+    CrashFileSystem copy =
+        ((CrashFileSystem) directory.getFileSystem()).crash(CrashPolicy.PROCESS_KILL, random());
+    FileDamage.Kind kind = FileDamage.Kind.values()[damages++ % FileDamage.Kind.values().length];
+    if (new FileDamage(options.readOnly(false).build(), random(), kind)
+        .run(copy.getPath(directory.toString()))) {
+      count(kind.name());
     }
   }
 

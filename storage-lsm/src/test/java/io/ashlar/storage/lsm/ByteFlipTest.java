@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,9 @@ class ByteFlipTest {
   private static final int STEP =
       Integer.getInteger("ashlar.lsm.flips.step", Tier.select(20, 5, 1));
 
+  private static final List<byte[]> KEYS =
+      IntStream.range(0, 60).mapToObj(i -> new byte[] {(byte) (i * 7)}).toList();
+
   @Seeds(1)
   void neverReturnsAWrongResult(SeededRandom random) throws IOException {
     CrashFileSystem disk = CrashFileSystem.create();
@@ -35,20 +39,81 @@ class ByteFlipTest {
     int flips = 0;
     int noticed = 0;
     for (Path file : files(disk.getPath("/db"))) {
-      for (long at = random.nextInt(STEP); at < Files.size(file); at += STEP) {
+      for (long at = random.nextInt(STEP);
+          at < Files.size(file);
+          at += 1 + random.nextInt(2 * STEP - 1)) {
         CrashFileSystem corrupted = disk.crash(CrashPolicy.PROCESS_KILL, random);
-        flip(corrupted.getPath(file.toString()), at, 1 + random.nextInt(255));
+        flip(
+            corrupted.getPath(file.toString()),
+            at,
+            random.nextBoolean() ? 1 << random.nextInt(8) : 1 + random.nextInt(255));
         flips++;
-        try (LsmStore store =
-            LsmStore.open(corrupted.getPath("/db"), options(random).readOnly(true).build())) {
-          assertThat(read(store)).as("byte %s of %s", at, file).isEqualTo(expected);
-        } catch (StorageException e) {
-          noticed++;
+        try {
+          noticed += isNoticed(corrupted.getPath(file.toString()), expected, random) ? 1 : 0;
+        } catch (RuntimeException | AssertionError e) {
+          throw new AssertionError("byte " + at + " of " + file, e);
         }
       }
     }
     System.out.println("byte flips: " + flips + ", of which noticed: " + noticed);
     assertThat(noticed).isGreaterThan(flips / 50); // Most of a log that is not full is zeros.
+  }
+
+  /**
+   * One way to read must not hide another, nor leave it a corrupt block in the cache or in a new
+   * table.
+   */
+  private static boolean isNoticed(Path file, List<String> expected, SeededRandom random) {
+    boolean isReadOnly = random.nextBoolean();
+    LsmStore store;
+    try {
+      store = LsmStore.open(file.getParent(), options(random).readOnly(isReadOnly).build());
+    } catch (StorageException e) {
+      return true;
+    }
+    try (store) {
+      boolean isNoticed = fails(store::verifyChecksums);
+      assertThat(isNoticed || !isReadOnly || !file.toString().endsWith(".sst"))
+          .as("verifyChecksums fails")
+          .isTrue();
+      for (int left = 4; left > 0; left--) {
+        int way = random.nextInt(isReadOnly ? 4 : 5);
+        ReadOptions reading = ReadOptions.ofDefaults().fillCache(random.nextBoolean());
+        switch (way) {
+          case 0, 1 -> fails(() -> assertThat(scan(store, reading, way == 0)).isEqualTo(expected));
+          case 2 -> KEYS.forEach(key -> fails(() -> verify(key, store.get(key), expected)));
+          case 3 ->
+              IntStream.range(0, KEYS.size() / 4)
+                  .forEach(i ->
+                      fails(() -> {
+                        List<byte[]> keys = KEYS.subList(4 * i, 4 * i + 4);
+                        List<byte[]> values = store.multiGet(keys);
+                        IntStream.range(0, 4)
+                            .forEach(j -> verify(keys.get(j), values.get(j), expected));
+                      }));
+          default -> fails(store::compactMajor);
+        }
+      }
+      return isNoticed;
+    }
+  }
+
+  private static boolean fails(Runnable action) {
+    try {
+      action.run();
+      return false;
+    } catch (StorageException e) {
+      return true;
+    }
+  }
+
+  private static void verify(byte[] key, byte[] value, List<String> expected) {
+    String name = Arrays.toString(key);
+    if (value == null
+        ? expected.stream().anyMatch(entry -> entry.startsWith(name))
+        : !expected.contains(name + Arrays.toString(value))) {
+      throw new AssertionError("key " + name + " has the value " + Arrays.toString(value));
+    }
   }
 
   private static LsmOptionsBuilder options(SeededRandom random) {
@@ -66,6 +131,7 @@ class ByteFlipTest {
       for (int i = 0; i < 60; i++) {
         byte[] value = new byte[30];
         random.nextBytes(value);
+        Arrays.fill(value, 0, i < 20 ? 25 : 0, (byte) i); // Some blocks are compressed.
         store.put(new byte[] {(byte) (i * 7)}, value);
         if (i == 40) {
           store.compactMajor();
@@ -77,17 +143,20 @@ class ByteFlipTest {
     }
     try (LsmStore store = LsmStore.open(disk.getPath("/db"), options(random).build())) {
       store.put(new byte[] {1}, new byte[] {2});
-      store.put(new byte[] {3}, new byte[] {4});
-      return read(store);
+      store.put(KEYS.get(1), new byte[] {4});
+      return scan(store, ReadOptions.ofDefaults(), true);
     }
   }
 
-  private static List<String> read(LsmStore store) {
+  private static List<String> scan(LsmStore store, ReadOptions reading, boolean isForward) {
     List<String> found = new ArrayList<>();
-    try (LsmIterator iterator = store.iterator()) {
-      for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
-        found.add(Arrays.toString(iterator.key()) + Arrays.toString(iterator.value()));
-        assertThat(store.get(iterator.key())).isEqualTo(iterator.value());
+    try (LsmIterator iterator = store.iterator(reading)) {
+      Runnable start = isForward ? iterator::seekToFirst : iterator::seekToLast;
+      Runnable move = isForward ? iterator::next : iterator::prev;
+      for (start.run(); iterator.isValid(); move.run()) {
+        found.add(
+            isForward ? found.size() : 0,
+            Arrays.toString(iterator.key()) + Arrays.toString(iterator.value()));
       }
     }
     return found;

@@ -2,17 +2,24 @@ package io.ashlar.storage.lsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +82,110 @@ class ConcurrencyTest {
     } finally {
       threads.shutdownNow();
     }
+  }
+
+  /** More threads than cores race on a few keys, while the writers flush and compact. */
+  @Seeds(value = 4, quick = 1)
+  void conditionalWritesAreAtomicAndReadsAreNeverStale(SeededRandom random) throws Exception {
+    int steps = Tier.select(150, 500, 20_000);
+    LsmOptions options =
+        LsmOptions.builder()
+            .memoryBytes(1 << 20)
+            .memTableBytes(4_096L << random.nextInt(4))
+            .comparator(random.nextBoolean() ? new Jitter(300) : KeyComparator.bytewise())
+            .executor(Runnable::run)
+            .build();
+    AtomicIntegerArray acknowledged = new AtomicIntegerArray(WRITERS);
+    AtomicIntegerArray winners = new AtomicIntegerArray(steps + 1);
+    AtomicInteger contested = new AtomicInteger();
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try (LsmStore store = LsmStore.open(CrashFileSystem.create().getPath("/db"), options)) {
+      List<CompletableFuture<Void>> tasks = new ArrayList<>();
+      for (int i = 0; i < WRITERS; i++) {
+        int writer = i;
+        tasks.add(
+            CompletableFuture.runAsync(
+                () -> {
+                  for (int step = 1; step <= steps; step++) {
+                    int claim = contested.get();
+                    if (claim <= steps
+                        && store.putIfAbsent(key(ACCOUNTS + claim), number(writer))) {
+                      assertThat(winners.incrementAndGet(claim))
+                          .as("winners of putIfAbsent")
+                          .isOne();
+                      contested.incrementAndGet();
+                    }
+                    store.update(key(-1), old -> number(orZero(old) + 1));
+                    store.write(
+                        new WriteBatch()
+                            .deleteRange(key(2 * writer), key(2 * writer + 2))
+                            .put(key(2 * writer), number(step))
+                            .put(key(-2), new byte[step % 50 == 0 ? 5_000 : 0])
+                            .put(key(2 * writer + 1), number(step)));
+                    acknowledged.set(writer, step);
+                    assertThat(orZero(store.get(key(2 * writer + 1)))).isEqualTo(step);
+                  }
+                },
+                threads));
+      }
+      CompletableFuture<Void> allWritten =
+          CompletableFuture.allOf(tasks.toArray(new CompletableFuture<?>[0]));
+      for (int i = 0; i < 4; i++) {
+        int way = i;
+        tasks.add(
+            CompletableFuture.runAsync(
+                () -> {
+                  for (int turn = 0; !allWritten.isDone(); turn++) {
+                    readPair(store, turn % WRITERS, acknowledged.get(turn % WRITERS), way);
+                    if (turn % 200 == 0) {
+                      LockSupport.parkNanos(
+                          100_000); // Waking up preempts another thread at a random point.
+                    }
+                  }
+                },
+                threads));
+      }
+      for (CompletableFuture<Void> task : tasks) {
+        task.get(Tier.select(60, 60, 1_200), TimeUnit.SECONDS);
+      }
+      assertThat(number(store.get(key(-1)))).isEqualTo((long) WRITERS * steps);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private static void readPair(LsmStore store, int writer, int acknowledged, int way) {
+    byte[] first = key(2 * writer);
+    byte[] second = key(2 * writer + 1);
+    List<byte[]> pair = new ArrayList<>();
+    switch (way) {
+      case 0 -> pair.addAll(Collections.nCopies(2, store.get(first)));
+      case 1 -> pair.addAll(store.multiGet(List.of(first, second)));
+      case 2 -> {
+        try (Snapshot snapshot = store.snapshot()) {
+          pair.add(snapshot.get(first));
+          pair.add(snapshot.get(second));
+        }
+      }
+      default -> {
+        try (LsmIterator iterator = store.iterator()) {
+          for (byte[] key : List.of(first, second)) {
+            iterator.seek(key);
+            pair.add(
+                iterator.isValid() && Arrays.equals(iterator.key(), key) ? iterator.value() : null);
+          }
+        }
+      }
+    }
+    if (orZero(pair.get(0)) < acknowledged || orZero(pair.get(0)) != orZero(pair.get(1))) {
+      throw new AssertionError(
+          "read %s and %s in way %s after write %s"
+              .formatted(orZero(pair.get(0)), orZero(pair.get(1)), way, acknowledged));
+    }
+  }
+
+  private static long orZero(byte[] bytes) {
+    return bytes == null ? 0 : number(bytes);
   }
 
   /** Each writer has accounts of its own, so that no transfer overwrites another one. */

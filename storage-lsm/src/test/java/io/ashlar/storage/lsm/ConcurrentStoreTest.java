@@ -3,23 +3,27 @@ package io.ashlar.storage.lsm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.recovery.ConcurrentWritesContract;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /**
  * Batches, merges and conditional writes race with each other, and with flushes and compactions.
  */
 class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
-  /** Grows by one byte with each write. */
+  /** Each write appends the number of its writer, so the value shows the order of the batches. */
   private static final byte[] TOTAL = {'t'};
 
   private static final StorageCodec<Integer> NUMBERS = StorageCodec.ints();
@@ -31,7 +35,25 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
   /** The results of the atomic updates of the current store, which must all differ. */
   private final Set<Integer> tickets = ConcurrentHashMap.newKeySet();
 
+  /** Is appended to {@link #TOTAL} by the writes that bypass the log. */
+  private static final byte UNLOGGED = -1;
+
+  /** Every value of {@link #TOTAL} in this round, also after a crash, must agree with this one. */
+  private final AtomicReference<byte[]> longestTotal = new AtomicReference<>();
+
   private Path directory;
+  private KeyComparator order;
+  private boolean hasUnloggedWrites;
+
+  ConcurrentStoreTest() {
+    require("stall", "conflict", "write that bypasses the log");
+  }
+
+  @Override
+  protected void begin() {
+    longestTotal.set(new byte[0]);
+    order = null;
+  }
 
   @Override
   protected int rounds() {
@@ -42,6 +64,10 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
   protected LsmStore open(Path directory, SeededRandom random) {
     tickets.clear();
     this.directory = directory;
+    if (order == null) {
+      order = random.nextBoolean() ? new Jitter(200) : KeyComparator.bytewise();
+      hasUnloggedWrites = random.nextInt(3) == 0;
+    }
     return LsmStore.open(
         directory,
         LsmOptions.builder()
@@ -50,6 +76,8 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
             .tableBytes(4_096)
             .baseLevelBytes(4_096)
             .maxOpenTables(16)
+            .comparator(order)
+            .compactionBytesPerSecond(random.nextBoolean() ? 4 << 20 : Long.MAX_VALUE)
             .reserveBytes(0)
             .compactionStyle(CompactionStyle.values()[random.nextInt(2)])
             .compactionThreads(1 + random.nextInt(3))
@@ -82,19 +110,22 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
           new WriteBatch().put(counter(writer), new byte[count]).put(row(writer, count), filler);
       if (isSynced || writer < 2) {
         WriteOptions options = isSynced ? WriteOptions.sync() : WriteOptions.ofDefaults();
-        batch.merge(TOTAL, new byte[1]);
+        batch.merge(TOTAL, new byte[] {(byte) writer});
         try {
           store.write(batch, options.with(STALL_POLICIES.get(count % STALL_POLICIES.size())));
         } catch (WriteStallException e) {
+          count("stall");
           store.write(batch, options); // TOTAL would show it if the rejected batch had any effect.
         }
         return;
       }
       try (Snapshot before = store.snapshot()) {
-        batch.put(TOTAL, new byte[length(before.get(TOTAL)) + 1]);
+        batch.put(
+            TOTAL, StoreModel.APPEND.merge(TOTAL, before.get(TOTAL), new byte[] {(byte) writer}));
         if (store.writeIfUnchanged(batch, before, List.of(TOTAL))) {
           return;
         }
+        count("conflict");
       }
     }
   }
@@ -105,20 +136,32 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
     List<byte[]> values =
         store.multiGet(List.of(counter(0), counter(1), counter(2), counter(3), TOTAL));
     assertThat(values.stream().limit(WRITERS).mapToInt(ConcurrentStoreTest::length).sum())
-        .isEqualTo(length(values.get(WRITERS)));
+        .isEqualTo(loggedWrites(values.get(WRITERS)));
     try (Snapshot snapshot = store.snapshot()) {
-      int total = length(snapshot.get(TOTAL));
+      int total = loggedWrites(snapshot.get(TOTAL));
       assertThat(total).isGreaterThanOrEqualTo(IntStream.of(counts).sum());
       assertThat(countRows(store)).isGreaterThanOrEqualTo(total);
       assertThat(countRows(snapshot)).isEqualTo(total);
-      assertThat(length(snapshot.get(TOTAL))).isEqualTo(total);
+      assertThat(loggedWrites(snapshot.get(TOTAL))).isEqualTo(total);
     }
     return counts;
   }
 
+  private int loggedWrites(byte[] total) {
+    if (total == null) {
+      return 0;
+    }
+    byte[] longest = longestTotal.accumulateAndGet(total, (a, b) -> a.length >= b.length ? a : b);
+    assertThat(Arrays.equals(total, 0, total.length, longest, 0, total.length))
+        .as("the store has a prefix of the batches")
+        .isTrue();
+    return (int) IntStream.range(0, total.length).filter(i -> total[i] != UNLOGGED).count();
+  }
+
   private static int countRows(LsmView view) {
     int rows = 0;
-    try (LsmIterator iterator = view.iterator(ReadOptions.ofDefaults().prefix(new byte[] {'r'}))) {
+    try (LsmIterator iterator =
+        view.iterator(ReadOptions.ofDefaults().from(new byte[] {'r'}).to(new byte[] {'s'}))) {
       for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
         rows++;
       }
@@ -141,10 +184,20 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
                 LsmOptions.builder()
                     .memoryBytes(1 << 20)
                     .mergeOperator(StoreModel.APPEND)
+                    .comparator(order)
                     .readOnly(true)
                     .build())) {
           read(opened);
         }
+      }
+      case 4, 5, 6, 7, 8, 9, 10, 11 -> {
+        if (hasUnloggedWrites) {
+          store.write(
+              new WriteBatch().merge(TOTAL, new byte[] {UNLOGGED}),
+              WriteOptions.ofDefaults().with(Durability.NONE));
+          count("write that bypasses the log");
+        }
+        read(store);
       }
       default -> read(store);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.random.SeededRandom;
@@ -12,10 +13,14 @@ import io.ashlar.testkit.random.Seeds;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A disk of 400 KiB. */
@@ -133,6 +138,80 @@ class DiskReserveTest {
       assertThat(store.stats().tableBytes()).isZero();
     }
     store.close();
+  }
+
+  /** The documented procedure frees a part of the data, on a disk on which every byte counts. */
+  @Seeds(value = 6, quick = 1)
+  void deletingAPartAndCompactingFreesAFullDisk(SeededRandom random) {
+    boolean isAutomatic = random.nextInt(3) == 0;
+    long bytes = (isAutomatic ? 8 << 20 : 1 << 20) + random.nextInt(1 << 19);
+    LsmOptionsBuilder builder =
+        LsmOptions.builder()
+            .memoryBytes(1 << 20)
+            .memTableBytes(isAutomatic ? 64 << 10 : 16 << 10)
+            .ticker(() -> nanos += 100_000)
+            .random(random)
+            .executor(Runnable::run);
+    LsmOptions options = (isAutomatic ? builder : builder.reserveBytes(256 << 10)).build();
+    CrashFileSystem small = CrashFileSystem.create();
+    small.setCapacity(bytes);
+    NavigableMap<Integer, byte[]> model = new TreeMap<>();
+    LsmStore store = LsmStore.open(small.getPath("/db"), options);
+    for (int cycle = 0; cycle < 2; cycle++) {
+      int before = model.size();
+      fill(store, model, random, isAutomatic ? 4_000 : 1_000);
+      assertThat(model.size() - before).as("entries in cycle %s", cycle).isGreaterThan(50);
+      for (int restarts = random.nextInt(3); restarts > 0; restarts--) {
+        if (random.nextBoolean()) {
+          store.close();
+        }
+        small = small.crash(CrashPolicy.PROCESS_KILL, random);
+        small.setCapacity(bytes);
+        store = LsmStore.open(small.getPath("/db"), options);
+        fill(store, model, random, isAutomatic ? 4_000 : 1_000);
+      }
+      deleteHalf(store, model, random);
+      store.compactMajor();
+      for (Map.Entry<Integer, byte[]> entry : model.entrySet()) {
+        assertThat(Arrays.equals(store.get(key(entry.getKey())), entry.getValue())).isTrue();
+      }
+      assertThat(store.stats().levels().stream().mapToLong(LsmStats.Level::entries).sum())
+          .isEqualTo(model.size());
+    }
+    store.put(key(0), new byte[1_000]);
+    store.close();
+  }
+
+  private void fill(
+      LsmStore store, Map<Integer, byte[]> model, SeededRandom random, int valueBytes) {
+    boolean isAscending = random.nextBoolean();
+    for (int rejections = 0; rejections < 10; ) {
+      int number = isAscending ? ++keys : random.nextInt(Integer.MAX_VALUE);
+      byte[] value = new byte[valueBytes];
+      random.nextBytes(value);
+      try {
+        store.put(key(number), value);
+        model.put(number, value);
+      } catch (StorageException full) {
+        rejections++;
+        nanos += Duration.ofSeconds(random.nextInt(4)).toNanos();
+      }
+    }
+  }
+
+  private static void deleteHalf(
+      LsmStore store, NavigableMap<Integer, byte[]> model, SeededRandom random) {
+    List<Integer> numbers = List.copyOf(model.keySet());
+    if (random.nextBoolean()) {
+      int end = numbers.get(numbers.size() / 2);
+      store.deleteRange(key(0), key(end));
+      model.headMap(end).clear();
+      return;
+    }
+    for (int i = 0; i < numbers.size(); i += 2) {
+      store.delete(key(numbers.get(i)));
+      model.remove(numbers.get(i));
+    }
   }
 
   /** Red when the reserve is freed only after the log was begun. */

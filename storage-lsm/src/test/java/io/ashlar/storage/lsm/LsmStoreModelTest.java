@@ -1,6 +1,8 @@
 package io.ashlar.storage.lsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
@@ -9,6 +11,11 @@ import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.random.OperationGenerator;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
@@ -206,6 +215,110 @@ class LsmStoreModelTest {
     }
   }
 
+  private record GetInOtherWays(int seed) implements Step {
+    @Override
+    public void run(World world) {
+      SeededRandom random = SeededRandom.of(seed);
+      int index = random.nextInt(world.snapshots.size() + 1);
+      LsmView view = index == 0 ? world.store : world.snapshots.get(index - 1);
+      StoreModel model = index == 0 ? world.model : world.seen.get(index - 1);
+      List<byte[]> keys =
+          random.ints(random.nextInt(1, 80), 0, KEYS).mapToObj(LsmStoreModelTest::keyOf).toList();
+      assertThat(view.multiGet(keys).toArray())
+          .isEqualTo(keys.stream().map(key -> model.get(key, world.now)).toArray());
+      byte[] expected = model.get(keys.get(0), world.now);
+      byte[] target = new byte[expected == null ? 0 : expected.length];
+      assertThat(view.get(keys.get(0), target) < 0 ? null : target).isEqualTo(expected);
+      assertThat(view.<Integer>get(keys.get(0), ByteBuffer::remaining))
+          .isEqualTo(expected == null ? null : (Integer) expected.length);
+    }
+  }
+
+  /** Every key whose value differs from that in a snapshot makes a conditional write fail. */
+  private record WriteIfUnchanged(int seed) implements Step {
+    @Override
+    public void run(World world) {
+      byte[] key = keyOf(Math.floorMod(seed, KEYS));
+      byte[] value = valueOf(seed, 9);
+      if (!world.snapshots.isEmpty()) {
+        int index = Math.floorMod(seed, world.snapshots.size());
+        for (int i = 0; i < KEYS; i++) {
+          if (!Arrays.equals(
+              world.seen.get(index).get(keyOf(i), world.now),
+              world.model.get(keyOf(i), world.now))) {
+            List<byte[]> keys = new ArrayList<>(List.of(new byte[] {42}, new byte[] {43}));
+            keys.add(i % 3, keyOf(i));
+            assertThat(
+                    world.store.writeIfUnchanged(
+                        new WriteBatch().put(key, value), world.snapshots.get(index), keys))
+                .as("key %s", i)
+                .isFalse();
+          }
+        }
+      }
+      boolean isAbsent = world.model.get(key, world.now) == null;
+      assertThat(world.store.putIfAbsent(key, value)).isEqualTo(isAbsent);
+      if (isAbsent) {
+        world.model.put(key, value, Long.MAX_VALUE);
+      }
+    }
+  }
+
+  private record FailingCallbacks(int key) implements Step {
+    @Override
+    public void run(World world) {
+      RuntimeException failure = new IllegalStateException();
+      assertThatThrownBy(() ->
+              world.store.update(
+                  keyOf(key),
+                  old -> {
+                    throw failure;
+                  }))
+          .isSameAs(failure);
+      assertThat(
+              catchThrowable(() ->
+                  world.store.<Integer>get(
+                      keyOf(key),
+                      value -> {
+                        throw failure;
+                      })))
+          .isSameAs(world.model.get(keyOf(key), world.now) == null ? null : failure);
+      assertThat(world.store.stats().snapshots()).isEqualTo(world.snapshots.size());
+    }
+  }
+
+  /** Deletes all keys from one on, or those that begin with it. */
+  private record DeleteAll(int key, boolean isPrefix) implements Step {
+    @Override
+    public void run(World world) {
+      byte[] from = keyOf(key);
+      boolean byPrefix = isPrefix && world.setup.order.equals(BYTEWISE);
+      if (byPrefix) {
+        world.store.deletePrefix(from);
+      } else {
+        world.store.deleteRange(from, null);
+      }
+      IntStream.range(0, KEYS)
+          .mapToObj(LsmStoreModelTest::keyOf)
+          .filter(each ->
+              byPrefix
+                  ? each.length >= from.length
+                      && Arrays.equals(each, 0, from.length, from, 0, from.length)
+                  : world.comparator().compare(each, from) >= 0)
+          .forEach(world.model::delete);
+    }
+  }
+
+  /** An iterator keeps its content, whatever is flushed and compacted before it is read. */
+  private record ReplaceIterator() implements Step {
+    @Override
+    public void run(World world) {
+      world.finishIterator();
+      world.kept = world.store.iterator();
+      world.keptContent = world.model.copy();
+    }
+  }
+
   private record Walk(int seed) implements Step {
     @Override
     public void run(World world) {
@@ -231,7 +344,9 @@ class LsmStoreModelTest {
       int index = random.nextInt(world.snapshots.size());
       world.walk(world.snapshots.get(index), world.seen.get(index), random, 12);
       if (close) {
-        world.snapshots.remove(index).close();
+        Snapshot snapshot = world.snapshots.remove(index);
+        snapshot.close();
+        snapshot.close();
         world.seen.remove(index);
       }
     }
@@ -280,7 +395,12 @@ class LsmStoreModelTest {
           .with(5, r -> new Batch(r.nextInt(), 1 + r.nextInt(20), r.nextInt(300)))
           .with(20, r -> new Get(r.nextInt(KEYS)))
           .with(8, r -> new Walk(r.nextInt()))
-          .with(2, r -> new TakeSnapshot())
+          .with(4, r -> new GetInOtherWays(r.nextInt()))
+          .with(4, r -> new WriteIfUnchanged(r.nextInt()))
+          .with(1, r -> new FailingCallbacks(r.nextInt(KEYS)))
+          .with(1, r -> new DeleteAll(r.nextInt(KEYS), r.nextBoolean()))
+          .with(2, r -> new ReplaceIterator())
+          .with(3, r -> new TakeSnapshot())
           .with(4, r -> new ReadSnapshot(r.nextInt(), r.nextInt(3) == 0))
           .with(4, r -> new Flush())
           .with(1, r -> new Compact(r.nextInt(KEYS), r.nextInt(KEYS)))
@@ -327,6 +447,8 @@ class LsmStoreModelTest {
     private CrashFileSystem disk = CrashFileSystem.create();
     private LsmStore store;
     private long now = 1;
+    private LsmIterator kept;
+    private StoreModel keptContent;
 
     World(Setup setup) {
       this.setup = setup;
@@ -348,7 +470,34 @@ class LsmStoreModelTest {
       return StoreModel.comparator(setup.order);
     }
 
+    void finishIterator() {
+      if (kept == null) {
+        return;
+      }
+      kept.seekToFirst();
+      for (Map.Entry<byte[], byte[]> entry : keptContent.at(now).entrySet()) {
+        compare(kept, entry);
+        kept.next();
+      }
+      compare(kept, null);
+      kept.close();
+      kept.close();
+      kept = null;
+    }
+
+    /** Once no reader needs them, obsolete tables are gone. */
+    private void verifyFiles() {
+      try (Stream<Path> files = Files.list(disk.getPath("/db"))) {
+        assertThat(files.filter(file -> file.toString().endsWith(".sst")))
+            .hasSize(store.stats().levels().stream().mapToInt(LsmStats.Level::tables).sum());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
     void reopen(boolean killed) {
+      finishIterator();
+      verifyFiles();
       snapshots.clear();
       seen.clear();
       if (killed) {

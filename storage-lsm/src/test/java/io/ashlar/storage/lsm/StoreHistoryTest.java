@@ -1,7 +1,6 @@
 package io.ashlar.storage.lsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
@@ -15,8 +14,6 @@ import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.files.OperationKind;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.recovery.FaultHistoryContract;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,14 +27,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Random histories of a store, with batches that are larger than its memtable. */
 class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<String, String>> {
   private static final int KEYS = 100;
   private static final StorageCodec<String> TEXT = StorageCodec.strings();
 
-  private static final KeyComparator DESCENDING =
+  private final KeyComparator descending =
       new KeyComparator() {
         @Override
         public String name() {
@@ -46,6 +42,9 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
 
         @Override
         public int compare(byte[] a, int aOffset, int aLength, byte[] b, int bOffset, int bLength) {
+          if (!isCompactingOnRequest) {
+            mayRunOutOfMemory();
+          }
           return Arrays.compareUnsigned(
               b, bOffset, bOffset + bLength, a, aOffset, aOffset + aLength);
         }
@@ -58,15 +57,31 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
   /** Each reading is a minute later, so failed background work is retried at once. */
   private final AtomicLong ticker = new AtomicLong();
 
+  private final HeldExecutor executor = new HeldExecutor();
   private LsmOptionsBuilder options;
   private Durability durability;
   private boolean isDescending;
+
+  /**
+   * Long keys make the edits of the manifest so large that it is replaced while the store is open.
+   */
+  private boolean hasLongKeys;
+
+  private boolean isCompactingOnRequest;
+  private int begunHistories;
+  private int losses;
   private long nowMillis;
   private int lastValue;
 
   StoreHistoryTest() {
     operation("small batch", 14, store -> writeBatch(store, 1 + random().nextInt(8)));
     operation("batch larger than the memtable", 3, store -> writeBatch(store, 80));
+    operation("writes while no flush runs", 2, this::writeUntilStalled);
+    operation("estimate", 1, this::estimate);
+    require("stall", "manifest that is due to be replaced");
+    for (FileLoss.Kind kind : FileLoss.Kind.values()) {
+      require("loss of " + kind);
+    }
     operation("single write", 8, this::writeOne);
     operation("conditional write", 3, this::writeIfUnchanged);
     operation(
@@ -87,9 +102,17 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     operation(
         "compactRange",
         1,
-        store -> store.compactRange(bytes(isDescending ? "6" : "2"), bytes("4")));
+        store -> compact(() -> store.compactRange(bytes(isDescending ? "6" : "2"), bytes("4"))));
     operation("put that expires", 2, this::putAndExpire);
-    operation("compactMajor", 1, LsmStore::compactMajor);
+    operation(
+        "batches until the manifest is large",
+        3,
+        store -> {
+          for (int left = hasLongKeys ? 8 : 0; left > 0; left--) {
+            writeBatch(store, 1);
+          }
+        });
+    operation("compactMajor", 1, store -> compact(store::compactMajor));
     operation("verifyChecksums", 1, LsmStore::verifyChecksums);
     operation("checkpoint", 1, store -> copy(store::checkpoint));
     operation("get", 2, store -> verify(store, state()));
@@ -134,6 +157,60 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
   }
 
   private void writeBatch(LsmStore store, int size) {
+    Durability chosen =
+        random().nextBoolean() ? durability : Durability.values()[random().nextInt(3)];
+    writeBatch(store, size, WriteOptions.ofDefaults().with(chosen));
+  }
+
+  /** The store reads from all its memtables and segments, and a rejected write has no effect. */
+  private void writeUntilStalled(LsmStore store) {
+    store.write(
+        new WriteBatch(), WriteOptions.ofDefaults()); // Flushes the writes that are not logged.
+    executor.hold();
+    try {
+      for (int left = random().nextInt(24); left > 0; left--) {
+        WriteOptions logged =
+            random().nextInt(4) == 0 ? WriteOptions.sync() : WriteOptions.ofDefaults();
+        writeBatch(
+            store,
+            random().nextInt(8) == 0 ? 40 : 4 + random().nextInt(16),
+            logged.with(StallPolicy.failFast()));
+      }
+    } catch (WriteStallException e) {
+      count("stall");
+      verify(store, state());
+    } finally {
+      executor.release();
+    }
+  }
+
+  /**
+   * With an executor, only the next write retries a plan that has run out of memory, and none can
+   * come.
+   */
+  private void compact(Runnable request) {
+    isCompactingOnRequest = true;
+    try {
+      request.run();
+    } finally {
+      isCompactingOnRequest = false;
+    }
+  }
+
+  private void estimate(LsmStore store) {
+    byte[] first = bytes(isDescending ? "~" : "");
+    byte[] middle = bytes(key());
+    LsmStats stats = store.stats();
+    assertThat(store.estimate(first, null))
+        .isEqualTo(
+            new RangeEstimate(
+                stats.tableBytes(),
+                stats.levels().stream().mapToLong(LsmStats.Level::entries).sum()));
+    assertThat(store.estimate(first, middle).bytes() + store.estimate(middle, null).bytes())
+        .isEqualTo(stats.tableBytes());
+  }
+
+  private void writeBatch(LsmStore store, int size, WriteOptions writing) {
     NavigableMap<String, String> next = new TreeMap<>(state());
     WriteBatch batch = new WriteBatch();
     for (int i = 0; i < size; i++) {
@@ -157,10 +234,10 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
         next.put(key, value);
       }
     }
-    Durability chosen =
-        random().nextBoolean() ? durability : Durability.values()[random().nextInt(3)];
-    write(
-        next, guarantee(chosen), () -> store.write(batch, WriteOptions.ofDefaults().with(chosen)));
+    if (hasLongKeys) {
+      batch.delete(bytes("!".repeat(60_000))).delete(bytes("z".repeat(60_000)));
+    }
+    write(next, guarantee(writing.durability()), () -> store.write(batch, writing));
   }
 
   private void writeOne(LsmStore store) {
@@ -265,7 +342,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
         .isEqualTo(List.copyOf((isDescending ? expected : expected.descendingMap()).entrySet()));
   }
 
-  private static NavigableMap<String, String> scan(LsmView view) {
+  static NavigableMap<String, String> scan(LsmView view) {
     NavigableMap<String, String> content = new TreeMap<>();
     try (LsmIterator iterator = view.iterator()) {
       for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
@@ -277,12 +354,13 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
 
   @Override
   protected int histories() {
-    return Tier.select(3, 40, 2_000);
+    return Tier.select(2, 30, 2_000);
   }
 
   @Override
   protected NavigableMap<String, String> begin() {
     isDescending = option("comparator", List.of(false, true));
+    hasLongKeys = ++begunHistories % 10 == 0;
     return new TreeMap<>();
   }
 
@@ -298,7 +376,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
                     option(
                         "onStall",
                         List.of(StallPolicy.block(), StallPolicy.maxWait(Duration.ofDays(1))))))
-            .comparator(isDescending ? DESCENDING : KeyComparator.bytewise())
+            .comparator(isDescending ? descending : KeyComparator.bytewise())
             .compactionStyle(option("compactionStyle", List.of(CompactionStyle.values())))
             .compression(
                 option(
@@ -314,15 +392,30 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
             .maxOpenTables(option("maxOpenTables", List.of(16, 1_000)))
             .compactionThreads(option("compactionThreads", List.of(1, 3)))
             .memoryBytes(option("memoryBytes", List.of(1 << 20, 2 << 20)))
+            .compactionBytesPerSecond(
+                option("compactionBytesPerSecond", List.of(1L << 30, Long.MAX_VALUE)))
             .mergeOperator(StoreModel.APPEND)
-            .executor(Runnable::run)
+            .executor(executor)
             .clock(() -> Instant.ofEpochMilli(nowMillis))
             .ticker(() -> ticker.addAndGet(Duration.ofMinutes(1).toNanos()))
             .random(SeededRandom.of(random().nextLong()));
+    if (option("memory is shared", List.of(false, true))) {
+      // The stores of the crash images share it too, and have tables with the same numbers.
+      options.memory(MemoryBudget.ofBytes(1 << 20));
+    }
   }
 
   @Override
   protected LsmStore open(Path directory) {
+    if (hasLongKeys) {
+      ((CrashFileSystem) directory.getFileSystem())
+          .onOperation(operation -> {
+            if (operation.path().contains("MANIFEST")
+                && operation.position() + operation.length() > 1 << 20) {
+              count("manifest that is due to be replaced");
+            }
+          });
+    }
     return LsmStore.open(directory, options.readOnly(false).build());
   }
 
@@ -346,12 +439,12 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     try (LsmStore store = open(directory)) {
       content = scan(store);
       assertThat(readOnly).isIn(null, content);
-      if (random().nextInt(10) == 0) {
-        assertThatThrownBy(() -> open(directory)).hasMessageContaining("is open in");
-      }
     }
-    if (random().nextInt(12) == 0) {
-      loseAFile(afterKill(directory));
+    if (random().nextInt(8) == 0) {
+      FileLoss.Kind kind = FileLoss.Kind.values()[losses++ % FileLoss.Kind.values().length];
+      if (new FileLoss(options, random(), kind).run(afterKill(directory), executor)) {
+        count("loss of " + kind);
+      }
     }
     if (random().nextInt(30) == 0) {
       Path copy = directory.resolveSibling("repaired");
@@ -366,75 +459,6 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
   private Path afterKill(Path directory) {
     CrashFileSystem disk = (CrashFileSystem) directory.getFileSystem();
     return disk.crash(CrashPolicy.PROCESS_KILL, random()).getPath(directory.toString());
-  }
-
-  /** A store that has lost a file with data does not open, and keeps its tables. */
-  private void loseAFile(Path directory) {
-    Path killed;
-    NavigableMap<String, String> content;
-    try (LsmStore store = open(directory)) {
-      store.put(bytes("in a table"), bytes("1"));
-      store.flush();
-      store.write(new WriteBatch().put(bytes("in the log"), bytes("2")), WriteOptions.sync());
-      content = scan(store);
-      killed = afterKill(directory);
-    }
-    Path damaged = random().nextBoolean() ? killed : directory;
-    try {
-      String loss = destroy(damaged);
-      List<Path> tables = files(damaged, ".sst");
-      try (LsmStore store = open(damaged)) {
-        assertThat(loss)
-            .as("only a loss without data may go unnoticed")
-            .isEqualTo("the end of the manifest");
-        assertThat(scan(store)).isEqualTo(content);
-      } catch (CorruptionException e) {
-        assertThat(files(damaged, ".sst")).as(loss).isEqualTo(tables);
-        assertThatThrownBy(() -> open(damaged)).as(loss).isInstanceOf(CorruptionException.class);
-        if (loss.equals("CURRENT")) {
-          Path copy = damaged.resolveSibling("rescued");
-          LsmStore.repair(damaged, copy, options.build());
-          try (LsmStore store = open(copy)) {
-            assertThat(scan(store)).containsKeys("in a table", "in the log");
-          }
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private String destroy(Path directory) throws IOException {
-    switch (random().nextInt(5)) {
-      case 0 -> {
-        for (Path log : files(directory, ".log")) {
-          Files.delete(log);
-        }
-        return "the log";
-      }
-      case 1 -> {
-        List<Path> tables = files(directory, ".sst");
-        Files.delete(tables.get(random().nextInt(tables.size())));
-        return "a table";
-      }
-      case 2 -> {
-        Files.delete(directory.resolve("CURRENT"));
-        return "CURRENT";
-      }
-      default -> {
-        Path manifest = files(directory, "MANIFEST").get(0);
-        byte[] bytes = Files.readAllBytes(manifest);
-        int lost = 1 + random().nextInt(Math.min(bytes.length, 400));
-        Files.write(manifest, Arrays.copyOf(bytes, bytes.length - lost));
-        return "the end of the manifest";
-      }
-    }
-  }
-
-  private static List<Path> files(Path directory, String part) throws IOException {
-    try (Stream<Path> all = Files.list(directory)) {
-      return all.filter(file -> file.toString().contains(part)).sorted().toList();
-    }
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.ashlar.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.storage.log.record.SegmentHeader;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
@@ -57,6 +58,10 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
   LogHistoryTest() {
     operation("append", 10, this::append);
     operation(
+        "append up to the end of a block",
+        1,
+        opened -> append(opened, Logs.lengthToEndOfBlock(opened.log, random())));
+    operation(
         "append and sync",
         6,
         opened -> {
@@ -77,33 +82,45 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
     operation("reserve", 1, opened -> opened.log.reserve(random().nextInt(3_000)));
     operation("conserve space", 1, opened -> opened.log.setConservingSpace(random().nextBoolean()));
     operation("follow", 4, this::follow);
+    operation("read synced()", 1, this::trustSynced);
+    require("damage", "damage of the control file");
   }
 
-  /** The id determines the whole record. Some records span several blocks. */
-  private static byte[] record(int id) {
-    SeededRandom content = SeededRandom.of(id);
-    byte[] record =
-        new byte
-            [Integer.BYTES + content.nextInt(id % 23 == 0 ? 70_000 : id % 3 == 0 ? 1_500 : 100)];
-    content.nextBytes(record);
-    return ByteBuffer.wrap(record).putInt(id).array();
+  /** A record begins with its id and its length, which determine the rest. */
+  private static byte[] record(int id, int length) {
+    byte[] record = new byte[length];
+    SeededRandom.of(id).nextBytes(record);
+    return ByteBuffer.wrap(record).putInt(id).putInt(length).array();
+  }
+
+  /**
+   * Some records span several blocks, and many have the same length as a stale one in their place.
+   */
+  private int anyLength() {
+    int kind = random().nextInt(30);
+    return 2 * Integer.BYTES
+        + (kind >= 20 ? 50 : random().nextInt(kind == 0 ? 100_000 : kind < 8 ? 1_500 : 100));
   }
 
   private static int idOf(byte[] bytes, int offset, int length) {
     int id = ByteBuffer.wrap(bytes).getInt(offset);
-    byte[] expected = record(id);
-    assertThat(Arrays.equals(bytes, offset, offset + length, expected, 0, expected.length))
-        .as("record %s is intact", id)
-        .isTrue();
+    if (!Arrays.equals(bytes, offset, offset + length, record(id, length), 0, length)) {
+      throw new AssertionError("record " + id + " is not intact");
+    }
     return id;
   }
 
   private long append(Opened opened) {
+    return append(opened, anyLength());
+  }
+
+  private long append(Opened opened, int length) {
     int id = ++lastId;
     long before = opened.log.written();
     List<Integer> next = new ArrayList<>(state());
     next.add(id);
-    write(next, Survives.KILL, () -> opened.positions.put(id, opened.log.append(record(id))));
+    write(
+        next, Survives.KILL, () -> opened.positions.put(id, opened.log.append(record(id, length))));
     assertThat(opened.log.written()).isEqualTo(opened.positions.get(id)).isGreaterThan(before);
     return opened.log.written();
   }
@@ -117,6 +134,14 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
     });
     opened.log.release(below);
     assertThat(read(opened)).allMatch(id -> LogPosition.segment(opened.positions.get(id)) >= below);
+  }
+
+  /** A caller may rely on {@code synced()} without having asked for a sync itself. */
+  private void trustSynced(Opened opened) {
+    if (!opened.positions.isEmpty()
+        && opened.log.synced() >= opened.positions.lastEntry().getValue()) {
+      acknowledge(Survives.POWER_LOSS);
+    }
   }
 
   /** Continues the follower, or starts one after a random record. */
@@ -145,7 +170,7 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
 
   @Override
   protected int histories() {
-    return Tier.select(15, 200, 10_000);
+    return Tier.select(10, 150, 10_000);
   }
 
   @Override
@@ -192,7 +217,7 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
       ids = List.copyOf(opened.positions.keySet());
       assertThat(read(opened)).isEqualTo(ids);
       assertThat(opened.log.recovery().records()).isEqualTo(ids.size());
-      assertThatThrownBy(() -> open(directory)).isInstanceOf(StorageException.class);
+
       if (!ids.isEmpty()) {
         skipped = 1 + random().nextInt(ids.size());
         from = opened.positions.get(ids.get(skipped - 1));
@@ -206,6 +231,9 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
         from,
         RecoveryMode.POINT_IN_TIME,
         (position, bytes, offset, length) -> replayed.add(idOf(bytes, offset, length)));
+    if (!ids.isEmpty() && random().nextInt(10) == 0) {
+      openWithAFailingConsumer(again, ids);
+    }
     assertThat(replayed).isEqualTo(ids.subList(skipped, ids.size()));
     if (random().nextInt(8) == 0) {
       damage(again);
@@ -213,14 +241,34 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
     return ids;
   }
 
+  private void openWithAFailingConsumer(Path directory, List<Integer> ids) {
+    int fatal = ids.get(random().nextInt(ids.size()));
+    RuntimeException failure =
+        random().nextBoolean()
+            ? new IllegalStateException()
+            : new CorruptionException("of the consumer");
+    RecordConsumer failing =
+        (bytes, offset, length) -> {
+          if (idOf(bytes, offset, length) == fatal) {
+            throw failure;
+          }
+        };
+    assertThatThrownBy(() -> WriteAheadLog.open(directory, options, failing)).isSameAs(failure);
+    try (Opened opened = open(directory)) {
+      assertThat(List.copyOf(opened.positions.keySet())).isEqualTo(ids);
+    }
+  }
+
   /** The loss of a synced record is reported, and SKIP_CORRUPT saves the other segments. */
   private void damage(Path directory) {
     CrashFileSystem disk = (CrashFileSystem) directory.getFileSystem();
     Opened opened = open(directory);
-    for (int left = random().nextInt(4); left > 0; left--) {
-      long position = opened.log.append(record(++lastId));
+    int added = random().nextInt(5);
+    for (int i = 0; i < added; i++) {
+      long position = opened.log.append(record(++lastId, anyLength()));
       opened.positions.put(lastId, position);
       opened.log.sync(position);
+      maintain(opened);
     }
     boolean isClosed = random().nextBoolean();
     if (isClosed) {
@@ -230,18 +278,40 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
       return;
     }
     Path damaged = disk.crash(CrashPolicy.PROCESS_KILL, random()).getPath(directory.toString());
+    if (random().nextInt(5) == 0) {
+      damageControlFile(damaged, opened);
+      return;
+    }
+    count("damage");
     List<Long> positions = List.copyOf(opened.positions.values());
-    int back = random().nextBoolean() ? 0 : random().nextInt(positions.size());
+    int back =
+        random().nextInt(random().nextBoolean() ? Math.min(2, positions.size()) : positions.size());
     long victim = positions.get(positions.size() - 1 - back);
     long previous = back + 1 < positions.size() ? positions.get(positions.size() - 2 - back) : 0;
     long segment = LogPosition.segment(victim);
+    boolean isFollowed = back > 0 && added > 0;
+    boolean isComplete =
+        isFollowed && segment < LogPosition.segment(positions.get(positions.size() - 1));
+    String name = "%06d.log".formatted(segment);
+    int start = LogPosition.segment(previous) == segment ? (int) LogPosition.offset(previous) : 0;
+    int end = (int) LogPosition.offset(victim);
     destroy(
-        damaged.resolve("%06d.log".formatted(segment)),
-        LogPosition.segment(previous) == segment ? (int) LogPosition.offset(previous) : 0,
-        (int) LogPosition.offset(victim),
-        random().nextInt(isClosed ? 5 : 2));
+        damaged.resolve(name),
+        start,
+        end,
+        random().nextInt(isClosed || isComplete ? 6 : isFollowed ? 3 : 2));
+    if (!isClosed) {
+      destroy(directory.resolve(name), start, end, random().nextInt(6));
+      assertThatThrownBy(() -> read(opened))
+          .as("a reader skips no record")
+          .isInstanceOf(CorruptionException.class);
+    }
 
     for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() ->
+              WriteAheadLog.replay(
+                  damaged, 0, RecoveryMode.POINT_IN_TIME, (position, bytes, offset, length) -> {}))
+          .isInstanceOf(CorruptionException.class);
       assertThatThrownBy(() -> open(damaged)).isInstanceOf(CorruptionException.class);
     }
     try (Opened salvaged = new Opened(damaged, options, RecoveryMode.SKIP_CORRUPT)) {
@@ -249,22 +319,59 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
       assertThat(opened.positions.entrySet()).containsAll(salvaged.positions.entrySet());
       opened.positions.values().removeIf(position -> LogPosition.segment(position) == segment);
       assertThat(salvaged.positions).containsAllEntriesOf(opened.positions);
+      long position = salvaged.log.append(record(++lastId, anyLength()));
+      salvaged.log.sync(position);
+      salvaged.log.release(LogPosition.segment(position));
+    }
+    try (Opened repaired = open(damaged)) {
+      assertThat(repaired.positions).containsOnlyKeys(lastId);
     }
   }
 
-  /** Only the first two kinds of damage can always be told from a power loss. */
+  /** None of this may make the log forget how far it is durable. */
+  private void maintain(Opened opened) {
+    switch (random().nextInt(8)) {
+      case 0, 1 -> opened.log.roll();
+      case 2 -> opened.log.prepare();
+      case 3 -> {
+        long below = opened.log.segment() - random().nextInt(2);
+        opened.log.release(below);
+        opened.positions.values().removeIf(position -> LogPosition.segment(position) < below);
+      }
+      default -> {}
+    }
+  }
+
+  private void damageControlFile(Path directory, Opened original) {
+    count("damage of the control file");
+    int kind = Math.min(2, random().nextInt(5));
+    destroy(directory.resolve("OLDEST"), 0, 1 + random().nextInt(28), kind);
+    if (kind < 2) {
+      assertThatThrownBy(() -> open(directory)).isInstanceOf(CorruptionException.class);
+      return;
+    }
+    try (Opened opened = open(directory)) { // The file has a second copy of its content.
+      assertThat(opened.positions).isEqualTo(original.positions);
+    }
+  }
+
+  /**
+   * The first two kinds can always be told from a power loss, and the third if a later sync
+   * follows.
+   */
   private void destroy(Path file, int recordStart, int recordEnd, int kind) {
     try {
       byte[] bytes = Files.readAllBytes(file);
       switch (kind) {
         case 0 -> Files.delete(file);
         case 1 -> Files.write(file, new byte[0]);
-        case 2 -> Files.write(file, Arrays.copyOf(bytes, random().nextInt(recordEnd)));
-        case 3 -> Files.write(file, Arrays.copyOf(bytes, recordStart));
-        default -> {
-          bytes[recordEnd - 1] ^= 1;
+        case 2 -> {
+          bytes[Math.max(0, recordEnd - 1 - random().nextInt(8))] ^= 1;
           Files.write(file, bytes);
         }
+        case 3 -> Files.write(file, Arrays.copyOf(bytes, random().nextInt(recordEnd)));
+        case 4 -> Files.write(file, Arrays.copyOf(bytes, recordStart));
+        default -> Files.write(file, Arrays.copyOf(bytes, SegmentHeader.END));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreLog;
+import io.ashlar.storage.log.record.LogLayout;
+import io.ashlar.testkit.random.SeededRandom;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +18,14 @@ final class Logs {
   static long append(WriteAheadLog log, String record) {
     byte[] bytes = record.getBytes(UTF_8);
     return log.append(bytes, 0, bytes.length);
+  }
+
+  /** Returns a length with which the next record ends within a few bytes of the end of a block. */
+  static int lengthToEndOfBlock(WriteAheadLog log, SeededRandom random) {
+    int left =
+        LogLayout.BLOCK_BYTES - (int) (LogPosition.offset(log.written()) % LogLayout.BLOCK_BYTES);
+    int length = left - LogLayout.HEADER_BYTES - random.nextInt(-2, LogLayout.HEADER_BYTES + 3);
+    return Math.max(2 * Integer.BYTES, length);
   }
 
   /** Recovers a log that may be open: nothing in its directory is changed. */

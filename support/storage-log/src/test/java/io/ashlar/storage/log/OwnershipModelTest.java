@@ -2,6 +2,7 @@ package io.ashlar.storage.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.random.SeededRandom;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Scanner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -54,29 +57,70 @@ class OwnershipModelTest {
   }
 
   @Seeds(1)
-  void admitsOneOwnerAtATime(SeededRandom random, @TempDir Path directory) throws IOException {
+  void admitsOneOwnerAtATime(SeededRandom random, @TempDir Path folder) throws IOException {
+    // The address of a socket has a limit of about 100 bytes.
+    for (String name : List.of("short", "long".repeat(30))) {
+      Path directory = Files.createDirectory(folder.resolve(name));
+      Path link = Files.createSymbolicLink(folder.resolve(name + "-link"), directory);
+      try (ChildJvm child =
+          ChildJvm.builder(Owner.class).jvmArguments("-XX:TieredStopAtLevel=1").start()) {
+        takeTurns(List.of(directory, link, directory.resolve(".")), child, random);
+        assertThat(toggle(child, directory)).isEqualTo("opened");
+        child.kill();
+      }
+      Owner heir = new Owner();
+      assertThat(heir.toggle(directory)).as("after a kill").isEqualTo("opened");
+      heir.toggle(directory);
+    }
+  }
+
+  private static void takeTurns(List<Path> names, ChildJvm child, SeededRandom random)
+      throws IOException {
     Owner[] local = {new Owner(), new Owner()};
     int holder = NOBODY;
-    try (ChildJvm child =
-        ChildJvm.builder(Owner.class).jvmArguments("-XX:TieredStopAtLevel=1").start()) {
-      for (int step = 0; step < 120 || holder != NOBODY; step++) {
-        int actor = random.nextInt(3);
-        String reply;
-        if (actor == CHILD) {
-          int replies = child.acknowledged().size();
-          child.send(directory.toString());
-          reply = child.awaitAcknowledged(replies + 1).get(replies);
-        } else {
-          reply = local[actor].toggle(directory);
-        }
-        assertThat(reply)
-            .as("step %s of owner %s", step, actor)
-            .isEqualTo(holder == NOBODY ? "opened" : holder == actor ? "closed" : "rejected");
-        holder = holder == NOBODY ? actor : holder == actor ? NOBODY : holder;
-        if (random.nextInt(4) == 0) {
-          Files.readAllBytes(directory.resolve("LOCK")); // This releases a POSIX lock.
-        }
+    for (int step = 0; step < 80 || holder != NOBODY; step++) {
+      Path directory = names.get(random.nextInt(names.size()));
+      int actor = random.nextInt(3);
+      assertThat(actor == CHILD ? toggle(child, directory) : local[actor].toggle(directory))
+          .as("step %s of owner %s", step, actor)
+          .isEqualTo(holder == NOBODY ? "opened" : holder == actor ? "closed" : "rejected");
+      holder = holder == NOBODY ? actor : holder == actor ? NOBODY : holder;
+      if (random.nextInt(4) == 0) {
+        Files.readAllBytes(directory.resolve("LOCK")); // This releases a POSIX lock.
+      }
+      if (holder == NOBODY && random.nextInt(3) == 0) {
+        replayWhileOthersTryToOpen(directory, local[0], child);
+      } else if (holder != NOBODY && random.nextInt(4) == 0) {
+        assertThatThrownBy(() ->
+                WriteAheadLog.replay(
+                    directory,
+                    0,
+                    RecoveryMode.POINT_IN_TIME,
+                    (position, bytes, offset, length) -> {}))
+            .hasMessageContaining("is open in");
       }
     }
+  }
+
+  /** Only the file lock protects a replay, so a rejection in this process must not release it. */
+  private static void replayWhileOthersTryToOpen(Path directory, Owner local, ChildJvm child) {
+    List<String> replies = new ArrayList<>();
+    WriteAheadLog.replay(
+        directory,
+        0,
+        RecoveryMode.POINT_IN_TIME,
+        (position, bytes, offset, length) -> {
+          if (replies.isEmpty()) {
+            replies.add(local.toggle(directory));
+            replies.add(toggle(child, directory));
+          }
+        });
+    assertThat(replies).containsExactly("rejected", "rejected");
+  }
+
+  private static String toggle(ChildJvm child, Path directory) {
+    int replies = child.acknowledged().size();
+    child.send(directory.toString());
+    return child.awaitAcknowledged(replies + 1).get(replies);
   }
 }

@@ -239,7 +239,7 @@ final class CrashFileChannel extends FileChannel {
         met(fileSystem.announceWrite(path, file.number, offset.getAsLong(), bytes));
     // During an injected delay, other threads may have moved the position or the end of the file.
     long to = offset.getAsLong();
-    int count = Math.min(bytes.length, outcome.transferLimit());
+    int count = fitting(file, to, Math.min(bytes.length, outcome.transferLimit()));
     byte[] taken = count == bytes.length ? bytes : Arrays.copyOf(bytes, count);
     fileSystem.disk().write(file, to, taken, fileSystem.now());
     fileSystem.reloadMappings(file, to, count);
@@ -254,6 +254,16 @@ final class CrashFileChannel extends FileChannel {
       left -= part;
     }
     return count;
+  }
+
+  /** Returns how many bytes of a write the disk has space for, and fails if there are none. */
+  private int fitting(Inode.OfFile file, long position, int length) throws IOException {
+    long growth = position + length - file.content.size();
+    long excess = growth > 0 ? Math.max(0, growth - fileSystem.usableBytes()) : 0;
+    if (excess > 0 && excess >= length) {
+      throw new IOException(FileFault.noSpace().reason);
+    }
+    return (int) (length - excess);
   }
 
   private static byte[] gathered(List<ByteBuffer> sources) {

@@ -6,8 +6,13 @@ import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileStoreAttributeView;
 import org.jspecify.annotations.Nullable;
 
-/** The one volume of a {@link CrashFileSystem}; it has as much space as the heap. */
+/** The one volume of a {@link CrashFileSystem}; by default it has as much space as the heap. */
 final class CrashFileStore extends FileStore {
+  private final CrashFileSystem fileSystem;
+
+  CrashFileStore(CrashFileSystem fileSystem) {
+    this.fileSystem = fileSystem;
+  }
 
   @Override
   public String name() {
@@ -26,17 +31,17 @@ final class CrashFileStore extends FileStore {
 
   @Override
   public long getTotalSpace() {
-    return Long.MAX_VALUE;
+    return fileSystem.capacityBytes();
   }
 
   @Override
   public long getUsableSpace() {
-    return Long.MAX_VALUE;
+    return fileSystem.usableBytes();
   }
 
   @Override
   public long getUnallocatedSpace() {
-    return Long.MAX_VALUE;
+    return fileSystem.usableBytes();
   }
 
   @Override

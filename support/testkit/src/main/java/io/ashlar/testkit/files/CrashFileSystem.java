@@ -27,6 +27,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +94,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CrashFileSystem extends FileSystem {
   private final CrashFileSystemProvider provider = new CrashFileSystemProvider(this);
-  private final CrashFileStore store = new CrashFileStore();
+  private final CrashFileStore store = new CrashFileStore(this);
   private final InstantSource time;
   private final LongConsumer sleeper;
   private final boolean allowsMapping;
@@ -107,6 +108,8 @@ public final class CrashFileSystem extends FileSystem {
   private final Set<CrashFileChannel> channels = new LinkedHashSet<>();
   private Disk.@Nullable WriteInFlight inFlight;
   private Predicate<? super String> failsLookup = path -> false;
+  private Consumer<? super FileOperation> completionListener = operation -> {};
+  private long capacityBytes = Long.MAX_VALUE;
   private volatile boolean open = true;
 
   private CrashFileSystem(
@@ -394,6 +397,48 @@ public final class CrashFileSystem extends FileSystem {
     }
   }
 
+  /**
+   * Calls a listener after each operation, on the calling thread and without any lock held. A
+   * listener that waits simulates a slow fsync that does not cover the writes that other threads
+   * make meanwhile.
+   *
+   * @param listener replaces the previous one
+   */
+  public void afterOperation(Consumer<? super FileOperation> listener) {
+    Objects.requireNonNull(listener, "listener");
+    locked(() -> completionListener = listener);
+  }
+
+  /**
+   * Limits the total size of all files, including deleted ones that are still open. A write takes
+   * the space that is left, and the next one fails. Crash images have no limit.
+   *
+   * @param bytes the size of the disk; {@code Long.MAX_VALUE} for no limit
+   */
+  public void setCapacity(long bytes) {
+    locked(() -> capacityBytes = bytes);
+  }
+
+  /**
+   * {@return whether a file exists and has an exclusive lock} Listeners may call this method.
+   *
+   * @param file its path in this file system
+   */
+  public boolean isLocked(String file) {
+    return locked(() ->
+        provider.find(CrashPath.parse(this, file)) instanceof Inode.OfFile found
+            && found.locks.stream().anyMatch(held -> !held.isShared()));
+  }
+
+  private <T> T locked(Supplier<T> action) {
+    lock.lock();
+    try {
+      return action.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   // For the provider and the channels
 
   /** The disk; only to be touched between {@link #lock()} and {@link #unlock()}. */
@@ -442,7 +487,23 @@ public final class CrashFileSystem extends FileSystem {
   }
 
   void unlock() {
+    FileOperation completed = lock.getHoldCount() == 1 ? interceptor.takeLast() : null;
+    Consumer<? super FileOperation> listener = completionListener;
     lock.unlock();
+    if (completed != null) {
+      listener.accept(completed);
+    }
+  }
+
+  long capacityBytes() {
+    return locked(() -> capacityBytes);
+  }
+
+  long usableBytes() {
+    return locked(() ->
+        capacityBytes == Long.MAX_VALUE
+            ? capacityBytes
+            : Math.max(0, capacityBytes - disk.usedBytes()));
   }
 
   void requireOpen() {

@@ -90,7 +90,7 @@ final class CrashFileSystemProvider extends FileSystemProvider {
 
   // Looking up; the lock must be held
 
-  private @Nullable Inode find(CrashPath path) {
+  @Nullable Inode find(CrashPath path) {
     return find(path.absoluteNames());
   }
 

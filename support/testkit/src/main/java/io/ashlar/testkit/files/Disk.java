@@ -73,6 +73,23 @@ final class Disk {
     return inode;
   }
 
+  /** Returns the size of all files that have a name or are open. */
+  long usedBytes() {
+    loadAll(root());
+    return inodes.values().stream()
+        .filter(inode -> inode.links > 0 || inode.handles > 0)
+        .mapToLong(inode -> inode instanceof Inode.OfFile file ? file.content.size() : 0)
+        .sum();
+  }
+
+  private void loadAll(Inode.OfDirectory directory) {
+    for (long number : directory.entries.inodes()) {
+      if (inode(number) instanceof Inode.OfDirectory child) {
+        loadAll(child);
+      }
+    }
+  }
+
   // Names
 
   Inode.OfFile createFile(Inode.OfDirectory parent, String name, Instant now) {

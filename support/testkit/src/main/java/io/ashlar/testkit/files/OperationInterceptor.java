@@ -21,6 +21,7 @@ final class OperationInterceptor {
   private final Map<OperationKind, Long> counts = new EnumMap<>(OperationKind.class);
   private long operations;
   private boolean notifying;
+  private @Nullable FileOperation last;
 
   OperationInterceptor(ReentrantLock lock, LongConsumer sleeper) {
     this.lock = lock;
@@ -33,6 +34,13 @@ final class OperationInterceptor {
 
   void tell(Consumer<? super FileOperation> listener) {
     listeners.add(listener);
+  }
+
+  /** Returns the operation that the holder of the lock has announced, if any, and forgets it. */
+  @Nullable FileOperation takeLast() {
+    FileOperation taken = last;
+    last = null;
+    return taken;
   }
 
   long count() {
@@ -75,6 +83,7 @@ final class OperationInterceptor {
         lock.lock();
       }
     }
+    last = operation;
     if (kind != OperationKind.WRITE) {
       outcome.throwIfOutOfMemory();
     }

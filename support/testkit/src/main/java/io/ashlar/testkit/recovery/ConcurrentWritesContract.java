@@ -3,6 +3,7 @@ package io.ashlar.testkit.recovery;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
+import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.files.OperationKind;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
@@ -12,13 +13,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
@@ -27,8 +32,9 @@ import java.util.stream.IntStream;
  * <p>Each of {@link #WRITERS} threads raises its own counter. A read must see each write that was
  * acknowledged before it began, and so must the recovery of a crash image if the write was durable
  * enough. File operations are delayed at random, so that other threads overtake them. Now and then
- * an fsync hangs until all writers have stopped. Some rounds have an I/O error, and some close the
- * store while it is in use. No call may hang.
+ * a read, a write or an fsync hangs until all writers have stopped, before or after it takes
+ * effect. Some rounds have an I/O error, and some close the store while it is in use. No call may
+ * hang.
  *
  * <p>Beyond the quick tier, the test fails unless each kind of round has occurred. The soak tier
  * takes fresh seeds. A seed does not determine the schedule of the threads.
@@ -45,7 +51,12 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
   /** Stands for a delay that lasts until the writers make no more progress. */
   private static final Duration HANG = Duration.ofDays(1);
 
+  private static final String DIRECTORY = "/store";
+  private static final List<OperationKind> TRANSFERS =
+      List.of(OperationKind.READ, OperationKind.WRITE, OperationKind.FORCE);
+
   private final Tally tally = new Tally();
+  private final Set<String> events = ConcurrentHashMap.newKeySet();
 
   /** Creates the test. */
   protected ConcurrentWritesContract() {}
@@ -96,6 +107,32 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
    */
   protected abstract boolean reportsFault(RuntimeException failure);
 
+  /** {@return the operations that must hang in some round} By default, reads, writes and fsyncs. */
+  protected List<OperationKind> kindsOfOperations() {
+    return TRANSFERS;
+  }
+
+  /** Resets the state of the test before the store of a new round is created. */
+  protected void begin() {}
+
+  /**
+   * Names events that the rounds must draw. Call this in the constructor.
+   *
+   * @param names their names in reports
+   */
+  protected final void require(String... names) {
+    tally.require(names);
+  }
+
+  /**
+   * Notes that an event has occurred in this round. Any thread may call this method.
+   *
+   * @param event its name in reports
+   */
+  protected final void count(String event) {
+    events.add(event);
+  }
+
   /** {@return whether readers see a synced write only once it is durable} */
   protected boolean hidesWritesUntilDurable() {
     return false;
@@ -109,12 +146,10 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
   @Seeds(1)
   public void keepsWhatItAcknowledgesToConcurrentThreads(SeededRandom seeded) {
     SeededRandom random = Tally.freshInSoak(seeded);
-    tally.require(
-        "images",
-        "rounds with a hang",
-        "rounds with a fault",
-        "rounds closed early",
-        "rounds fully synced");
+    tally.require("images", "rounds with a fault", "rounds closed early", "rounds fully synced");
+    for (OperationKind kind : kindsOfOperations()) {
+      tally.require("hanging " + kind);
+    }
     tally.run(rounds(), () -> new Round(SeededRandom.of(random.nextLong())).run());
   }
 
@@ -126,13 +161,16 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
     final CrashFileSystem disk = CrashFileSystem.builder().sleeper(this::delay).build();
     final AtomicIntegerArray acknowledged = new AtomicIntegerArray(WRITERS);
     final AtomicIntegerArray durable = new AtomicIntegerArray(WRITERS);
+
+    /** Is 1 at {@code count * WRITERS + writer} once that write has been begun as a synced one. */
+    final AtomicIntegerArray begunSynced = new AtomicIntegerArray((WRITES + 1) * WRITERS);
+
+    final LockWatch lock = new LockWatch(DIRECTORY);
     final AtomicInteger writing = new AtomicInteger(WRITERS);
     final List<FutureTask<Boolean>> threads = new ArrayList<>();
     final boolean isAllSynced;
 
     final Queue<Image> images = new ConcurrentLinkedQueue<>();
-
-    volatile boolean hasHung;
 
     volatile boolean hasFault;
     volatile boolean isClosing;
@@ -143,7 +181,9 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
     }
 
     void run() throws Exception {
-      T store = open(disk.getPath("/store"), random);
+      begin();
+      lock.watch(disk);
+      T store = open(disk.getPath(DIRECTORY), random);
       disturb(random.fork("disk"));
       int closeAt = random.nextInt(3) == 0 ? random.nextInt(1, WRITES) : Integer.MAX_VALUE;
       for (int i = 0; i < WRITERS; i++) {
@@ -163,22 +203,26 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
           },
           () -> {});
       join();
-      count("rounds closed early", isClosing);
+      countIf("rounds closed early", isClosing);
+      start(() -> readAll(store), () -> {});
+      join();
       start(() -> close(store), () -> {});
       join();
-      count("rounds with a fault", hasFault);
-      count("rounds with a hang", hasHung);
-      count("rounds fully synced", isAllSynced);
+      lock.verify();
+      countIf("rounds with a fault", hasFault);
+      countIf("rounds fully synced", isAllSynced);
+      events.forEach(tally::count);
+      events.clear();
       takeImage(CrashPolicy.LOSE_UNSYNCED, random, "at the end");
       for (Image image : List.copyOf(images)) {
-        try (T recovered = open(image.disk.getPath("/store"), random)) {
+        try (T recovered = open(image.disk.getPath(DIRECTORY), random)) {
           requireAtLeast(image.floor, read(recovered), image.cause);
         }
         tally.count("images");
       }
     }
 
-    void count(String event, boolean hasOccurred) {
+    void countIf(String event, boolean hasOccurred) {
       if (hasOccurred) {
         tally.count(event);
       }
@@ -198,8 +242,15 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
       disk.inject(
           FileFault.delay(Duration.ofNanos(200_000)),
           operation -> chance.nextInt(operation.kind() == OperationKind.FORCE ? 2 : 20) == 0);
-      disk.inject(
-          FileFault.delay(HANG), OperationKind.FORCE.and(operation -> chance.nextInt(40) == 0));
+      disk.inject(FileFault.delay(HANG), operation -> hangs(operation, chance));
+      disk.afterOperation(operation -> {
+        RandomGenerator own = ThreadLocalRandom.current();
+        if (hangs(operation, own)) {
+          delay(HANG.toNanos());
+        } else if (own.nextInt(operation.kind() == OperationKind.FORCE ? 2 : 20) == 0) {
+          delay(200_000);
+        }
+      });
       if (random.nextBoolean()) {
         OperationKind kind = random.nextBoolean() ? OperationKind.FORCE : OperationKind.WRITE;
         disk.inject(
@@ -214,7 +265,21 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
       }
     }
 
-    /** Whatever was acknowledged while an fsync hung must not depend on that fsync. */
+    boolean hangs(FileOperation operation, RandomGenerator chance) {
+      int odds =
+          switch (operation.kind()) {
+            case FORCE -> 70;
+            case WRITE -> 300;
+            default -> 1_000;
+          };
+      boolean hangs = TRANSFERS.contains(operation.kind()) && chance.nextInt(odds) == 0;
+      if (hangs) {
+        count("hanging " + operation.kind());
+      }
+      return hangs;
+    }
+
+    /** Whatever was acknowledged while an operation hung must not depend on that operation. */
     void delay(long nanos) {
       if (nanos < HANG.toNanos()) {
         LockSupport.parkNanos(nanos);
@@ -225,8 +290,8 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
         before = copyOf(acknowledged);
         LockSupport.parkNanos(5_000_000);
       } while (!Arrays.equals(before, copyOf(acknowledged)));
-      hasHung = true;
-      takeImage(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(0), "during a hanging fsync");
+
+      takeImage(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(0), "during a hanging operation");
     }
 
     void takeImage(CrashPolicy policy, SeededRandom chance, String moment) {
@@ -237,6 +302,7 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
     boolean writeNext(T store, int writer, SeededRandom own) {
       int count = acknowledged.get(writer) + 1;
       boolean isSynced = isAllSynced || own.nextInt(3) == 0;
+      begunSynced.set(count * WRITERS + writer, isSynced ? 1 : 0);
       write(store, writer, count, isSynced);
       acknowledged.set(writer, count);
       if (isSynced) {
@@ -252,8 +318,10 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
       int[] floor = copyOf(acknowledged);
       int[] found = read(store);
       requireAtLeast(floor, found, "a read");
-      for (int i = 0; isAllSynced && hidesWritesUntilDurable() && i < WRITERS; i++) {
-        durable.accumulateAndGet(i, found[i], Math::max);
+      for (int i = 0; hidesWritesUntilDurable() && i < WRITERS; i++) {
+        if (begunSynced.get(found[i] * WRITERS + i) == 1) {
+          durable.accumulateAndGet(i, found[i], Math::max);
+        }
       }
       LockSupport.parkNanos(50_000); // Leaves the processor to the writers.
       return writing.get() > 0;

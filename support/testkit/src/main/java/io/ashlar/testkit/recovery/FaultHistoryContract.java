@@ -1,5 +1,7 @@
 package io.ashlar.testkit.recovery;
 
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
@@ -7,14 +9,13 @@ import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.files.OperationKind;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * given it. Two indexes mark the oldest state that a kill may leave, and the oldest that a power
  * loss may leave. Each recovery must find a state from that index on, and must make it durable.
  * Without a fault, no operation may fail, and a closed store must have no open file, unless it has
- * run out of memory.
+ * run out of memory. If the store locks a file in its directory, it must hold that lock whenever it
+ * changes a file, and reject a second opening.
  *
  * <p>Beyond the quick tier, the test fails unless it has drawn every operation, fault, crash policy
  * and pair of options. The soak tier takes fresh seeds. The store must do all its work on the
@@ -51,23 +53,15 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
     POWER_LOSS
   }
 
-  private enum Fault {
-    IO_ERROR,
-    FAILED_FSYNC,
-    FAILED_LOOKUP,
-    FULL_DISK,
-    OUT_OF_MEMORY,
-    SHORT_TRANSFER,
-    INTERRUPT
-  }
-
   private record Operation<T>(String name, Consumer<T> action) {}
 
   /** A disk after a crash, with the oldest states that a kill and a power loss may then leave. */
   private record Image(CrashFileSystem disk, int killFloor, int powerFloor, String cause) {}
 
   private static final int RUNS = 6;
+  private static final String DIRECTORY = "/data/store";
   private static final int HISTORIES_PER_SWEEP = 20;
+  private static final int IMAGES_PER_SWEEP = 100;
   private static final List<CrashPolicy> POWER_LOSSES =
       List.copyOf(EnumSet.complementOf(EnumSet.of(CrashPolicy.PROCESS_KILL)));
 
@@ -77,28 +71,13 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   private final List<Image> images = new ArrayList<>();
   private final List<String> trace = new ArrayList<>();
   private SeededRandom random;
+  private final LockWatch lock = new LockWatch(DIRECTORY);
+  private DiskFaults faults;
   private CrashFileSystem disk;
   private int finishedHistories;
   private int current;
   private int killFloor;
   private int powerFloor;
-
-  /** The next fault, and the number of file operations that pass before it. */
-  private @Nullable Fault fault;
-
-  private int countdown;
-
-  /** If set, only this kind of operation fails, so that rare kinds get their share of faults. */
-  private @Nullable OperationKind target;
-
-  private boolean isArmed;
-  private boolean hasStepMetFault;
-
-  /** A file system that cannot fsync a directory stops working, so only a reboot can follow. */
-  private boolean hasLostNames;
-
-  private boolean mayRefuseWrites;
-  private boolean hasRunOutOfMemory;
 
   /** Creates the test. */
   protected FaultHistoryContract() {}
@@ -207,6 +186,29 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
     return values.get(index);
   }
 
+  /**
+   * Names events that the histories must draw. Call this in the constructor.
+   *
+   * @param events their names in reports
+   */
+  protected final void require(String... events) {
+    tally.require(events);
+  }
+
+  /**
+   * Notes that an event has occurred.
+   *
+   * @param event its name in reports
+   */
+  protected final void count(String event) {
+    tally.count(event);
+  }
+
+  /** Throws an {@link OutOfMemoryError} now and then. Call this in the callbacks of the store. */
+  protected final void mayRunOutOfMemory() {
+    faults.enterCallback();
+  }
+
   /** {@return the source of all random choices} */
   protected final SeededRandom random() {
     return random;
@@ -249,6 +251,8 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   protected final void copy(Consumer<Path> backup) {
     String name = "/copy" + trace.size();
     backup.accept(disk.getPath(name));
+    faults.isArmed = false;
+    Thread.interrupted();
     S found = inspect(disk.crash(CrashPolicy.LOSE_UNSYNCED, random).getPath(name));
     check(matches(state(), found), "the copy differs from the store");
   }
@@ -261,19 +265,24 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   @Seeds(1)
   public void keepsItsPromisesThroughFaultsAndCrashes(SeededRandom seeded) {
     random = Tally.freshInSoak(seeded);
-    for (Fault each : Fault.values()) {
-      tally.require(each.name());
-    }
+    faults = new DiskFaults(random, tally, trace, this::isFatal);
     for (CrashPolicy policy : CrashPolicy.values()) {
       tally.require(policy.name());
     }
-    tally.require("crash in open", "crash in close", "failed open", "close after a failure");
-    tally.run(histories(), this::runHistory);
+    tally.require(
+        "crash in open",
+        "crash in close",
+        "failed open",
+        "close after a failure",
+        "restart in the same process",
+        "sweep of crashes");
+    tally.run(
+        histories(),
+        () -> assertTimeoutPreemptively(Duration.ofMinutes(1), this::runHistory, "a call hangs"));
   }
 
   private void runHistory() throws Exception {
     trace.clear();
-    fault = null;
     images.clear();
     CrashFileSystem.Builder builder = CrashFileSystem.builder();
     boolean maps = option("file system maps memory", List.of(false, true));
@@ -287,7 +296,8 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
       if (finishedHistories++ % HISTORIES_PER_SWEEP == 0) {
         sweepLookups(start);
       }
-      indexOf(inspect(directory(start.disk)), start.killFloor, start.cause);
+      indexOf(inspect(directory(afterKill(start.disk))), start.killFloor, start.cause);
+      lock.verify();
     } catch (RuntimeException | AssertionError e) {
       List<String> last = trace.subList(Math.max(0, trace.size() - 40), trace.size());
       throw new AssertionError(e + " after " + last, e);
@@ -295,7 +305,11 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   }
 
   private static Path directory(CrashFileSystem disk) {
-    return disk.getPath("/store");
+    return disk.getPath(DIRECTORY);
+  }
+
+  private CrashFileSystem afterKill(CrashFileSystem running) {
+    return running.crash(CrashPolicy.PROCESS_KILL, random);
   }
 
   /** Returns the disk that the next run finds. */
@@ -322,9 +336,14 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
       Operation<T> operation = operations.get(random.nextInt(operations.size()));
       tally.count(operation.name);
       hasFailed = !step(operation.name, () -> operation.action.accept(store), store);
-      if (hasFailed || hasStepMetFault || random.nextInt(4) == 0) {
+      if (hasFailed || faults.hasStepMetFault || random.nextInt(4) == 0) {
         verify(store);
       }
+      if (lock.hasSeenLock() && random.nextInt(30) == 0) {
+        openAgain();
+      }
+      // What a fault has broken often shows only in the next writes.
+      left = faults.hasStepMetFault && random.nextBoolean() ? Math.max(left, 6) : left;
       crash = crashOrInspect(25);
       left = isWritable(store) ? left : Math.min(left, 3);
     }
@@ -336,7 +355,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
     }
     boolean wasWritable = isWritable(store);
     if (step("close", () -> close(store), store)) {
-      acknowledge(wasWritable && !hasStepMetFault ? afterClose() : Survives.CLOSE);
+      acknowledge(wasWritable && !faults.hasStepMetFault ? afterClose() : Survives.CLOSE);
     }
     return end();
   }
@@ -351,41 +370,62 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
     }
   }
 
+  /** Tries twice, because a rejection must not release the lock of the owner. */
+  private void openAgain() {
+    long changes = LockWatch.changes(disk);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      try {
+        close(open(directory(disk)));
+        throw new AssertionError("the store was opened twice");
+      } catch (RuntimeException e) {
+        check(reportsFault(e), "a second opening has thrown " + e);
+      }
+    }
+    check(LockWatch.changes(disk) == changes, "a rejected opening has changed a file");
+  }
+
   private void use(Image start) {
-    disk = start.disk;
     killFloor = start.killFloor;
     powerFloor = start.powerFloor;
-    hasLostNames = false;
-    mayRefuseWrites = false;
-    hasRunOutOfMemory = false;
+    faults.beginRun();
     trace.add("[" + start.cause + "]");
+    if (start.disk.equals(disk)) {
+      return;
+    }
+    disk = start.disk;
+    faults.attach(disk);
+    lock.watch(disk);
     disk.onOperation(operation -> {
-      // Most mistakes show just before an fsync, or just before a file is removed.
-      boolean isCommon =
-          operation.kind() == OperationKind.WRITE || operation.kind() == OperationKind.READ;
-      if (isArmed && images.size() < 6 && random.nextInt(isCommon ? 60 : 14) == 0) {
+      if (faults.isArmed && images.size() < 6 && isWorthACrash(operation)) {
         images.add(crash("before " + operation));
       }
     });
-    inject(FileFault.ioError(), Fault.IO_ERROR);
-    inject(FileFault.ioError(), Fault.FAILED_FSYNC);
-    inject(FileFault.noSpace(), Fault.FULL_DISK);
-    inject(FileFault.outOfMemory(), Fault.OUT_OF_MEMORY);
-    inject(FileFault.shortTransfer(7), Fault.SHORT_TRANSFER);
-    inject(FileFault.interrupt(), Fault.INTERRUPT);
-    disk.failLookups(this::failsLookup);
   }
 
-  private boolean failsLookup(String path) {
-    if (!isArmed || fault != Fault.FAILED_LOOKUP || countdown-- > 0) {
-      return false;
-    }
-    fault = null;
-    tally.count(Fault.FAILED_LOOKUP.name());
-    trace.add("failed lookup of " + path);
-    hasStepMetFault = true;
-    mayRefuseWrites = true; // The store cannot tell whether its files were replaced.
-    return true;
+  /** Most mistakes show just before an fsync, or just before a file is removed. */
+  private boolean isWorthACrash(FileOperation operation) {
+    return switch (operation.kind()) {
+      case READ, OPEN, LIST -> random.nextInt(100) == 0;
+      case WRITE -> random.nextInt(60) == 0;
+      default -> random.nextInt(20) == 0 || faults.choosesSite("crash");
+    };
+  }
+
+  /** Crashes before each fsync and deletion of a recovery. */
+  private void sweepCrashes(Image start) {
+    tally.count("sweep of crashes");
+    CrashFileSystem copy = afterKill(start.disk);
+    List<Image> crashes = new ArrayList<>();
+    copy.onOperation(operation -> {
+      if (operation.kind() == OperationKind.FORCE || operation.kind() == OperationKind.DELETE) {
+        CrashPolicy policy = POWER_LOSSES.get(random.nextInt(POWER_LOSSES.size()));
+        String cause = start.cause + ", and " + policy + " in its recovery before " + operation;
+        crashes.add(
+            new Image(copy.crash(policy, random), start.powerFloor, start.powerFloor, cause));
+      }
+    });
+    recover(copy, start.killFloor, start.cause);
+    crashes.forEach(crash -> recover(crash.disk, crash.killFloor, crash.cause));
   }
 
   /** Fails each lookup of an opening in turn, because few of them decide whether a file exists. */
@@ -393,64 +433,61 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
     tally.count("sweep of lookups");
     AtomicInteger left = new AtomicInteger(-1);
     for (int passing = 0; left.get() < 0; passing++) {
-      CrashFileSystem copy = start.disk.crash(CrashPolicy.PROCESS_KILL, random);
+      CrashFileSystem copy = afterKill(start.disk);
       String cause = "an opening whose lookup " + passing + " has failed";
       left.set(passing);
       copy.failLookups(path -> left.getAndDecrement() == 0);
-      try (T store = open(directory(copy))) {
-        copy.clearFaults();
-        indexOf(read(store), start.killFloor, cause);
-      } catch (RuntimeException e) {
-        if (left.get() >= 0 || !reportsFault(e)) {
-          throw new AssertionError(cause, e);
-        }
-      } catch (Exception e) {
+      openDespiteFault(copy, () -> left.get() < 0, start.killFloor, cause);
+      recover(copy, start.killFloor, cause);
+    }
+  }
+
+  /** Fails each operation of a recovery in turn, except most reads, and then recovers again. */
+  private void sweepErrors(Image start) {
+    tally.count("sweep of errors");
+    AtomicInteger left = new AtomicInteger(-1);
+    for (int passing = 0; left.get() < 0; passing++) {
+      CrashFileSystem copy = afterKill(start.disk);
+      String cause = start.cause + ", and an error in operation " + passing + " of its recovery";
+      left.set(passing);
+      copy.inject(
+          FileFault.ioError(),
+          operation ->
+              (operation.kind() != OperationKind.READ || operation.index() % 3 == 0)
+                  && !DiskFaults.isDirectoryFsync(copy, operation)
+                  && left.getAndDecrement() == 0);
+      openDespiteFault(copy, () -> left.get() < 0, start.killFloor, cause);
+      recover(copy, start.killFloor, cause);
+      passing += passing / 40;
+    }
+  }
+
+  private void openDespiteFault(
+      CrashFileSystem copy, BooleanSupplier hasStruck, int floor, String cause) {
+    try (T store = open(directory(copy))) {
+      copy.clearFaults();
+      indexOf(read(store), floor, cause);
+    } catch (RuntimeException e) {
+      if (!hasStruck.getAsBoolean() || !reportsFault(e)) {
         throw new AssertionError(cause, e);
       }
-      copy.clearFaults();
-      check(copy.openChannelCount() == 0, cause + " has left a file open");
-      CrashFileSystem after = copy.crash(CrashPolicy.PROCESS_KILL, random);
-      indexOf(inspect(directory(after)), start.killFloor, cause);
+    } catch (Exception e) {
+      throw new AssertionError(cause, e);
     }
+    copy.clearFaults();
+    check(copy.openChannelCount() == 0, cause + " has left a file open");
   }
 
-  private void inject(FileFault effect, Fault kind) {
-    disk.inject(effect, operation -> isArmed && fault == kind && strikes(kind, operation));
-  }
-
-  /** A full disk lasts until the end of the step. Every other fault strikes once. */
-  private boolean strikes(Fault kind, FileOperation operation) {
-    boolean isForce = operation.kind() == OperationKind.FORCE;
-    boolean applies =
-        switch (kind) {
-          case IO_ERROR -> !isForce && (target == null || target == operation.kind());
-          case FAILED_FSYNC -> isForce;
-          case FULL_DISK -> operation.kind() == OperationKind.CREATE || growsFile(operation);
-          default -> true;
-        };
-    if (!applies || countdown-- > 0) {
-      return false;
-    }
-    fault = kind == Fault.FULL_DISK ? kind : null;
-    tally.count(kind.name());
-    trace.add(kind.name().toLowerCase(Locale.ROOT) + " at " + operation);
-    if (kind != Fault.SHORT_TRANSFER && kind != Fault.INTERRUPT) {
-      hasStepMetFault = true;
-      hasRunOutOfMemory |= kind == Fault.OUT_OF_MEMORY;
-      hasLostNames |=
-          kind == Fault.FAILED_FSYNC && Files.isDirectory(disk.getPath(operation.path()));
-      mayRefuseWrites |=
-          isForce || kind == Fault.OUT_OF_MEMORY || isFatal(operation, kind == Fault.FULL_DISK);
-    }
-    return true;
-  }
-
-  private boolean growsFile(FileOperation operation) {
-    try {
-      return operation.kind() == OperationKind.WRITE
-          && operation.position() + operation.length() > Files.size(disk.getPath(operation.path()));
-    } catch (IOException renamed) {
-      return false;
+  /** Opens a store, and checks that what it has recovered is durable. */
+  private void recover(CrashFileSystem copy, int floor, String cause) {
+    try (T store = open(directory(copy))) {
+      S found = read(store);
+      indexOf(found, floor, cause);
+      try (T again = open(directory(copy.crash(CrashPolicy.LOSE_UNSYNCED, random)))) {
+        check(matches(found, read(again)), cause + " was recovered, but not durably");
+      }
+    } catch (Exception e) {
+      throw new AssertionError(cause + ": " + e, e);
     }
   }
 
@@ -465,44 +502,33 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   /** Runs an action with a fault now and then, and returns whether it has succeeded. */
   private boolean step(String name, Runnable action, boolean mustWork) {
     trace.add(name);
-    if (fault == null || hasStepMetFault || random.nextInt(5) == 0) {
-      drawFault();
-    }
-    hasStepMetFault = false;
-    isArmed = true;
+    String kind = name.equals("open") || name.equals("close") ? name : "a step";
+    faults.beginStep(kind);
     try {
       action.run();
       return true;
     } catch (RuntimeException e) {
-      if (!reportsFault(e) || (mustWork && !hasStepMetFault)) {
+      if (!reportsFault(e) || (mustWork && !faults.hasStepMetFault)) {
         throw e;
       }
     } catch (OutOfMemoryError e) {
-      check(hasStepMetFault, "the heap is really exhausted");
+      check(faults.hasStepMetFault, "the heap is really exhausted");
     } finally {
-      isArmed = false;
+      faults.isArmed = false;
       Thread.interrupted();
       if (!images.isEmpty()) {
-        tally.count("crash in " + (name.equals("open") || name.equals("close") ? name : "a step"));
+        tally.count("crash in " + kind);
       }
     }
     trace.add("failed");
     return false;
   }
 
-  private void drawFault() {
-    List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
-    faults.addAll(List.of(Fault.IO_ERROR, Fault.IO_ERROR, Fault.IO_ERROR));
-    fault = random.nextBoolean() ? faults.get(random.nextInt(faults.size())) : null;
-    OperationKind[] kinds = OperationKind.values();
-    target = random.nextInt(3) == 0 ? kinds[random.nextInt(kinds.length)] : null;
-    boolean isRare = target != null || fault == Fault.FAILED_FSYNC || fault == Fault.FULL_DISK;
-    countdown = random.nextInt(1 << random.nextInt(isRare ? 4 : 9));
-  }
-
   /** A failed write may have taken effect, but only as a whole. */
   private void verify(T store) {
-    check(mayRefuseWrites || isWritable(store), "a transient fault has made the store read-only");
+    check(
+        faults.mayRefuseWrites || isWritable(store),
+        "a transient fault has made the store read-only");
     S found = read(store);
     if (!matches(state(), found)) {
       check(current < states.size() - 1, "the store differs from the model");
@@ -511,7 +537,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   }
 
   private Image crash(String moment) {
-    boolean isKill = !hasLostNames && random.nextInt(4) == 0;
+    boolean isKill = !faults.hasLostNames && random.nextInt(4) == 0;
     CrashPolicy policy = POWER_LOSSES.get(random.nextInt(POWER_LOSSES.size()));
     policy = isKill ? CrashPolicy.PROCESS_KILL : policy;
     tally.count(policy.name());
@@ -533,6 +559,11 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
         next = image;
       } else {
         trace.add("(" + image.cause + ")");
+        if (random.nextInt(IMAGES_PER_SWEEP) == 0) {
+          sweepCrashes(image);
+        } else if (random.nextInt(8 * IMAGES_PER_SWEEP) == 0) {
+          sweepErrors(image);
+        }
         indexOf(inspect(directory(image.disk)), image.killFloor, image.cause);
         trace.remove(trace.size() - 1);
       }
@@ -543,16 +574,20 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
 
   /** Ends a run in which the store was closed, or could not be opened. */
   private Image end() {
-    check(hasRunOutOfMemory || disk.openChannelCount() == 0, "the store has left a file open");
+    check(
+        faults.hasRunOutOfMemory || disk.openChannelCount() == 0, "the store has left a file open");
     Image crash = crashOrInspect(4);
     if (crash != null) {
       return crash;
     }
-    if (hasLostNames || random.nextBoolean()) {
+    if (faults.hasLostNames || random.nextBoolean()) {
       return crash("after closing");
     }
-    return new Image(
-        disk.crash(CrashPolicy.PROCESS_KILL, random), killFloor, powerFloor, "a restart");
+    if (!faults.hasRunOutOfMemory && random.nextBoolean()) {
+      tally.count("restart in the same process");
+      return new Image(disk, killFloor, powerFloor, "a reopening");
+    }
+    return new Image(afterKill(disk), killFloor, powerFloor, "a restart");
   }
 
   private int indexOf(S found, int floor, String cause) {

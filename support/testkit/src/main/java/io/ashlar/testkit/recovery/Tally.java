@@ -63,6 +63,9 @@ final class Tally {
   void run(int planned, Round round) {
     boolean mustBeComplete = Tier.current() != Tier.QUICK;
     for (int i = 0; i < planned || (mustBeComplete && !missing().isEmpty()); i++) {
+      if (i == planned) {
+        System.out.println("continues until it has drawn " + missing());
+      }
       if (i == MAX_EXTENSION * planned) {
         throw new AssertionError("never drawn: " + missing());
       }

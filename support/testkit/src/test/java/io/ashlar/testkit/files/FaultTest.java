@@ -407,4 +407,50 @@ class FaultTest {
 
     assertThat(Files.readString(slow.getPath("/file"))).isEqualTo("fast slow");
   }
+
+  @Test
+  void fullDiskTakesWhatFitsAndCountsDeletedFilesUntilTheyAreClosed() throws IOException {
+    disk.setCapacity(10);
+    Files.writeString(Files.createDirectory(disk.getPath("/folder")).resolve("other"), "12");
+    try (FileChannel channel = given("345")) {
+      assertThat(channel.write(ByteBuffer.allocate(20), 1)).isEqualTo(7);
+      assertThatThrownBy(() -> channel.write(ByteBuffer.allocate(1), 8))
+          .hasMessage("No space left on device");
+      assertThat(channel.write(ByteBuffer.allocate(8), 0)).isEqualTo(8);
+      Files.delete(file);
+      assertThat(disk.store().getUsableSpace()).isZero();
+    }
+
+    assertThat(disk.store().getUsableSpace()).isEqualTo(8);
+    assertThat(disk.store().getTotalSpace()).isEqualTo(10);
+  }
+
+  @Test
+  void slowFsyncDoesNotCoverWhatIsWrittenBeforeItReturns() throws IOException {
+    try (FileChannel channel = given("old")) {
+      disk.sync();
+      disk.afterOperation(operation -> {
+        if (operation.kind() == OperationKind.FORCE) {
+          assertThatNoException().isThrownBy(() -> Files.writeString(file, "new"));
+        }
+      });
+      channel.force(true);
+    }
+
+    assertThat(file).hasContent("new");
+    assertThat(disk.crash(CrashPolicy.LOSE_UNSYNCED, new Random(1)).getPath("/file"))
+        .hasContent("old");
+  }
+
+  @Test
+  void onlyAnExclusiveLockCountsAsLocked() throws IOException {
+    assertThat(disk.isLocked("/file")).isFalse();
+    try (FileChannel channel = given("")) {
+      channel.lock(0, 1, true);
+      assertThat(disk.isLocked("/file")).isFalse();
+      channel.lock(1, 1, false);
+      assertThat(disk.isLocked("/file")).isTrue();
+    }
+    assertThat(disk.isLocked("/file")).isFalse();
+  }
 }

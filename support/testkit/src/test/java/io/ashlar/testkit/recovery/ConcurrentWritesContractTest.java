@@ -2,9 +2,11 @@ package io.ashlar.testkit.recovery;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.testkit.files.OperationKind;
 import io.ashlar.testkit.random.SeededRandom;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +44,11 @@ class ConcurrentWritesContractTest extends ConcurrentWritesContract<CounterFile>
   @Override
   protected boolean reportsFault(RuntimeException failure) {
     return failure instanceof UncheckedIOException;
+  }
+
+  @Override
+  protected List<OperationKind> kindsOfOperations() {
+    return List.of(OperationKind.FORCE);
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** A toy store of one number, which is the name of an empty file. */
+/** A toy store of one number, which is the name of a file. */
 final class CounterFile implements AutoCloseable {
   private final Path directory;
   private final boolean syncs;
@@ -30,8 +30,9 @@ final class CounterFile implements AutoCloseable {
             files.mapToLong(file -> Long.parseLong(file.getFileName().toString())).max().orElse(0);
       }
       FileChannel.open(directory.resolve(Long.toString(value)), CREATE, WRITE).close();
-      force(directory);
-      force(directory.getParent());
+      for (Path named = directory; named != null; named = named.getParent()) {
+        force(named);
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -46,12 +47,23 @@ final class CounterFile implements AutoCloseable {
     }
   }
 
+  /** The content means nothing, but gives faults a write to strike. */
+  private static void scribble(Path file) throws IOException {
+    Thread.interrupted();
+    try {
+      Files.write(file, new byte[20]);
+    } catch (ClosedByInterruptException e) {
+      scribble(file);
+    }
+  }
+
   synchronized void add(long amount) {
     if (!isWritable) {
       throw new UncheckedIOException(new IOException("an earlier write has failed"));
     }
     isWritable = false;
     try {
+      scribble(directory.resolve(Long.toString(value)));
       Files.move(
           directory.resolve(Long.toString(value)),
           directory.resolve(Long.toString(value + amount)),
