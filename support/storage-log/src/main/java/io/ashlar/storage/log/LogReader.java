@@ -77,6 +77,7 @@ public final class LogReader implements AutoCloseable {
       try {
         return advance();
       } catch (StorageException e) {
+        logEnd.requireOpen(); // Closing truncates the segments, which looks like corruption.
         if (position >= releases.get().start()) {
           throw e; // Otherwise the segment was released meanwhile, which looks like corruption.
         }

@@ -9,6 +9,9 @@ import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
+import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -72,6 +75,33 @@ class LogFaultTest {
     assertThat(failures > 0)
         .as("%s failed %s of %s runs", fault, failures, operations)
         .isEqualTo(mayFail);
+  }
+
+  /**
+   * A record may be complete although its append has failed, and must then not break the chain of
+   * segments.
+   */
+  @Seeds(1)
+  void losesNothingAcknowledgedWhicheverWriteIsTorn(SeededRandom random) {
+    for (int nth = 1; nth <= RECORDS; nth += Tier.select(5, 1, 1)) {
+      CrashFileSystem disk = CrashFileSystem.create();
+      int torn = nth;
+      disk.onOperation(operation -> {
+        if (operation.kind() == OperationKind.WRITE
+            && disk.operationCount(OperationKind.WRITE) == torn) {
+          int kept = (int) Math.max(1, operation.length() - random.nextInt(1, 20));
+          disk.injectAt(1, FileFault.shortTransfer(kept), OperationKind.WRITE);
+          disk.injectAt(2, FileFault.ioError(), OperationKind.WRITE);
+        }
+      });
+      Told told = run(disk);
+
+      for (CrashPolicy policy : CrashPolicy.values()) {
+        assertThat(Logs.look(disk.crash(policy, random).getPath("/")))
+            .as("write %s, %s", nth, policy)
+            .isEqualTo(told.appended);
+      }
+    }
   }
 
   private static Told run(CrashFileSystem disk) {

@@ -3,6 +3,7 @@ package io.ashlar.storage.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
@@ -313,6 +314,26 @@ class LogReaderTest {
 
       assertThat(reader.next()).isTrue();
       assertThat(reader.record()).asString(UTF_8).isEqualTo("other");
+    }
+  }
+
+  /**
+   * Closing truncates the segment, which a reader in the middle of a call once took for corruption.
+   */
+  @Test
+  void readerReportsThatTheLogWasClosedDuringItsCall() {
+    List<WriteAheadLog> logs = new ArrayList<>();
+    CrashFileSystem slow = CrashFileSystem.builder().sleeper(nanos -> logs.get(0).close()).build();
+    logs.add(
+        WriteAheadLog.open(
+            slow.getPath("/log"), new LogOptions(false, 512, 0), (bytes, offset, length) -> {}));
+    logs.get(0).append(new byte[10]);
+    slow.injectAt(1, FileFault.delay(Duration.ofSeconds(1)), OperationKind.READ);
+
+    try (LogReader reader = logs.get(0).read(0)) {
+      assertThatThrownBy(reader::next)
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessage("the log is closed");
     }
   }
 }
