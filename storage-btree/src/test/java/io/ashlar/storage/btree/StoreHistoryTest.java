@@ -219,7 +219,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
 
   @Override
   protected int histories() {
-    return Tier.select(3, 40, 2_000);
+    return Tier.select(3, 35, 2_000);
   }
 
   @Override

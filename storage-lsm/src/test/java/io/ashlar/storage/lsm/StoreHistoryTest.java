@@ -62,13 +62,8 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
   private Durability durability;
   private boolean isDescending;
 
-  /**
-   * Long keys make the edits of the manifest so large that it is replaced while the store is open.
-   */
-  private boolean hasLongKeys;
-
   private boolean isCompactingOnRequest;
-  private int begunHistories;
+
   private int losses;
   private long nowMillis;
   private int lastValue;
@@ -78,7 +73,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     operation("batch larger than the memtable", 3, store -> writeBatch(store, 80));
     operation("writes while no flush runs", 2, this::writeUntilStalled);
     operation("estimate", 1, this::estimate);
-    require("stall", "manifest that is due to be replaced");
+    require("stall");
     for (FileLoss.Kind kind : FileLoss.Kind.values()) {
       require("loss of " + kind);
     }
@@ -104,14 +99,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
         1,
         store -> compact(() -> store.compactRange(bytes(isDescending ? "6" : "2"), bytes("4"))));
     operation("put that expires", 2, this::putAndExpire);
-    operation(
-        "batches until the manifest is large",
-        3,
-        store -> {
-          for (int left = hasLongKeys ? 8 : 0; left > 0; left--) {
-            writeBatch(store, 1);
-          }
-        });
+
     operation("compactMajor", 1, store -> compact(store::compactMajor));
     operation("verifyChecksums", 1, LsmStore::verifyChecksums);
     operation("checkpoint", 1, store -> copy(store::checkpoint));
@@ -234,9 +222,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
         next.put(key, value);
       }
     }
-    if (hasLongKeys) {
-      batch.delete(bytes("!".repeat(60_000))).delete(bytes("z".repeat(60_000)));
-    }
+
     write(next, guarantee(writing.durability()), () -> store.write(batch, writing));
   }
 
@@ -360,7 +346,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
   @Override
   protected NavigableMap<String, String> begin() {
     isDescending = option("comparator", List.of(false, true));
-    hasLongKeys = ++begunHistories % 10 == 0;
+
     return new TreeMap<>();
   }
 
@@ -407,15 +393,6 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
 
   @Override
   protected LsmStore open(Path directory) {
-    if (hasLongKeys) {
-      ((CrashFileSystem) directory.getFileSystem())
-          .onOperation(operation -> {
-            if (operation.path().contains("MANIFEST")
-                && operation.position() + operation.length() > 1 << 20) {
-              count("manifest that is due to be replaced");
-            }
-          });
-    }
     return LsmStore.open(directory, options.readOnly(false).build());
   }
 

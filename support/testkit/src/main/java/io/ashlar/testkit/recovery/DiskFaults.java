@@ -48,6 +48,9 @@ final class DiskFaults {
   private boolean isRepetition;
   private boolean hasCallbacks;
 
+  /** Some runs begin without faults, so that they reach states that take many writes. */
+  private int calmSteps;
+
   /** The next fault, and the number of operations that pass before it. */
   private @Nullable Fault fault;
 
@@ -98,6 +101,7 @@ final class DiskFaults {
   }
 
   void beginRun() {
+    calmSteps = random.nextInt(3) == 0 ? random.nextInt(40) : 0;
     hasLostNames = false;
     mayRefuseWrites = false;
     hasRunOutOfMemory = false;
@@ -105,7 +109,9 @@ final class DiskFaults {
 
   /** Arms a fault now and then. Steps of one kind share their sites. */
   void beginStep(String kind) {
-    if (fault == null || hasStepMetFault || random.nextInt(5) == 0) {
+    if (calmSteps-- > 0) {
+      fault = null;
+    } else if (fault == null || hasStepMetFault || random.nextInt(5) == 0) {
       draw();
     }
     site = new Site(kind, "", "");
@@ -120,7 +126,7 @@ final class DiskFaults {
     seeksRareSite = random.nextBoolean();
     OperationKind[] kinds = OperationKind.values();
     target = !seeksRareSite && random.nextInt(3) == 0 ? kinds[random.nextInt(kinds.length)] : null;
-    strikesCallback = hasCallbacks && fault == Fault.OUT_OF_MEMORY && random.nextBoolean();
+    strikesCallback = hasCallbacks && fault == Fault.OUT_OF_MEMORY && random.nextInt(3) == 0;
     boolean isRare =
         target != null
             || fault == Fault.FAILED_FSYNC
