@@ -159,6 +159,8 @@ class BackgroundCheckpointTest {
           if (!isMemoryTheLimit) {
             assertThatThrownBy(() -> Stores.put(store, -1, 0, "late"))
                 .hasMessageContaining("maxWait");
+            assertThatThrownBy(store::close).hasMessageContaining("maxWait");
+            assertThatThrownBy(() -> Stores.open(slow)).hasMessageContaining("is open in");
           }
         } finally {
           resumed.release();
@@ -169,6 +171,7 @@ class BackgroundCheckpointTest {
           scheduled.remove().run();
         }
         assertThat(Stores.afterCrash(slow, CrashPolicy.PROCESS_KILL)).hasSize(commits.get());
+        store.checkpoint();
       }
     }
   }

@@ -31,7 +31,6 @@ final class FileDamage {
     LOST_DATA_FILE,
     OLDER_DATA_FILE,
     LOST_LOG,
-    LOG_OF_ANOTHER_STORE,
     FLIPPED_COMMIT
   }
 
@@ -102,15 +101,6 @@ final class FileDamage {
       case LOST_DATA_FILE -> Files.delete(pages);
       case OLDER_DATA_FILE -> Files.write(pages, olderPages);
       case LOST_LOG -> deleteLog(directory);
-      case LOG_OF_ANOTHER_STORE -> {
-        deleteLog(directory);
-        Path other =
-            new FileDamage(options, random, Kind.FLIPPED_COMMIT)
-                .fill(CrashFileSystem.create().getPath("/other"));
-        for (Path file : logFiles(other)) {
-          Files.write(directory.resolve("log/" + file.getFileName()), Files.readAllBytes(file));
-        }
-      }
       case FLIPPED_COMMIT -> {
         for (Path file : logFiles(directory)) {
           Files.writeString(

@@ -46,6 +46,11 @@ class SerializabilityTest {
      */
     final boolean readsForUpdate;
 
+    /** Many steps share a bound with the one before, or lie next to it. */
+    int lastFrom = -1;
+
+    int lastTo;
+
     Client(BTreeStore store, Isolation isolation) {
       this(store, isolation, false);
     }
@@ -57,8 +62,17 @@ class SerializabilityTest {
 
     void step(RandomGenerator random) {
       Tree<Integer, String> tree = Stores.tree(tx);
-      int key = random.nextInt(KEYS);
-      int to = key + 1 + random.nextInt(20);
+      int relation = lastFrom < 0 ? 0 : random.nextInt(6);
+      int key =
+          switch (relation) {
+            case 3 -> lastFrom;
+            case 4 -> Math.min(KEYS - 1, Math.max(0, lastTo - 1 - random.nextInt(20)));
+            case 5 -> Math.min(KEYS - 1, random.nextBoolean() ? lastFrom + 1 : lastTo);
+            default -> random.nextInt(KEYS);
+          };
+      int to = relation == 4 ? lastTo : key + 1 + random.nextInt(20);
+      lastFrom = key;
+      lastTo = to;
       int kind = random.nextInt(20);
       wrote |= kind >= 10;
       if (readsForUpdate && kind >= 10) {
@@ -72,8 +86,10 @@ class SerializabilityTest {
         if (random.nextInt(8) == 0) {
           readMoreThanFits(tree, random);
         }
-        long count = readsForUpdate ? tree.countRangeForUpdate(key, to) : tree.countRange(key, to);
-        steps.add(model -> assertThat((long) model.subMap(key, to).size()).isEqualTo(count));
+        count(tree, key, to);
+        if (random.nextBoolean()) {
+          count(tree, key - random.nextInt(2) * 9, to + random.nextInt(2) * 9);
+        }
       } else if (kind < 7) {
         scan(tree, key, to);
       } else if (kind < 10) {
@@ -91,6 +107,11 @@ class SerializabilityTest {
       }
     }
 
+    void count(Tree<Integer, String> tree, int from, int to) {
+      long count = readsForUpdate ? tree.countRangeForUpdate(from, to) : tree.countRange(from, to);
+      steps.add(model -> assertThat((long) model.subMap(from, to).size()).isEqualTo(count));
+    }
+
     void scan(Tree<Integer, String> tree, int from, int to) {
       List<Map.Entry<Integer, String>> entries = new ArrayList<>();
       tree.entries(from, to).forEach(entries::add);
@@ -100,7 +121,7 @@ class SerializabilityTest {
 
     /** The transaction then remembers its reads less precisely. */
     void readMoreThanFits(Tree<Integer, String> tree, RandomGenerator random) {
-      int first = random.nextBoolean() ? KEYS + 10 : -200;
+      int first = random.nextBoolean() ? KEYS + 40 : -200;
       boolean counts = random.nextBoolean();
       for (int key = first; key < first + 160; key += 2) {
         assertThat(

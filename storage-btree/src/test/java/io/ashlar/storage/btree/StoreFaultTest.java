@@ -2,6 +2,7 @@ package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -187,14 +189,70 @@ class StoreFaultTest {
     }
   }
 
+  /**
+   * Each fsync of a file fails in turn. The page cache then has what the disk lacks, so the
+   * reopened store must not trust it: the power fails before each of its fsyncs.
+   */
+  @Seeds(1)
+  void survivesAPowerLossAfterEachFailedFsyncAndAReopening(SeededRandom random) {
+    AtomicInteger left = new AtomicInteger(-1);
+    for (int at = 0; left.get() < 0; at += Tier.select(13, 1, 1)) {
+      CrashFileSystem disk = CrashFileSystem.create();
+      Map<Integer, String> acknowledged = new TreeMap<>();
+      left.set(at);
+      disk.inject(
+          FileFault.ioError(),
+          OperationKind.FORCE.and(operation ->
+              !Files.isDirectory(disk.getPath(operation.path())) && left.getAndDecrement() == 0));
+      Throwable failure = catchThrowable(() -> commitAndCheckpoint(disk, 0, 4, acknowledged));
+      assertThat(failure == null || (left.get() < 0 && failure instanceof StorageException))
+          .as("%s", failure)
+          .isTrue();
+      disk.clearFaults();
+      Map<CrashFileSystem, Map<Integer, String>> images = new LinkedHashMap<>();
+      disk.onOperation(operation -> {
+        if (operation.kind() == OperationKind.FORCE && operation.path().endsWith("pages")) {
+          CrashPolicy policy =
+              random.nextBoolean()
+                  ? CrashPolicy.ENTRIES_LOST
+                  : CrashPolicy.values()[random.nextInt(CrashPolicy.values().length)];
+          images.put(disk.crash(policy, random), Map.copyOf(acknowledged));
+        }
+      });
+      commitAndCheckpoint(disk, 4, 5, acknowledged);
+      images.forEach((image, expected) ->
+          assertThat(
+                  Stores.afterCrash(image, CrashPolicy.PROCESS_KILL)
+                      .entrySet()
+                      .containsAll(expected.entrySet()))
+              .isTrue());
+    }
+  }
+
+  /** The keys of the commits interleave, so each one replaces the pages of those before it. */
+  private static void commitAndCheckpoint(
+      CrashFileSystem disk, int from, int to, Map<Integer, String> acknowledged) {
+    try (BTreeStore store = Stores.open(disk)) {
+      for (int commit = from; commit < to; commit++) {
+        Map<Integer, String> changes = new TreeMap<>();
+        for (int key = commit; key < 200; key += 5) {
+          changes.put(key, "commit " + commit);
+        }
+        store.update(tx -> changes.forEach(Stores.tree(tx)::put));
+        acknowledged.putAll(changes);
+        store.checkpoint();
+      }
+    }
+  }
+
   /** The documented procedure works on a disk of any size, with or without restarts. */
   @Seeds(value = 8, quick = 1)
-  void deletingAndCompactingFreesAFullDisk(SeededRandom random) {
+  void deletingAndCompactingFreesAFullDisk(SeededRandom random) throws IOException {
     long capacity = random.nextInt(700 << 10, 1 << 20);
     BTreeOptions options =
         Stores.tiny()
             .pageBytes(1_024 << random.nextInt(2))
-            .memoryBytes(32L << 10 << random.nextInt(7))
+            .memoryBytes(128L << 10 << random.nextInt(5)) // A deletion must fit into it.
             .logBytes(16L << 10 << random.nextInt(7))
             .reserveBytes(192 << 10)
             .build();
@@ -211,13 +269,20 @@ class StoreFaultTest {
         if (random.nextBoolean()) {
           store.close();
         }
+        capacity -= takenByOthers(Stores.directory(disk), options.reserveBytes(), random);
         disk = disk.crash(CrashPolicy.PROCESS_KILL, random);
         disk.setCapacity(capacity);
         store = BTreeStore.open(Stores.directory(disk), options);
         fill(store, model, valueBytes, random);
       }
+      for (int turns = random.nextInt(4);
+          turns > 0;
+          turns--) { // The application keeps trying to write.
+        delete(store, model, model.size() / 20, random);
+        fill(store, model, valueBytes, random);
+      }
       long fullBytes = store.stats().fileBytes();
-      deleteMost(store, model, random);
+      delete(store, model, model.size() * 2 / 3, random);
       store.compact();
       assertThat(store.stats().fileBytes()).isLessThan(fullBytes * 3 / 4);
       assertThat(Stores.content(store).equals(model)).isTrue();
@@ -243,10 +308,21 @@ class StoreFaultTest {
     }
   }
 
-  private static void deleteMost(
-      BTreeStore store, NavigableMap<Integer, String> model, SeededRandom random) {
+  /**
+   * Another program may take the rest of the space, but not that of a reserve that the store has
+   * released.
+   */
+  private static long takenByOthers(Path directory, long reserveBytes, SeededRandom random)
+      throws IOException {
+    Path reserve = directory.resolve("RESERVE");
+    boolean isHeld = Files.exists(reserve) && Files.size(reserve) == reserveBytes;
+    return isHeld && random.nextBoolean() ? Files.getFileStore(directory).getUsableSpace() : 0;
+  }
+
+  private static void delete(
+      BTreeStore store, NavigableMap<Integer, String> model, int count, SeededRandom random) {
     List<Integer> keys = new ArrayList<>(model.keySet());
-    int count = keys.size() * 2 / 3;
+
     if (random.nextBoolean()) {
       store.update(tx -> Stores.tree(tx).deleteRange(null, keys.get(count)));
     } else {

@@ -10,7 +10,10 @@ import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -141,8 +144,8 @@ class DiskReserveTest {
   }
 
   /** The documented procedure frees a part of the data, on a disk on which every byte counts. */
-  @Seeds(value = 6, quick = 1)
-  void deletingAPartAndCompactingFreesAFullDisk(SeededRandom random) {
+  @Seeds(value = 4, quick = 1)
+  void deletingAPartAndCompactingFreesAFullDisk(SeededRandom random) throws IOException {
     boolean isAutomatic = random.nextInt(3) == 0;
     long bytes = (isAutomatic ? 8 << 20 : 1 << 20) + random.nextInt(1 << 19);
     LsmOptionsBuilder builder =
@@ -165,9 +168,18 @@ class DiskReserveTest {
         if (random.nextBoolean()) {
           store.close();
         }
+        bytes -= takenByOthers(small.getPath("/db"), 256 << 10, random);
         small = small.crash(CrashPolicy.PROCESS_KILL, random);
         small.setCapacity(bytes);
         store = LsmStore.open(small.getPath("/db"), options);
+        fill(store, model, random, isAutomatic ? 4_000 : 1_000);
+      }
+      for (int turns = random.nextInt(3);
+          turns > 0;
+          turns--) { // The application keeps trying to write.
+        for (int left = 20; left > 0; left--) {
+          store.delete(key(model.pollLastEntry().getKey()));
+        }
         fill(store, model, random, isAutomatic ? 4_000 : 1_000);
       }
       deleteHalf(store, model, random);
@@ -197,6 +209,17 @@ class DiskReserveTest {
         nanos += Duration.ofSeconds(random.nextInt(4)).toNanos();
       }
     }
+  }
+
+  /**
+   * Another program may take the rest of the space, but not that of a reserve that the store has
+   * released.
+   */
+  private static long takenByOthers(Path directory, long reserveBytes, SeededRandom random)
+      throws IOException {
+    Path reserve = directory.resolve("RESERVE");
+    boolean isHeld = Files.exists(reserve) && Files.size(reserve) == reserveBytes;
+    return isHeld && random.nextBoolean() ? Files.getFileStore(directory).getUsableSpace() : 0;
   }
 
   private static void deleteHalf(

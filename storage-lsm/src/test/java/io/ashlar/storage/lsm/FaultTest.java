@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -266,6 +267,13 @@ class FaultTest {
       CrashFileSystem disk = CrashFileSystem.create();
       LsmStore store = LsmStore.open(disk.getPath("/db"), options(seeded));
       left.set(at);
+      AtomicBoolean hasLostNames = new AtomicBoolean();
+      disk.onOperation(operation ->
+          hasLostNames.compareAndSet(
+              false,
+              left.get() == 0
+                  && operation.kind() == OperationKind.FORCE
+                  && operation.path().equals("/db")));
       disk.inject(
           FileFault.ioError(),
           operation ->
@@ -301,6 +309,14 @@ class FaultTest {
       boolean isClosedCleanly = catchThrowable(store::close) == null;
       verifyImage(
           disk, isClosedCleanly ? acknowledged : acknowledged.subList(0, synced), at, seeded);
+      disk.clearFaults();
+      if (!hasLostNames
+          .get()) { // The page cache has what the disk lacks, so recovery must write it again.
+        try (LsmStore reopened = LsmStore.open(disk.getPath("/db"), options(seeded))) {
+          verifyBatches(reopened, acknowledged, at);
+          verifyImage(disk, acknowledged, at, seeded);
+        }
+      }
     }
   }
 
