@@ -93,6 +93,13 @@ class SerializabilityTest {
       } else if (kind < 7) {
         scan(tree, key, to);
       } else if (kind < 10) {
+        if (random.nextInt(3)
+            == 0) { // The cursor then has to skip a deletion of its own transaction.
+          int deleted = key + random.nextInt(-4, 5);
+          tree.delete(deleted);
+          steps.add(model -> model.remove(deleted));
+          wrote = true;
+        }
         walk(tree.cursor(key - 10, to), key - 10, to, key, random);
       } else if (kind < 17) {
         String value = "v".repeat(kind == 10 ? 300 : 10) + random.nextInt(3);

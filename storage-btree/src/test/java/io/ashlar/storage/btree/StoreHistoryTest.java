@@ -139,10 +139,11 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
     try (Transaction loser =
         store.begin(isForUpdate ? Isolation.REPEATABLE_READ : Isolation.SERIALIZABLE)) {
       Tree<Integer, String> tree = Stores.tree(loser);
-      int reads = random().nextInt(8) == 0 ? 2_000 : 1;
+      int reads = random().nextInt(5) == 0 ? 2_000 : 1;
+      int firstOther = random().nextBoolean() ? KEYS : -2 * reads;
       int decisive = random().nextInt(reads);
       for (int i = 0; i < reads; i++) {
-        int read = i == decisive ? key : KEYS + 2 * i;
+        int read = i == decisive ? key : firstOther + 2 * i;
         assertThat(isForUpdate ? tree.getForUpdate(read) : tree.get(read))
             .isEqualTo(state().get(read));
       }

@@ -51,6 +51,11 @@ class ConcurrentWritesContractTest extends ConcurrentWritesContract<CounterFile>
     return List.of(OperationKind.FORCE);
   }
 
+  @Override
+  protected boolean hidesWritesUntilDurable() {
+    return true;
+  }
+
   @Test
   void findsAMissingFsync() {
     syncs = false;

@@ -15,6 +15,16 @@ class FaultHistoryContractTest extends FaultHistoryContract<CounterFile, Long> {
   private int step;
 
   FaultHistoryContractTest() {
+    require("callback");
+    operation(
+        "call back",
+        1,
+        counter -> {
+          count("callback");
+          for (int call = 0; call < 100; call++) {
+            mayRunOutOfMemory();
+          }
+        });
     operation(
         "add", 5, counter -> write(state() + step, Survives.POWER_LOSS, () -> counter.add(step)));
     operation(
