@@ -13,9 +13,11 @@ from mkdocs.structure.files import File, InclusionLevel
 
 ROOT = Path(__file__).resolve().parents[2]
 JAVADOC = ROOT / "target/reports/apidocs"
+MERMAID = max(ROOT.glob("target/mermaid/**/mermaid.min.js"))
 TRACKED = subprocess.check_output(["git", "ls-files"], cwd=ROOT, text=True).splitlines()
 PUBLISHED_UNCHANGED = (".md", ".svg", ".png", ".html")
 RELATIVE_LINK = re.compile(r"(?<=]\()(?![a-z]+:)[^)\s#]+")
+FILM_PARAGRAPH = re.compile(r"(?m)^\[This film]\((\S+)\).*$")
 
 
 def on_config(config):
@@ -56,6 +58,7 @@ def on_files(files, config):
     for path in sorted(sources):
         content = source_page(path)
         files.append(File.generated(config, page_of(path), content=content, inclusion=InclusionLevel.NOT_IN_NAV))
+    files.append(File.generated(config, MERMAID.name, abs_src_path=str(MERMAID)))
     for file in JAVADOC.rglob("*"):
         if file.is_file():
             # Javadoc's license notices are Markdown files, but they are not pages of this site.
@@ -68,7 +71,16 @@ def on_page_markdown(markdown, page, **_):
         target = resolve(page.file.src_uri, link[0])
         return link_from(page.file.src_uri, target) if is_source(target) else link[0]
 
+    # GitHub allows no frames, so the pages only link to a film. The site shows it in place.
+    markdown = FILM_PARAGRAPH.sub(r'\g<0>\n\n<iframe class="film" src="\1" title="A film, step by step"></iframe>', markdown)
     return RELATIVE_LINK.sub(redirect, markdown)
+
+
+def on_page_content(html, page, **_):
+    """Loads the site's own copy of Mermaid where it is needed. The theme would fetch it from the internet."""
+    if 'class="mermaid"' not in html:
+        return html
+    return f'{html}<script src="{link_from(page.file.src_uri, MERMAID.name)}"></script>'
 
 
 def source_page(path):

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.storage.btree.map.BPlusTreeMap;
+import io.ashlar.storage.btree.picture.TreeFilm;
 import io.ashlar.storage.btree.picture.TreeShape;
 import io.ashlar.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReadmeTest {
@@ -37,6 +39,27 @@ class ReadmeTest {
   }
 
   @Test
+  void filmOfTheMapIsUpToDate() throws IOException {
+    BPlusTreeMap<Integer, String> map =
+        BPlusTreeMap.builder().order(3).leafCapacity(2).splitInTheMiddle().build();
+    TreeFilm film = new TreeFilm(map::shape);
+    map.onStep(film);
+    List.of(10, 20, 30).forEach(key -> map.put(key, ""));
+    for (int key : List.of(40, 50, 60, 15)) {
+      film.take("Next, " + key + " is added.");
+      map.put(key, "");
+    }
+    for (int key : List.of(20, 10, 60, 50, 40)) {
+      film.take("Next, " + key + " is removed.");
+      map.remove(key);
+    }
+    film.take("The end.");
+
+    assertThat(film.toHtml()).contains("SPLIT", "ROOT_GROW", "BORROW", "MERGE", "ROOT_SHRINK");
+    assertPage("film.html", film.toHtml());
+  }
+
+  @Test
   void picturesOfTheIndexesAreUpToDate() throws IOException {
     try (BTreeStore store =
         BTreeStore.open(
@@ -49,12 +72,16 @@ class ReadmeTest {
     }
   }
 
-  /** With {@code -Dashlar.draw=true}, this redraws the picture first. */
   private static void assertPicture(String name, TreeShape shape) throws IOException {
-    Path picture = MarkdownSnippets.moduleDirectory().resolve("docs/" + name + ".svg");
+    assertPage(name + ".svg", shape.toSvg());
+  }
+
+  /** With {@code -Dashlar.draw=true}, this writes the file first. */
+  private static void assertPage(String name, String content) throws IOException {
+    Path file = MarkdownSnippets.moduleDirectory().resolve("docs/" + name);
     if (Boolean.getBoolean("ashlar.draw")) {
-      Files.writeString(picture, shape.toSvg());
+      Files.writeString(file, content);
     }
-    assertThat(picture).hasContent(shape.toSvg());
+    assertThat(file).hasContent(content);
   }
 }
