@@ -66,8 +66,6 @@
     <!-- One fixed instant in every archive entry: two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The latest release, with which stable APIs are compared. There is none yet. -->
-    <ashlar.previous.version>none</ashlar.previous.version>
 
     <!-- JaCoCo writes its agent here; empty so that surefire also runs when JaCoCo is skipped. -->
     <argLine/>
@@ -1090,6 +1088,10 @@
         <file>
           <exists>${basedir}/stable-api.properties</exists>
         </file>
+        <!-- After the first release, .mvn/maven.config sets this property. -->
+        <property>
+          <name>ashlar.previous.version</name>
+        </property>
       </activation>
       <build>
         <plugins>

@@ -1,4 +1,9 @@
-/** A JSR-107 (JCache) provider. See {@link io.ashlar.cache.jcache.AshlarCachingProvider}. */
+/**
+ * A JSR-107 (JCache) provider. See {@link io.ashlar.cache.jcache.AshlarCachingProvider}.
+ *
+ * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
+ * release may change it.
+ */
 module io.ashlar.cache.jcache {
   requires cache.api;
   requires io.ashlar.cache;

@@ -3,6 +3,9 @@
  *
  * <p>Micrometer is an optional dependency, which only {@link io.ashlar.cache.redis.TierMetrics}
  * uses.
+ *
+ * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
+ * release may change it.
  */
 module io.ashlar.cache.redis {
   requires io.ashlar.cache;

@@ -1,4 +1,9 @@
-/** The command-line tool of the key-value store. See {@link io.ashlar.kv.tool.KvTool}. */
+/**
+ * The command-line tool of the key-value store. See {@link io.ashlar.kv.tool.KvTool}.
+ *
+ * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
+ * release may change it.
+ */
 module io.ashlar.kv.tool {
   requires info.picocli;
   requires io.ashlar.kv;

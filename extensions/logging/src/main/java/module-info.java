@@ -2,6 +2,9 @@
  * JSON logs for Logback in the Elastic Common Schema.
  *
  * <p>The application supplies Logback.
+ *
+ * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
+ * release may change it.
  */
 module io.ashlar.logging {
   requires org.slf4j;

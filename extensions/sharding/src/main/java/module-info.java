@@ -2,6 +2,9 @@
  * Sharding, read-write splitting and sagas for PostgreSQL databases.
  *
  * <p>Start with {@link io.ashlar.sharding.ShardedDatabase}.
+ *
+ * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
+ * release may change it.
  */
 module io.ashlar.sharding {
   requires transitive io.ashlar.resilience;

@@ -1,6 +1,9 @@
 /**
  * An HTTP reverse proxy in front of the load balancer. See {@link
  * io.ashlar.loadbalancer.proxy.ReverseProxy}.
+ *
+ * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
+ * release may change it.
  */
 module io.ashlar.loadbalancer.proxy {
   requires info.picocli;

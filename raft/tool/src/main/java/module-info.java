@@ -1,4 +1,9 @@
-/** The command-line tool of the replicated map. See {@link io.ashlar.raft.tool.RaftTool}. */
+/**
+ * The command-line tool of the replicated map. See {@link io.ashlar.raft.tool.RaftTool}.
+ *
+ * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
+ * release may change it.
+ */
 module io.ashlar.raft.tool {
   requires info.picocli;
   requires io.ashlar.raft.map;

@@ -1,5 +1,8 @@
 /**
  * Serves the services of an RPC server to gRPC clients. See {@link io.ashlar.rpc.grpc.GrpcServer}.
+ *
+ * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
+ * release may change it.
  */
 module io.ashlar.rpc.grpc {
   requires transitive io.ashlar.rpc;

@@ -1,6 +1,9 @@
 /**
  * The command-line tool that inspects the files of a store. See {@link
  * io.ashlar.storage.lsm.tool.LsmTool}.
+ *
+ * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
+ * release may change it.
  */
 module io.ashlar.storage.lsm.tool {
   requires info.picocli;

@@ -1,4 +1,9 @@
-/** Tools for tests of storage engines, protocols and other code that must not lose data. */
+/**
+ * Tools for tests of storage engines, protocols and other code that must not lose data.
+ *
+ * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
+ * release may change it.
+ */
 module io.ashlar.testkit {
   requires java.sql;
   requires jdk.management;

@@ -7,6 +7,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,8 @@ class RepositoryPagesTest {
   private static final Path ROOT =
       MarkdownSnippets.moduleDirectory().resolve("../../..").normalize();
   private static final Pattern LOCAL_LINK = Pattern.compile("]\\((?![a-z]+:)[^)\\s]+\\)");
+  private static final Pattern EXPORT_TO_EVERYONE = Pattern.compile("exports ([\\w.]+);");
+  private static final String DESCRIPTOR = "src/main/java/module-info.java";
 
   @Test
   void noPageHasABrokenLink() {
@@ -39,6 +42,38 @@ class RepositoryPagesTest {
         .filteredOn(link -> !index.contains(link))
         .as("links that docs/example-tests.md lacks")
         .isEmpty();
+  }
+
+  @Test
+  void apiCheckCoversEveryExportedPackageOfAStableLibrary() {
+    assertThat(librariesWhoseReadmeSays("is [stable]"))
+        .isNotEmpty()
+        .allSatisfy(library -> {
+          String packages =
+              EXPORT_TO_EVERYONE
+                  .matcher(textOf(library.resolve(DESCRIPTOR)))
+                  .results()
+                  .map(export -> export.group(1))
+                  .collect(Collectors.joining(","));
+          assertThat(MarkdownSnippets.linesOf(library.resolve("stable-api.properties")))
+              .contains("ashlar.stable.packages=" + packages);
+        });
+  }
+
+  @Test
+  void javadocOfAPreviewSaysThatItIsExempt() {
+    assertThat(librariesWhoseReadmeSays("It is exempt from [the compatibility promise]"))
+        .isNotEmpty()
+        .allSatisfy(library ->
+            assertThat(filesIn(library.resolve("src/main").toFile(), "-info.java"))
+                .as("the module and package comments of %s", library)
+                .anyMatch(file -> textOf(file).contains("This module is a preview.")));
+  }
+
+  private static Stream<Path> librariesWhoseReadmeSays(String label) {
+    return filesIn(ROOT.toFile(), "README.md")
+        .filter(readme -> textOf(readme).contains(label))
+        .map(Path::getParent);
   }
 
   private static String textOf(Path page) {
