@@ -71,11 +71,16 @@ final class JsonTreeWriter {
       Object key = write(mapping.key(), entry.getKey(), depth);
       Object value = write(mapping.value(), entry.getValue(), depth);
       pairs.add(Arrays.<@Nullable Object>asList(key, value));
-      if (key instanceof String name) {
+      if (key instanceof String name && !isSurrogate(name)) {
         members.put(name, value);
       }
     }
     return members.size() == pairs.size() ? members : pairs;
+  }
+
+  /** A {@code char} can be half of a surrogate pair, which Jackson 3 rejects in a member's name. */
+  private static boolean isSurrogate(String text) {
+    return text.length() == 1 && Character.isSurrogate(text.charAt(0));
   }
 
   private static Object scalar(Object value) {

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
 
 /**
  * Sends random values of generic and recursive types, at the limits of the codecs and beyond them.
@@ -82,6 +83,20 @@ class RandomLimitsTest {
         Format<Chain> format = codec.format(Chain.class);
         assertThat(format.decode(format.encode(chain))).isEqualTo(chain);
         assertThat(catchThrowable(() -> format.encode(tooDeep))).isInstanceOf(CodecException.class);
+      }
+    }
+  }
+
+  record Letters(Map<Character, Character> replacements) {}
+
+  @Test
+  void charactersOfEveryRangeArriveAsKeysAndAsValues() {
+    for (char letter = 0; letter < 0xFF00; letter += 0xFF) {
+      Letters letters = new Letters(Map.of(letter, letter));
+      for (Codec codec : CODECS) {
+        Format<Letters> format = codec.format(Letters.class);
+
+        assertThat(format.decode(format.encode(letters))).isEqualTo(letters);
       }
     }
   }
