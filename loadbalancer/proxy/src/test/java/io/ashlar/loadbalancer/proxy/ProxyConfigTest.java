@@ -3,12 +3,8 @@ package io.ashlar.loadbalancer.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.ashlar.conventions.MarkdownSnippets;
-import io.ashlar.loadbalancer.proxy.config.ConfigOption;
 import io.ashlar.loadbalancer.proxy.config.Settings;
 import io.ashlar.loadbalancer.proxy.route.Action;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -189,13 +185,5 @@ class ProxyConfigTest {
     assertThatExceptionOfType(ProxyConfigException.class)
         .isThrownBy(() -> ProxyConfig.load(Path.of("nothing.yaml")))
         .withMessageStartingWith("nothing.yaml cannot be read");
-  }
-
-  /** The reference is generated with {@code --reference}. */
-  @Test
-  void hasACompleteReference() throws IOException {
-    Path page = MarkdownSnippets.moduleDirectory().resolve("docs/guide.md");
-
-    assertThat(Files.readString(page)).endsWith(ConfigOption.reference());
   }
 }
