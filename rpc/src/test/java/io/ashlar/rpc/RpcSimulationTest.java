@@ -81,6 +81,6 @@ class RpcSimulationTest {
   @Seeds(1)
   @Tag("soak")
   void guaranteesHoldUnderFaultsInALongRun(long seed) {
-    System.out.println(check.sweep(seed, 10_000));
+    System.out.println(check.sweep(seed, Integer.getInteger("ashlar.rpc.seeds", 10_000)));
   }
 }
