@@ -78,6 +78,13 @@ class RpcSimulationTest {
     assertThat(result.traceHash()).isEqualTo(0x7013e9829992a68cL);
   }
 
+  /** With this seed, connections end again and again while a call is overdue. */
+  @Test
+  @Tag("ci")
+  void overdueCallIsNotPassedFromConnectionToConnection() {
+    System.out.println(check.check(0xb8a6724d83a53db2L));
+  }
+
   @Seeds(1)
   @Tag("soak")
   void guaranteesHoldUnderFaultsInALongRun(long seed) {

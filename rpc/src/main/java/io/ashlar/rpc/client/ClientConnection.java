@@ -270,7 +270,11 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   private void move(ClientCall call) {
     wheel.remove(call);
     call.unassign(Outcome.NONE);
-    if (!call.hasEnded()) {
+    if (call.nanosLeft() <= 0) {
+      // Otherwise every further wheel could delay the end of the call by another tick.
+      String reason = "the connection was closed before the call, and no time is left for another";
+      call.onFailure(Failure.rejected(StatusCode.DEADLINE_EXCEEDED, reason), now);
+    } else if (!call.hasEnded()) {
       dispatcher.dispatch(call);
     }
   }
