@@ -159,12 +159,14 @@ final class SimulatedCluster {
       nodes.add(SimulatedNodes.CLIENT, nodes.founders);
       ColdKeys coldKeys = writeColdKeys();
       Workload workload = new Workload(simulation, nodes);
+      SingleFaults singleFaults = new SingleFaults(simulation, nodes);
+      // A replica that has no room for what it lacks raises the alarm of divergence meanwhile.
       if (hasFullDisks) {
-        // A replica that has no room for what it lacks raises the alarm of divergence meanwhile.
         workload.expectFullDisks();
         repeat(this::fillOrFreeDisks, 6_000);
       } else {
-        simulation.always("no replicas diverge", this::hasNoDivergence);
+        simulation.always(
+            "no replicas diverge", () -> singleFaults.areDisksFull() || hasNoDivergence());
       }
       workload.start();
       beginFaults();
@@ -191,7 +193,7 @@ final class SimulatedCluster {
       coldKeys.check();
       if (administrator != null) {
         administrator.check();
-        new SingleFaults(simulation, nodes).run(storage);
+        singleFaults.run(storage);
         recoverMetadata();
         coldKeys.check();
       }

@@ -40,6 +40,7 @@ final class SingleFaults {
 
   private final Simulation simulation;
   private final SimulatedNodes nodes;
+  private boolean areDisksFull;
   private final SeededRandom random;
 
   SingleFaults(Simulation simulation, SimulatedNodes nodes) {
@@ -74,6 +75,11 @@ final class SingleFaults {
     if (storage != BucketStorage.MEMORY) {
       fillAllDisks();
     }
+  }
+
+  /** Returns whether a replica may have no room for a value that it has missed. */
+  boolean areDisksFull() {
+    return areDisksFull;
   }
 
   private void requireService(int situation, String... processes) {
@@ -113,6 +119,7 @@ final class SingleFaults {
     requireService(3, SimulatedNodes.CLIENT);
     disks.forEach(CrashFileSystem::clearFaults);
 
+    areDisksFull = true;
     setFreeSpace(1 << 20);
     String key = "available 0";
     assertThat(nodes.call(SimulatedNodes.CLIENT, at -> at.linear().putAsync("rejected", "value")))
@@ -126,6 +133,7 @@ final class SingleFaults {
     simulation.reached(SITUATIONS.get(4));
 
     setFreeSpace(Long.MAX_VALUE);
+    areDisksFull = false;
     assertThat(nodes.call(SimulatedNodes.CLIENT, at -> at.linear().putAsync(key, "again")))
         .isCompleted();
   }
