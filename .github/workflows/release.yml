@@ -5,7 +5,7 @@ on:
   workflow_dispatch:
     inputs:
       version:
-        description: The version to stage, such as 0.1.0
+        description: The version to stage, such as 1.0.0
         required: true
 
 permissions:

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.ashlar</groupId>
     <artifactId>ashlar-examples-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>ashlar-examples-launcher</artifactId>

@@ -50,7 +50,7 @@ spec:
       containers:
         - name: instance
           args: [instance]
-          image: microblog:0.1.0 # built from the Dockerfile
+          image: microblog:1.0.0 # built from the Dockerfile
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           resources: {requests: {cpu: 500m, memory: 1Gi}, limits: {memory: 1Gi}}
           env:
@@ -101,7 +101,7 @@ spec:
       containers:
         - name: gateway
           args: [gateway]
-          image: microblog:0.1.0 # built from the Dockerfile
+          image: microblog:1.0.0 # built from the Dockerfile
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           resources: {requests: {cpu: 500m, memory: 1Gi}, limits: {memory: 1Gi}}
           env:

@@ -28,7 +28,7 @@
       <dependency>
         <groupId>io.ashlar</groupId>
         <artifactId>ashlar-bom</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>1.0.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -7,7 +7,7 @@
 
   <groupId>io.ashlar</groupId>
   <artifactId>ashlar-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Ashlar BOM</name>
