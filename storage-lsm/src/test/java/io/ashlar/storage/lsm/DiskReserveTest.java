@@ -144,7 +144,7 @@ class DiskReserveTest {
   }
 
   /** The documented procedure frees a part of the data, on a disk on which every byte counts. */
-  @Seeds(value = 4, quick = 1)
+  @Seeds(value = 3, quick = 1, pinned = 0xc237077de3aefb25L)
   void deletingAPartAndCompactingFreesAFullDisk(SeededRandom random) throws IOException {
     boolean isAutomatic = random.nextInt(3) == 0;
     long bytes = (isAutomatic ? 8 << 20 : 1 << 20) + random.nextInt(1 << 19);
@@ -177,11 +177,13 @@ class DiskReserveTest {
       for (int turns = random.nextInt(3);
           turns > 0;
           turns--) { // The application keeps trying to write.
+        store = reopenedIfTheManifestFoundNoSpace(store, small, options);
         for (int left = 20; left > 0; left--) {
           store.delete(key(model.pollLastEntry().getKey()));
         }
         fill(store, model, random, isAutomatic ? 4_000 : 1_000);
       }
+      store = reopenedIfTheManifestFoundNoSpace(store, small, options);
       deleteHalf(store, model, random);
       store.compactMajor();
       for (Map.Entry<Integer, byte[]> entry : model.entrySet()) {
@@ -192,6 +194,17 @@ class DiskReserveTest {
     }
     store.put(key(0), new byte[1_000]);
     store.close();
+  }
+
+  /** The first step of the procedure. No other lack of space may make the store read-only. */
+  private static LsmStore reopenedIfTheManifestFoundNoSpace(
+      LsmStore store, CrashFileSystem disk, LsmOptions options) {
+    if (store.stats().isWritable()) {
+      return store;
+    }
+    assertThatThrownBy(() -> store.delete(key(0))).hasMessageContaining("write /db/MANIFEST");
+    store.close();
+    return LsmStore.open(disk.getPath("/db"), options);
   }
 
   private void fill(
