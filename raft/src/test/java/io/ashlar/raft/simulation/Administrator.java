@@ -52,8 +52,8 @@ final class Administrator implements RaftSimulation.Workload {
     ALL_DISKS_ARE_FULL
   }
 
-  /** A member that never starts. */
-  private static final String ABSENT = "absent";
+  /** A member that never starts. An abandoned addition of it can take effect at any later time. */
+  static final String ABSENT = "absent";
 
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int MAX_FAULT_MILLIS = 2_000;

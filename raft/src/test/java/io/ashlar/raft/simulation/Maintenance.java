@@ -96,10 +96,11 @@ final class Maintenance {
     return steps.isEmpty();
   }
 
-  /** Returns whether all members are voters with their present disks. */
+  /** Returns whether all real members are voters with their present disks. */
   private boolean isHealthy() {
     return audit.haveJoined()
         && audit.membership().members().stream()
+            .filter(member -> !member.name().equals(Administrator.ABSENT))
             .allMatch(member -> {
               int number = cluster.numberOf(member.name());
               return member.status() == Member.Status.VOTER
