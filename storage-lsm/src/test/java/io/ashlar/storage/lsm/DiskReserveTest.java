@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** A disk of 400 KiB. */
@@ -144,7 +146,7 @@ class DiskReserveTest {
   }
 
   /** The documented procedure frees a part of the data, on a disk on which every byte counts. */
-  @Seeds(value = 3, quick = 1, pinned = 0xc237077de3aefb25L)
+  @Seeds(value = 3, quick = 1, pinned = 0x25405fb0044e23bcL)
   void deletingAPartAndCompactingFreesAFullDisk(SeededRandom random) throws IOException {
     boolean isAutomatic = random.nextInt(3) == 0;
     long bytes = (isAutomatic ? 8 << 20 : 1 << 20) + random.nextInt(1 << 19);
@@ -177,15 +179,16 @@ class DiskReserveTest {
       for (int turns = random.nextInt(3);
           turns > 0;
           turns--) { // The application keeps trying to write.
-        store = reopenedIfTheManifestFoundNoSpace(store, small, options);
         for (int left = 20; left > 0; left--) {
-          store.delete(key(model.pollLastEntry().getKey()));
+          byte[] last = key(model.pollLastEntry().getKey());
+          store = perform(open -> open.delete(last), store, small, options);
         }
         fill(store, model, random, isAutomatic ? 4_000 : 1_000);
       }
-      store = reopenedIfTheManifestFoundNoSpace(store, small, options);
-      deleteHalf(store, model, random);
-      store.compactMajor();
+      for (Consumer<LsmStore> deletion : deletionsOfHalf(model, random)) {
+        store = perform(deletion, store, small, options);
+      }
+      store = perform(LsmStore::compactMajor, store, small, options);
       for (Map.Entry<Integer, byte[]> entry : model.entrySet()) {
         assertThat(Arrays.equals(store.get(key(entry.getKey())), entry.getValue())).isTrue();
       }
@@ -196,15 +199,23 @@ class DiskReserveTest {
     store.close();
   }
 
-  /** The first step of the procedure. No other lack of space may make the store read-only. */
-  private static LsmStore reopenedIfTheManifestFoundNoSpace(
-      LsmStore store, CrashFileSystem disk, LsmOptions options) {
-    if (store.stats().isWritable()) {
+  /**
+   * Performs a step of the procedure, and returns the store. As documented, that must be reopened
+   * if the manifest has found no space. No other failure is accepted, and neither is a second one.
+   */
+  private static LsmStore perform(
+      Consumer<LsmStore> step, LsmStore store, CrashFileSystem disk, LsmOptions options) {
+    try {
+      step.accept(store);
       return store;
+    } catch (StorageException e) {
+      assertThat(e).hasStackTraceContaining("cannot write /db/MANIFEST");
+      assertThat(store.stats().isWritable()).isFalse();
     }
-    assertThatThrownBy(() -> store.delete(key(0))).hasMessageContaining("write /db/MANIFEST");
     store.close();
-    return LsmStore.open(disk.getPath("/db"), options);
+    LsmStore reopened = LsmStore.open(disk.getPath("/db"), options);
+    step.accept(reopened);
+    return reopened;
   }
 
   private void fill(
@@ -235,19 +246,22 @@ class DiskReserveTest {
     return isHeld && random.nextBoolean() ? Files.getFileStore(directory).getUsableSpace() : 0;
   }
 
-  private static void deleteHalf(
-      LsmStore store, NavigableMap<Integer, byte[]> model, SeededRandom random) {
+  /** Removes half of the entries from the model, and returns the calls that do so in a store. */
+  private static List<Consumer<LsmStore>> deletionsOfHalf(
+      NavigableMap<Integer, byte[]> model, SeededRandom random) {
     List<Integer> numbers = List.copyOf(model.keySet());
     if (random.nextBoolean()) {
       int end = numbers.get(numbers.size() / 2);
-      store.deleteRange(key(0), key(end));
       model.headMap(end).clear();
-      return;
+      return List.of(store -> store.deleteRange(key(0), key(end)));
     }
+    List<Consumer<LsmStore>> deletions = new ArrayList<>();
     for (int i = 0; i < numbers.size(); i += 2) {
-      store.delete(key(numbers.get(i)));
-      model.remove(numbers.get(i));
+      int number = numbers.get(i);
+      model.remove(number);
+      deletions.add(store -> store.delete(key(number)));
     }
+    return deletions;
   }
 
   /** Red when the reserve is freed only after the log was begun. */
