@@ -282,14 +282,20 @@ class StoreFaultTest {
         fill(store, model, valueBytes, random);
       }
       long fullBytes = store.stats().fileBytes();
+      long bytesBefore = bytesOfValues(model);
       delete(store, model, model.size() * 2 / 3, random);
       store.compact();
-      assertThat(store.stats().fileBytes()).isLessThan(fullBytes * 3 / 4);
+      long deletedBytes = bytesBefore - bytesOfValues(model);
+      assertThat(store.stats().fileBytes()).isLessThan(fullBytes - deletedBytes / 2);
       assertThat(Stores.content(store).equals(model)).isTrue();
       assertThat(store.check().snapshotPages()).isZero();
     }
     Stores.put(store, 0, 100, "fits again");
     store.close();
+  }
+
+  private static long bytesOfValues(Map<Integer, String> model) {
+    return model.values().stream().mapToLong(String::length).sum();
   }
 
   private static void fill(
