@@ -175,7 +175,7 @@ final class Stage {
     return names.stream().filter(name -> !others.contains(name)).toList();
   }
 
-  /** Returns the greatest number of replicas that is no obstacle to a majority. */
+  /** Returns how many replicas can fail without the loss of a quorum. */
   int minority() {
     return (replicas - 1) / 2;
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Draws the faults of a history, and remembers what they allow the store to do. Not thread-safe.
  *
  * <p>A fault strikes either after a random number of operations, or at a <em>site</em> that it has
- * seldom struck. A site is a kind of operation on a kind of file, together with the one before it.
+ * rarely struck. A site is a kind of operation on a kind of file, together with the one before it.
  * This gives the last step of a rare procedure as many faults as the first step of a common one.
  */
 final class DiskFaults {
