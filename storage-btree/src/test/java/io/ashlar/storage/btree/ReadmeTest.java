@@ -44,8 +44,8 @@ class ReadmeTest {
         BPlusTreeMap.builder().order(3).leafCapacity(2).splitInTheMiddle().build();
     TreeFilm film = new TreeFilm(map::shape);
     map.onStep(film);
-    List.of(10, 20, 30).forEach(key -> map.put(key, ""));
-    for (int key : List.of(40, 50, 60, 15)) {
+    List.of(10, 20).forEach(key -> map.put(key, ""));
+    for (int key : List.of(30, 40, 50, 60, 15)) {
       film.take("Next, " + key + " is added.");
       map.put(key, "");
     }
