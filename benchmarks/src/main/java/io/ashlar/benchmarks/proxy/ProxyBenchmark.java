@@ -17,10 +17,11 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>{@code -p library=ashlar} or {@code nginx}
  *   <li>{@code -p load=small}, {@code page} or {@code tls}
- *   <li>{@code -p score=memory} reports the resident memory instead of the rate, on Linux
  *   <li>{@code -w} and {@code -r}: the seconds of each step of the warm-up, and of the measurement
  *   <li>{@code -rff}: the CSV file for the results
  * </ul>
+ *
+ * <p>It reports the rate, the 99th percentile of the latency and, on Linux, the resident memory.
  */
 public final class ProxyBenchmark {
   private static final int CONNECTIONS = 64;
@@ -67,12 +68,12 @@ public final class ProxyBenchmark {
         send(load, connections, options.getOrDefault("-w", "4"));
       }
       WrkResult result = send(load, CONNECTIONS, options.getOrDefault("-r", "8"));
-      String score =
-          "memory".equals(options.get("score"))
-              ? residentMiB(proxy) + ",MiB"
-              : result.requestsPerSecond() + ",ops/s";
-      return "Benchmark,Score,Unit\nproxy,%s\nproxy:p0.99,%s,ms/op\n"
-          .formatted(score, result.p99Millis());
+      String csv =
+          "Benchmark,Score,Unit\nproxy,%s,ops/s\nproxy:p0.99,%s,ms/op\n"
+              .formatted(result.requestsPerSecond(), result.p99Millis());
+      return Files.exists(Path.of("/proc/self/status"))
+          ? csv + "proxy:memory," + residentMiB(proxy) + ",MiB\n"
+          : csv;
     }
   }
 

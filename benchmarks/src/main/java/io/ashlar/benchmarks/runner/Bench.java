@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Bench {
   private static final int MIN_PUBLISHED_ROUNDS = 5;
+  private static final String EARLIER_BUILD = "the earlier build";
 
   private final Path root;
   private final int rounds;
@@ -53,8 +54,8 @@ public final class Bench {
     if (rounds < 1) {
       exit(2, "--rounds is " + arguments[1] + ", but must be a positive number.");
     }
-    if (publish && (rounds < MIN_PUBLISHED_ROUNDS || before != null)) {
-      exit(2, "--publish needs at least " + MIN_PUBLISHED_ROUNDS + " rounds, and no --before.");
+    if (publish && rounds < MIN_PUBLISHED_ROUNDS) {
+      exit(2, "--publish needs at least " + MIN_PUBLISHED_ROUNDS + " rounds.");
     }
     try {
       new Bench(Path.of(arguments[0]), rounds, before)
@@ -78,7 +79,7 @@ public final class Bench {
             names.indexOf(next.name()) + 1, names.size(), next.name(), next.label());
         List<Comparison> rows = compare(next);
         // A shorter run is only a first look, which should end in the promised time.
-        if (rounds >= MIN_PUBLISHED_ROUNDS && rows.stream().anyMatch(Comparison::isNoisy)) {
+        if (rounds >= MIN_PUBLISHED_ROUNDS && rows.stream().anyMatch(Bench::callsForRepeat)) {
           System.err.println("  Ashlar's two runs disagree, so this case is repeated once.");
           rows = compare(next);
         }
@@ -86,12 +87,19 @@ public final class Bench {
         // After each case, so that a run that fails or is stopped keeps what it has measured.
         Files.writeString(output.resolve("results.md"), ResultTable.of(results));
         if (publish) {
-          new PublishedResults(root).replace(next.name(), rows);
+          List<Comparison> published =
+              rows.stream().filter(row -> !row.peer().equals(EARLIER_BUILD)).toList();
+          new PublishedResults(root).replace(next.name(), published);
         }
       }
     }
     Path chart = Files.writeString(output.resolve("ratios.svg"), Charts.ratios(results));
     System.out.printf("%n%s%nChart: %s%n", ResultTable.of(results), chart);
+  }
+
+  /** A tail latency is noisy even on a quiet machine, so a second run would not settle it. */
+  private static boolean callsForRepeat(Comparison row) {
+    return row.isNoisy() && !row.isTailLatency();
   }
 
   private List<Comparison> compare(BenchmarkCase measured)
@@ -103,16 +111,19 @@ public final class Bench {
     }
     Contender ours = peers.remove(0);
     Contender oursAgain = new Contender(ours.title() + " again", ours.library(), root);
+    if (peers.isEmpty()) {
+      peers.add(ours); // Gives a row that has only Ashlar's result.
+    }
     if (before != null) {
-      peers.add(new Contender("the earlier build", ours.library(), before));
+      peers.add(new Contender(EARLIER_BUILD, ours.library(), before));
     }
     List<Contender> all = new ArrayList<>(List.of(ours, oursAgain));
-    all.addAll(peers);
+    peers.stream().filter(peer -> !peer.equals(ours)).forEach(all::add);
     Map<Contender, List<Score>> scores = runRounds(measured, all);
 
     List<Comparison> rows = new ArrayList<>();
     for (String variant : variants(scores, ours)) {
-      for (Contender peer : peers.isEmpty() ? List.of(ours) : peers) {
+      for (Contender peer : peers) {
         rows.add(
             Comparison.of(
                 measured,

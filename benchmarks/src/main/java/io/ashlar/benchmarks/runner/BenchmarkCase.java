@@ -11,8 +11,8 @@ import java.util.List;
  * @param name the suite and the case, such as {@code cache/hit}
  * @param libraries values of the parameter {@code library}; the first is compared with the others
  * @param benchmark the class and the method, such as {@code CacheBenchmark.hit}, or a main class
- * @param percentiles JMH's names of the percentiles to report; if it is empty, the score is
- *     reported
+ * @param results what to report: {@code score}, or JMH's names of secondary results such as {@code
+ *     p0.99}
  * @param options further options for JMH
  * @param label what is measured, in plain words
  */
@@ -20,7 +20,7 @@ record BenchmarkCase(
     String name,
     List<String> libraries,
     String benchmark,
-    List<String> percentiles,
+    List<String> results,
     List<String> options,
     String label) {
 
@@ -38,12 +38,12 @@ record BenchmarkCase(
 
   private static BenchmarkCase of(String[] columns) {
     List<String> command = List.of(columns[2].split(" +"));
-    List<String> results = List.of(command.get(0).split("[:,]"));
+    List<String> names = List.of(command.get(0).split("[:,]"));
     return new BenchmarkCase(
         columns[0].replace("*", ""),
         List.of(columns[1].split(" +")),
-        results.get(0),
-        results.subList(1, results.size()),
+        names.get(0),
+        names.size() == 1 ? List.of(Score.PRIMARY) : names.subList(1, names.size()),
         command.subList(1, command.size()),
         columns[3]);
   }

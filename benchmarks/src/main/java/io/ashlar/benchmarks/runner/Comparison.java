@@ -72,6 +72,20 @@ record Comparison(
     return !peer.isEmpty();
   }
 
+  /** A physical limit or a baseline explains a result, but a user cannot choose it instead. */
+  boolean hasCompetitor() {
+    return hasPeer() && !peer.endsWith("(physical limit)") && !peer.endsWith("(baseline)");
+  }
+
+  /** Returns whether this is a high percentile or a maximum, which a few slow calls decide. */
+  boolean isTailLatency() {
+    return variant.contains("p99") || variant.contains("maximum");
+  }
+
+  String suite() {
+    return name.substring(0, name.indexOf('/'));
+  }
+
   boolean isTie() {
     return lowestRatio <= 1 && highestRatio >= 1;
   }

@@ -42,6 +42,6 @@ record Contender(String title, String library, Path checkout) {
       throw new IOException(
           measured.name() + " failed with " + title + ":\n" + Files.readString(log));
     }
-    return Score.parse(Files.readAllLines(csv), measured.percentiles());
+    return Score.parse(Files.readAllLines(csv), measured.results());
   }
 }

@@ -66,22 +66,13 @@ final class PublishedResults {
   /** Selects the first row of each suite, and its row with the lowest ratio. */
   private static List<Comparison> typicalAndWeakest(List<Comparison> rows) {
     List<Comparison> selected = new ArrayList<>();
-    for (String suite : rows.stream().map(PublishedResults::suiteOf).distinct().toList()) {
+    for (String suite : rows.stream().map(Comparison::suite).distinct().toList()) {
       List<Comparison> own =
-          rows.stream().filter(row -> suiteOf(row).equals(suite) && hasLibraryAsPeer(row)).toList();
+          rows.stream().filter(row -> row.suite().equals(suite) && row.hasCompetitor()).toList();
       own.stream().findFirst().ifPresent(selected::add);
       own.stream().min(comparingDouble(Comparison::ratio)).ifPresent(selected::add);
     }
     return selected.stream().distinct().toList();
-  }
-
-  /** A physical limit is not a competitor, so falling short of it is not a library's weakness. */
-  private static boolean hasLibraryAsPeer(Comparison row) {
-    return row.hasPeer() && !row.peer().endsWith("(physical limit)");
-  }
-
-  private static String suiteOf(Comparison row) {
-    return row.name().substring(0, row.name().indexOf('/'));
   }
 
   private List<Comparison> read() throws IOException {

@@ -14,9 +14,11 @@ import java.util.stream.IntStream;
  * @param value a time or a size, or a rate if the unit ends in {@code /s}
  */
 record Score(String variant, double value, String unit) {
+  /** The name that selects a benchmark's primary result. */
+  static final String PRIMARY = "score";
 
-  /** Parses JMH's CSV format, and returns the given percentiles, or else the primary results. */
-  static List<Score> parse(List<String> csv, List<String> percentiles) {
+  /** Parses JMH's CSV format, and returns the results with these names. */
+  static List<Score> parse(List<String> csv, List<String> names) {
     List<List<String>> lines =
         csv.stream().map(line -> List.of(line.replace("\"", "").split(",", -1))).toList();
     List<String> header = lines.get(0);
@@ -30,7 +32,7 @@ record Score(String variant, double value, String unit) {
     List<Score> scores = new ArrayList<>();
     for (List<String> row : rows) {
       String secondary = row.get(0).replaceFirst("^[^:]*:?", "");
-      if (percentiles.isEmpty() ? secondary.isEmpty() : percentiles.contains(secondary)) {
+      if (names.contains(secondary.isEmpty() ? PRIMARY : secondary)) {
         String parameters =
             IntStream.of(varying)
                 .mapToObj(column -> header.get(column).substring(7) + "=" + row.get(column))
@@ -46,11 +48,11 @@ record Score(String variant, double value, String unit) {
   }
 
   /** JMH starts a call only after the previous one has ended, which hides the time in a queue. */
-  private static String nameOf(String percentile) {
-    if (percentile.isEmpty()) {
-      return "";
+  private static String nameOf(String result) {
+    if (!result.matches("p\\d.*")) {
+      return result;
     }
-    String percent = new BigDecimal(percentile.substring(1)).movePointRight(2).toPlainString();
+    String percent = new BigDecimal(result.substring(1)).movePointRight(2).toPlainString();
     return (percent.equals("100") ? "maximum" : "p" + percent) + " (closed loop)";
   }
 }

@@ -58,7 +58,7 @@ class ResultsTest {
             "\"a.B.hit:misses\",7,\"#\",10,ashlar",
             "\"a.B.hit\",80,\"ns/op\",1000,ashlar");
 
-    assertThat(Score.parse(csv, List.of()))
+    assertThat(Score.parse(csv, List.of("score")))
         .containsExactly(new Score("keys=10", 12.5, "ns/op"), new Score("keys=1000", 80, "ns/op"));
   }
 
@@ -71,6 +71,14 @@ class ResultsTest {
             .toList();
 
     assertThat(Charts.curves(rows)).contains(">nodes<", ">3<", ">9<", ">120<");
+  }
+
+  @Test
+  void oneForkCanReportItsScoreAndSecondaryResults() {
+    List<String> csv = List.of("Benchmark,Score,Unit", "proxy,9,ops/s", "proxy:memory,30,MiB");
+
+    assertThat(Score.parse(csv, List.of("score", "memory")))
+        .containsExactly(new Score("", 9, "ops/s"), new Score("memory", 30, "MiB"));
   }
 
   @Test
