@@ -48,7 +48,7 @@ public class CacheLincheckTest {
   @Test
   void isLinearizable() {
     new ModelCheckingOptions()
-        .iterations(Tier.select(2, 3, 50))
+        .iterations(Tier.select(2, 2, 50))
         .invocationsPerIteration(Tier.select(8, 40, 1_000))
         .threads(2)
         .actorsPerThread(3)

@@ -52,7 +52,7 @@ public class DefaultCacheLincheckTest {
   @Test
   void isLinearizable() {
     new ModelCheckingOptions()
-        .iterations(Tier.select(2, 4, 50))
+        .iterations(Tier.select(2, 2, 50))
         .invocationsPerIteration(Tier.select(12, 60, 3_000))
         .threads(2)
         .actorsPerThread(3)

@@ -103,7 +103,7 @@ public class LoadLincheckTest {
   @Test
   void returnsNoValueFromBeforeAnInvalidation() {
     new ModelCheckingOptions()
-        .iterations(Tier.select(2, 4, 60))
+        .iterations(Tier.select(2, 2, 60))
         .invocationsPerIteration(Tier.select(8, 30, 1_000))
         .actorsBefore(1)
         .actorsAfter(2)

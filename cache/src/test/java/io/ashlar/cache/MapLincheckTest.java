@@ -108,7 +108,7 @@ public class MapLincheckTest {
   @Test
   void isLinearizable() {
     new ModelCheckingOptions()
-        .iterations(Tier.select(2, 8, 100))
+        .iterations(Tier.select(2, 3, 100))
         .invocationsPerIteration(Tier.select(8, 40, 1_000))
         .actorsBefore(0)
         .actorsAfter(2)

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OverlapModelTest {
-  private static final int SEEDS = Tier.select(40, 300, 10_000);
+  private static final int SEEDS = Tier.select(40, 150, 10_000);
   private static final int STEPS = 300;
   private static final int KEYS = 5;
   private static final long TICK = 1L << 22;

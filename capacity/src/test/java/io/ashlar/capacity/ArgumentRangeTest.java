@@ -34,11 +34,13 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Calls every public method and constructor with arguments on both sides of its limits. A call must
  * be rejected exactly if an argument is outside its documented range, and no result may be NaN.
  */
+@Tag("ci")
 class ArgumentRangeTest {
   private static final List<Class<?>> TYPES =
       List.of(

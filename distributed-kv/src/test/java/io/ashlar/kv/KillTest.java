@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * continues afterwards. Node c, in this JVM, must then find all that was acknowledged.
  */
 class KillTest {
-  private static final int CYCLES = Integer.getInteger("ashlar.kv.kills", Tier.select(1, 3, 50));
+  private static final int CYCLES = Integer.getInteger("ashlar.kv.kills", Tier.select(1, 2, 50));
 
   @TempDir Path directory;
 

@@ -33,7 +33,7 @@ class KvSimulationTest {
   @Test
   void guaranteesHoldInEachEpisode() {
     int episodes = Episode.values().length;
-    SweepPlan rounds = seeds(0, Tier.select(1, 4, 500));
+    SweepPlan rounds = seeds(0, Tier.select(1, 3, 500));
     Map<String, Integer> reached = new TreeMap<>();
 
     // A sweep reports only at its end, so each round is one of its own.

@@ -47,6 +47,7 @@ import org.slf4j.LoggerFactory;
 /** Clients and servers among shared futures, thread-locals, probes and other options. */
 @Timeout(60)
 @SuppressWarnings("serial")
+@Tag("ci")
 class EverydayTroubleTest {
   interface Work {
     @Idempotent
@@ -481,7 +482,6 @@ class EverydayTroubleTest {
 
   /** A slow log holds the client between checking a new connection and publishing it. */
   @Test
-  @Tag("ci")
   void clientReconnectsIfAConnectionEndsWhileItBecomesReady() {
     int port = FreePorts.next();
     RpcServerBuilder servers =

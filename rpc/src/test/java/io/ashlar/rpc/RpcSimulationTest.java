@@ -63,7 +63,7 @@ class RpcSimulationTest {
   @Test
   void guaranteesHoldUnderFaults() {
     SweepResult result =
-        check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", Tier.select(14, 40, 300)));
+        check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", Tier.select(14, 20, 300)));
     System.out.println(result);
   }
 

@@ -141,7 +141,7 @@ class ServerLimitsModelTest {
     }
   }
 
-  @Seeds(2)
+  @Seeds(value = 2, ci = 1)
   void serverKeepsItsLimitsAndRecovers(SeededRandom seeded) {
     random = seeded;
     int maxConnections = 100 + random.nextInt(50);

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The 22 situations of parts 4B and 4C of MIT's course 6.5840, written from their descriptions. The
  * clients are outside the group, and every history is checked for linearizability.
  */
+@Tag("ci")
 class KeyValueScenariosTest {
   private static final int MAX_LOG_BYTES = 1_000;
 
@@ -141,7 +142,6 @@ class KeyValueScenariosTest {
 
   @ParameterizedTest(name = "{0}")
   @ValueSource(strings = {"4B Speed", "4C Speed"})
-  @Tag("ci")
   void operationsDoNotWaitForHeartbeats(String name) {
     start(3, name.startsWith("4C"));
     KeyValueStore.Client map = client("client");

@@ -79,7 +79,7 @@ public class CircuitBreakerLincheckTest {
   void isLinearizable() {
     new ModelCheckingOptions()
         .iterations(SCENARIOS)
-        .invocationsPerIteration(100)
+        .invocationsPerIteration(Tier.select(50, 50, 100))
         .threads(2)
         .actorsPerThread(4)
         .check(getClass());

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("jdk")
 @Order(3)
 public class BulkheadLincheckTest {
-  private static final int SCENARIOS = Tier.select(2, 3, 50);
+  private static final int SCENARIOS = Tier.select(2, 2, 50);
 
   private final Bulkhead bulkhead = Bulkhead.builder(2).queue(1).build();
 

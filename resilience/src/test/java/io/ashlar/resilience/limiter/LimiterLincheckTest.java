@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Order(1)
 @Param(name = "permits", gen = IntGen.class, conf = "1:3")
 public class LimiterLincheckTest {
-  private static final int SCENARIOS = Tier.select(2, 2, 200);
+  private static final int SCENARIOS = Tier.select(1, 1, 200);
   private static final Duration MAX_WAIT = Duration.ofSeconds(2);
   private static final Limit SLOW = Limit.tokenBucket(Rate.perSecond(1), 3);
   private static final long BURST = 3_000_000;

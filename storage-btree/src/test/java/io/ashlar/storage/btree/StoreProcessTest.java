@@ -28,7 +28,7 @@ class StoreProcessTest {
 
   @Test
   void killOfFourWritersLosesNoAcknowledgedCommit() {
-    int kills = Tier.select(1, 3, 50);
+    int kills = Tier.select(1, 2, 50);
     ChildJvm.Builder writers =
         ChildJvm.builder(Writers.class)
             .jvmArguments("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")

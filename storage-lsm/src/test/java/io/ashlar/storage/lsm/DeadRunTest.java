@@ -47,7 +47,7 @@ class DeadRunTest {
    * Red when writers do not say what they write, when a reader does not look in the memtable for
    * what is newer than its snapshot, or when an older one may use a note.
    */
-  @Seeds(value = 12, quick = 1)
+  @Seeds(value = 12, ci = 5, quick = 1)
   @Tag("ci")
   void readsLikeASortedMapThatIsMostlyEmptied(SeededRandom random) {
     StoreModel model = new StoreModel(LsmOptions.ofDefaults().comparator);

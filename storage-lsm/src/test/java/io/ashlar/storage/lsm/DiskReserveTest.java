@@ -26,9 +26,11 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A disk of 400 KiB. */
+@Tag("ci")
 class DiskReserveTest {
   private final CrashFileSystem disk = CrashFileSystem.create();
   private final Map<String, Long> sizes = new HashMap<>();

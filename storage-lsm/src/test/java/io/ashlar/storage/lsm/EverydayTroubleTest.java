@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Situations after which a store must go on as before, and open again. */
+@Tag("ci")
 class EverydayTroubleTest {
   private static final int OPENINGS =
       Integer.getInteger("ashlar.lsm.openings", Tier.select(200, 300, 10_000));
@@ -73,7 +74,6 @@ class EverydayTroubleTest {
   /** Red when small tables are moved down, as larger ones are: there are as many as openings. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("ci")
   void reopeningForEachWriteCreatesFewTables(boolean ascending) {
     SeededRandom random = SeededRandom.of(1);
     Set<Integer> keys = new HashSet<>();
@@ -96,7 +96,6 @@ class EverydayTroubleTest {
 
   /** Red when closing does not wait for small merges: none of them would ever begin. */
   @Test
-  @Tag("ci")
   void aStoreThatIsAlwaysClosedImmediatelyHasFewTables() {
     LsmOptions options = LsmOptions.builder().memoryBytes(1 << 20).build();
     for (int i = 0; i < 100; i++) {
@@ -186,7 +185,6 @@ class EverydayTroubleTest {
    * second descriptor for an fsync is opened only by the fsync.
    */
   @Test
-  @Tag("ci")
   void writesResumeAfterRunningOutOfFileDescriptors() {
     int rejected = 0;
     int begin = 0;
@@ -329,7 +327,6 @@ class EverydayTroubleTest {
 
   /** Red when memory is allocated after the batch is in the log. */
   @Test
-  @Tag("ci")
   void aValueThatDoesNotFitIntoTheHeapLeavesNoTrace(@TempDir Path real) {
     try (ChildJvm child =
         ChildJvm.builder(LargeValues.class)
@@ -371,7 +368,6 @@ class EverydayTroubleTest {
 
   /** Red when a write needs less memory than its flush, which then fails in every later run. */
   @Test
-  @Tag("ci")
   void aValueThatCannotBeFlushedIsRejected(@TempDir Path real) {
     try (ChildJvm child =
         ChildJvm.builder(GrowingValues.class)
@@ -406,7 +402,6 @@ class EverydayTroubleTest {
 
   /** Red when all filters are in memory: the cache has nothing then. */
   @Test
-  @Tag("ci")
   void filtersAndIndexesStayWithinMemoryBytes() {
     LsmOptions options = options().compression(Compression.none()).build();
     int keys = 600_000;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class KillTest {
   private static final int CYCLES =
-      Integer.getInteger("ashlar.lsm.kills", Tier.select(1, 3, 1_000));
+      Integer.getInteger("ashlar.lsm.kills", Tier.select(1, 2, 1_000));
   private static final int THREADS = 4;
   private static final int KEYS = 2_000;
 

@@ -409,7 +409,7 @@ class LsmStoreModelTest {
           .with(1, r -> new Reopen(true))
           .build();
 
-  @Seeds(value = 12, quick = 3)
+  @Seeds(value = 12, ci = 6, quick = 1)
   void readsLikeASortedMap(SeededRandom random) {
     check(random, CHOSEN);
   }

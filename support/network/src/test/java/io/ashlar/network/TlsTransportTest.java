@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /** The same promises over encrypted connections, and those of certificates. */
 @ExtendWith(NettyLeaks.class)
+@Tag("ci")
 class TlsTransportTest extends TransportContractTest {
   /** Creating keys and signatures takes longer than most of these tests. */
   private static final Map<Object, X509Bundle> BUNDLES = new HashMap<>();
@@ -260,7 +261,6 @@ class TlsTransportTest extends TransportContractTest {
 
   /** TLS read on to the end of the stream, and the connection ended without its last bytes. */
   @Test
-  @Tag("ci")
   void pausedReaderGetsTheLastBytesAfterTheOtherSideHasClosed() {
     Recorder sender = connect(recorder -> recorder.connection().pauseReading());
     sender.write("abc");

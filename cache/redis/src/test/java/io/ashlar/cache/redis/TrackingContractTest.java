@@ -16,12 +16,14 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that {@link SimulatedRedis} and a real Redis server implement client tracking in the same
  * way.
  */
+@Tag("ci")
 class TrackingContractTest {
 
   /** A connection with tracking on. */

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands, against servers in threads of this JVM. */
+@Tag("ci")
 class KvToolTest {
   @TempDir Path directory;
 
@@ -124,7 +125,6 @@ class KvToolTest {
   }
 
   @Test
-  @Tag("ci")
   void nodeJoinsAndLeaves() throws Exception {
     serve(
         "self=a",
@@ -151,7 +151,6 @@ class KvToolTest {
   }
 
   @Test
-  @Tag("ci")
   void firstPodIsReadyBeforeTheSecondOneStarts() throws Exception {
     int first = FreePorts.next();
     int second = FreePorts.next();
@@ -187,7 +186,6 @@ class KvToolTest {
 
   /** Incomplete requests once occupied all threads, so the liveness probe failed. */
   @Test
-  @Tag("ci")
   void incompleteRequestsDoNotBlockTheProbes() throws Exception {
     int port = FreePorts.next();
     serve("self=a", "members=" + a, "directory=none", "http=localhost:" + port);
@@ -210,7 +208,6 @@ class KvToolTest {
 
   /** A deletion once succeeded without effect if the only reachable node had missed the bucket. */
   @Test
-  @Tag("ci")
   void deleteFailsIfNoLeaderConfirmsThatTheBucketIsAbsent() throws Exception {
     serve("self=a", "members=" + a + "," + b, "directory=none");
     serve("self=b", "members=" + a + "," + b, "directory=none");
@@ -243,7 +240,6 @@ class KvToolTest {
 
   /** A get into a file on a full disk once exited with 0. */
   @Test
-  @Tag("ci")
   void commandFailsIfItsOutputCannotBeWritten() throws IOException {
     serve("self=a", "members=" + a, "directory=none", "partitions=4");
     assertThat(client("put", "k", "v")).as(output).isZero();

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * ProcessTest}.
  */
 @ExtendWith(NettyLeaks.class)
+@Tag("ci")
 class EverydayTroubleTest {
   private static final String ONE = "clusters: {a: {endpoints: '%s'}}\nroutes: [{cluster: a}]\n";
   private static final String TWO =
@@ -364,7 +365,6 @@ class EverydayTroubleTest {
   /** Requests that never end held all probes, so the circuit of a healthy server stayed open. */
   @ParameterizedTest
   @CsvSource({"GET /tunnel, Upgrade: tcp", "GET /events, Accept: */*", "POST /, Content-Length: 9"})
-  @Tag("ci")
   void longRequestsDoNotKeepACircuitOpen(String start, String field) throws IOException {
     AtomicLong nanos = new AtomicLong();
     UnaryOperator<String> server =

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs each configuration of {@code docs/guide.md}, with test servers in place of its addresses.
  */
 @ExtendWith(NettyLeaks.class)
+@Tag("ci")
 class RecipesTest {
   @TempDir Path folder;
   private Origin app;

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No request stops a member, and long operations refer to one revision. In virtual time. */
+@Tag("ci")
 class MapLimitsTest {
   private final VirtualGroup group = new VirtualGroup();
   private final String leader = group.leader();
@@ -132,7 +133,6 @@ class MapLimitsTest {
   }
 
   @Test
-  @Tag("ci")
   void listingFailsWhenItsRevisionHasExpired() {
     IntStream.range(0, 18).forEach(key -> put("k" + key, 990_000));
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands, over mutual TLS. Servers are threads of this process. */
+@Tag("ci")
 class RaftToolTest {
   @TempDir Path directory;
 
@@ -124,7 +125,6 @@ class RaftToolTest {
   }
 
   @Test
-  @Tag("ci")
   void changesMembers() {
     serve("a", a);
     serve("b", a + "," + b);
@@ -137,7 +137,6 @@ class RaftToolTest {
   }
 
   @Test
-  @Tag("ci")
   void backsUpRestoresAndRecovers() throws InterruptedException {
     String backup = directory.resolve("backup").toString();
     String own = "--directory=" + directory.resolve("a");

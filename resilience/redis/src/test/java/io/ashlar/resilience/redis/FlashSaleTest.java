@@ -15,8 +15,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class FlashSaleTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final Duration HOUR = Duration.ofHours(1);

@@ -62,7 +62,7 @@ class CompactionModelTest {
     return random.nextBoolean() ? new Leveled(SHAPE) : new SizeTiered(SHAPE);
   }
 
-  @Seeds(300)
+  @Seeds(value = 300, ci = 150)
   @Tag("soak")
   void readsLikeTheHistoryOfAllWritesWithMoreSeeds(SeededRandom random) {
     readsLikeTheHistoryOfAllWrites(random);

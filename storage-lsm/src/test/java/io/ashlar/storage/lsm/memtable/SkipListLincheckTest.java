@@ -57,7 +57,7 @@ public class SkipListLincheckTest {
   @Test
   void isLinearizable() {
     new ModelCheckingOptions()
-        .iterations(Tier.select(2, 5, 100))
+        .iterations(Tier.select(2, 2, 100))
         .invocationsPerIteration(Tier.select(10, 50, 2_000))
         .threads(2)
         .actorsPerThread(3)

@@ -8,9 +8,11 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.Arrays;
 import net.jpountz.lz4.LZ4Factory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What our encoder packs, read by lz4-java and by our own decoder. */
+@Tag("ci")
 class Lz4EncoderTest {
   private static final LZ4Factory REFERENCE = LZ4Factory.safeInstance();
   private static final int CASES = Tier.select(600, 3_000, 100_000);

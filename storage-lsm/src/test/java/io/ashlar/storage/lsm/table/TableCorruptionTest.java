@@ -20,12 +20,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Whatever happens to a file, a table returns the correct value or reports that it is corrupted.
  */
+@Tag("ci")
 class TableCorruptionTest {
   private static final TableOptions OPTIONS =
       SampleTable.options().withBlockBytes(256).withUniqueId(0xABCDL);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A standalone log among full disks, restarts, followers and operators. */
 @Timeout(60)
+@Tag("ci")
 class EverydayTroubleTest {
   private static final LogOptions SMALL = new LogOptions(false, 512, 2);
   private static final long CAPACITY = 20_000;

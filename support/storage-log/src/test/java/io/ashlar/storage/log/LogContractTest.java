@@ -13,9 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log keeps the contract of every log, over small segments that are used again. */
+@Tag("ci")
 class LogContractTest extends WriteAheadLogContract {
   private static final LogOptions SMALL = new LogOptions(false, 512, 3);
 

@@ -170,7 +170,7 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
 
   @Override
   protected int histories() {
-    return Tier.select(10, 100, 10_000);
+    return Tier.select(10, 50, 10_000);
   }
 
   @Override

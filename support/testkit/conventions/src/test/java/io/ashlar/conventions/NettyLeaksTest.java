@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The detector of leaks detects one. */
+@Tag("ci")
 class NettyLeaksTest {
   @Test
   void bufferThatIsNotReleasedFailsTheClass() {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.reflect.Field;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class SourcePatchTest {
   private static SourcePatch patch(String original, String replacement) {
     return new SourcePatch("io.ashlar.conventions", "MarkdownSnippets", original, replacement);

@@ -50,6 +50,13 @@ public @interface Seeds {
   int quick() default 20;
 
   /**
+   * The maximum number of derived seeds in the {@linkplain io.ashlar.testkit.Tier#CI CI tier}.
+   *
+   * @return at least 1; by default, there is no limit
+   */
+  int ci() default Integer.MAX_VALUE;
+
+  /**
    * Seeds that once failed; they run first, alongside the derived ones.
    *
    * @return the seeds, none by default

@@ -43,8 +43,8 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
     if (replayed != null) {
       return LongStream.of(SeedText.parse(replayed));
     }
-    int all = seeds.value();
-    int count = Integer.getInteger(COUNT, Tier.select(Math.min(all, seeds.quick()), all, all));
+    int most = Tier.select(seeds.quick(), seeds.ci(), seeds.value());
+    int count = Integer.getInteger(COUNT, Math.min(most, seeds.value()));
     if (count < 1) {
       throw new IllegalArgumentException("seeds=" + count + " of " + test + ", must be >= 1");
     }

@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * one seed by {@code -Dashlar.files.seed=N}. A pitfall's comment says which one-line break turns
  * its test red.
  */
+@Tag("ci")
 class LostNamesTest {
   private static final String[] DIRECTORIES = {"/", "/a", "/b", "/a/s", "/b/s", "/a/s/t"};
 

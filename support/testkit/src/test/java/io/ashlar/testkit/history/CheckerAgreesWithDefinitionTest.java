@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * many more.
  */
 @Tag("jdk")
+@Tag("ci")
 class CheckerAgreesWithDefinitionTest {
   private static final int HISTORIES = Tier.select(6_000, 6_000, 2_000_000);
   private static final int MAX_OPERATIONS = 7;

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a long history costs, in steps, which are the same on every machine. */
+@Tag("ci")
 class LongHistoryTest {
 
   /** Red when the model has only one partition. */

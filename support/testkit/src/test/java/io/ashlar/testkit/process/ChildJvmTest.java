@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("jdk")
+@Tag("ci")
 class ChildJvmTest {
   /** The exit code of what signal 9 has ended, or TerminateProcess. */
   private static final int KILLED = OS.WINDOWS.isCurrentOs() ? 1 : 128 + 9;
@@ -144,7 +145,6 @@ class ChildJvmTest {
    */
   @ParameterizedTest
   @ValueSource(strings = {"spawn", "spawn-and-wait"})
-  @Tag("ci")
   void noChildOutlivesAParentThatIsKilled(String command) {
     try (ChildJvm parent = quick().start()) {
       parent.send(command);
@@ -195,7 +195,6 @@ class ChildJvmTest {
   /** Red (it never ends) when send() writes on the calling thread. */
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  @Tag("ci")
   void aChildThatDoesNotReadWhatItIsSentIsKilledWhenTheTimeIsUp() {
     String line = "x".repeat(1 << 20);
     try (ChildJvm child = quick().arguments("deaf").timeLimit(Duration.ofSeconds(2)).start()) {

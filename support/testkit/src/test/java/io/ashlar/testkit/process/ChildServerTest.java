@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A child JVM as a server, which has an environment and a log, and receives signals. */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("ci")
 class ChildServerTest {
   private final ChildJvm.Builder server =
       ChildJvm.builder(Server.class).environment(Map.of("NAME", "alpha"));

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("jdk")
+@Tag("ci")
 class KillCyclesTest {
   private final long seed = Long.getLong("ashlar.kill.seed", 1);
   private final Random random = new Random(seed);
@@ -21,7 +22,6 @@ class KillCyclesTest {
   @TempDir private Path directory;
 
   @Test
-  @Tag("ci")
   void twentyKillsLoseNothingThatWasAcknowledged() {
     // snippet: kill-cycles
     Path file = directory.resolve("numbers");

@@ -8,9 +8,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contract accepts a correct toy store, and rejects one that lacks an fsync. */
+@Tag("ci")
 class ConcurrentWritesContractTest extends ConcurrentWritesContract<CounterFile> {
   private boolean syncs = true;
 

@@ -7,9 +7,11 @@ import io.ashlar.testkit.random.SeededRandom;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contract accepts a correct toy store, and rejects one that lacks an fsync. */
+@Tag("ci")
 class FaultHistoryContractTest extends FaultHistoryContract<CounterFile, Long> {
   private boolean syncs = true;
   private int step;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
  * places and knows the tests that fail for each.
  */
 @Tag("jdk")
+@Tag("ci")
 // snippet: contract
 class ToyLogTest extends WriteAheadLogContract {
 

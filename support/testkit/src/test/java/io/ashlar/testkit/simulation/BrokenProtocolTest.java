@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Protocols with a classic bug each: the simulation finds it, and their right versions pass. */
+@Tag("ci")
 class BrokenProtocolTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 

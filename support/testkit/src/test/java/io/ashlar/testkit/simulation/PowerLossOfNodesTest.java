@@ -22,9 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes with a disk that lose power: the worked example of docs/guide.md, and its ends. */
+@Tag("ci")
 class PowerLossOfNodesTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 

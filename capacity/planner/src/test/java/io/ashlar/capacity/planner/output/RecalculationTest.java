@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Lets Gnumeric open a workbook and recalculate it: its numbers must be Java's. Skipped without the
  * program.
  */
+@Tag("ci")
 class RecalculationTest {
   private static final double SAME = 1e-7; // per cent, so 1e-9
 

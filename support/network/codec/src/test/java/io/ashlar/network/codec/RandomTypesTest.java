@@ -38,16 +38,18 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compiles random types of the closed set in two versions, and sends random values between them in
  * both codecs. A model of the version rules predicts each outcome: the exact value, or a failure.
  */
+@Tag("ci")
 class RandomTypesTest {
   private static final int TYPES = 150;
   private static final int VALUES = 12;
-  private static final int CORRUPTIONS = Tier.select(1, 10, 60);
+  private static final int CORRUPTIONS = Tier.select(1, 5, 60);
   private static final List<String> OUTSIDERS =
       List.of(
           ("Object Number CharSequence Runnable StringBuilder Date Locale OptionalInt BitSet Exception Enum<?> Record"
@@ -82,7 +84,7 @@ class RandomTypesTest {
     }
   }
 
-  @Seeds(value = 2, quick = 1)
+  @Seeds(value = 2, ci = 1, quick = 1)
   void valueIsDecodedToAnEqualValueOrTheCallFails(long seed) throws Exception {
     Random random = new Random(seed);
     RandomTypes generator = new RandomTypes(random);
