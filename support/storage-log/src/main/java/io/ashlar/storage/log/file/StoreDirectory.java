@@ -174,9 +174,10 @@ public final class StoreDirectory implements AutoCloseable {
     } catch (NoSuchFileException e) {
       return null;
     } catch (IOException e) {
-      Path parent = file.getParent();
-      if (parent != null && Files.isRegularFile(parent)) {
-        return null; // "Not a directory" has no exception type of its own.
+      for (Path above = file.getParent(); above != null; above = above.getParent()) {
+        if (Files.isRegularFile(above)) {
+          return null; // On JDK 17, "Not a directory" has no exception type of its own.
+        }
       }
       throw new StorageException("cannot find out whether " + file + " exists", e);
     }

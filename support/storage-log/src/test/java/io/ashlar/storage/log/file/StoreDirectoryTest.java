@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,7 @@ class StoreDirectoryTest {
   }
 
   @Test
+  @Tag("jdk")
   void rejectsAPathThatIsNotADirectory() throws IOException {
     Path file = Files.createFile(temporary.resolve("file"));
 
