@@ -93,8 +93,7 @@ class RedlockExampleTest {
       RedisCommands<String, String> replica = connect(second.uri() + "/1");
       primary.configSet("repl-diskless-sync-delay", "0");
       replica.replicaof("127.0.0.1", server.port());
-      Clients.eventually()
-          .until(() -> replica.info("replication").contains("master_link_status:up"));
+      assertThat(primary.waitForReplication(1, 30_000)).as("connected replicas").isOne();
 
       replica.replicaof("127.0.0.1", 1); // A partition, which the primary does not wait for.
       assertThat(tryLock(primary, "report", "ann")).isTrue();
