@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is lost as well. Node b is stopped by a signal during every third incarnation of node a, and
  * continues afterwards. Node c, in this JVM, must then find all that was acknowledged.
  */
+@Tag("ci")
 class KillTest {
   private static final int CYCLES = Integer.getInteger("ashlar.kv.kills", Tier.select(1, 2, 50));
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mistakes that stores of this kind have made, each with the test that would have found it. */
+@Tag("ci")
 class LsmStorePitfallsTest {
   private static final byte[] KEY = {1};
   private static final byte[] OLD = {10};
@@ -508,7 +509,6 @@ class LsmStorePitfallsTest {
 
   /** Red when a range is merged from top to bottom at once: nearly all files overlap some other. */
   @Test
-  @Tag("ci")
   void aSmallRangeIsCompactedWithoutTheRestOfTheStore() {
     store.close();
     store =

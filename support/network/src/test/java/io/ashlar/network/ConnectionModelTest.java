@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * order, or the reader gets an error.
  */
 @ExtendWith(NettyLeaks.class)
+@Tag("ci")
 class ConnectionModelTest {
   private static final int CONNECTIONS = 60;
   private static final int STEPS = 25;

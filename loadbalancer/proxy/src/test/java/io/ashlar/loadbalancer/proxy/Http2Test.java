@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(NettyLeaks.class)
+@Tag("ci")
 class Http2Test {
   private static final String TO_HTTP2 =
       "clusters: {a: {endpoints: '127.0.0.1:%d', protocol: http2}}\nroutes: [{cluster: a}]";
@@ -193,7 +194,6 @@ class Http2Test {
   }
 
   @Test
-  @Tag("ci")
   void passesH2spec(@TempDir Path folder) throws Exception {
     String binary = System.getProperty("ashlar.h2spec", "");
     assumeTrue(!binary.isEmpty(), "-Dashlar.h2spec does not name the program h2spec");
@@ -221,7 +221,6 @@ class Http2Test {
 
   /** Queued uploads used up the window of their connection, which stalled the running ones. */
   @Test
-  @Tag("ci")
   void waitingUploadsDoNotBlockOtherStreams() throws Exception {
     try (Origin silent = Origin.of("");
         Origin origin = Origin.named("a");

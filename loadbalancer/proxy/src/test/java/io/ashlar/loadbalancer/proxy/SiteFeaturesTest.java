@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS, health, sessions and protection. {@link RecipesTest} has the common routes. */
 @ExtendWith(NettyLeaks.class)
+@Tag("ci")
 class SiteFeaturesTest {
   private static final String CLUSTER =
       "clusters: {a: {endpoints: %s, %s}}\nroutes: [{cluster: a}]\n";
@@ -29,7 +30,6 @@ class SiteFeaturesTest {
   @TempDir Path folder;
 
   @Test
-  @Tag("ci")
   void selectsCertificatesBySniAndRenewsThem() throws Exception {
     Certificates ca = new Certificates(folder);
     try (ReverseProxy proxy =
@@ -64,7 +64,6 @@ class SiteFeaturesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"http1", "http2"})
-  @Tag("ci")
   void verifiesServers(String protocol) throws Exception {
     Certificates ca = new Certificates(folder);
     try (ReverseProxy server =

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The replicated map and its locks, with three members in one process. */
+@Tag("ci")
 class ReplicatedMapTest {
   private static final String[] NAMES = {"alpha", "beta", "gamma"};
 
@@ -231,7 +232,6 @@ class ReplicatedMapTest {
   }
 
   @Test
-  @Tag("ci")
   void operationsWaitForALeader() {
     result(clients.get("alpha").putAsync("color", new byte[] {1}));
     stop("beta");
@@ -258,7 +258,6 @@ class ReplicatedMapTest {
 
   /** The change was tried for ten seconds after its caller had left. */
   @Test
-  @Tag("ci")
   void callsEndAtTheDeadlineOfTheirCaller() {
     ReplicatedMap client = clients.get("alpha");
     client.put("color", new byte[1]);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * The limiters' scripts as Redis runs them, but in virtual time, against the limiters that live in
  * this process: each result is the same, to the microsecond.
  */
+@Tag("ci")
 class ScriptModelTest {
   private static final int OPERATIONS = 400;
 
@@ -111,7 +112,6 @@ class ScriptModelTest {
    * {@code sliding-window.lua} adds nothing to the server's time.
    */
   @Seeds(4)
-  @Tag("ci")
   void scriptsEnforceTheLimitWhenTheServerClockMovesBackward(SeededRandom random) {
     Rate rate = Rate.of(10, Duration.ofSeconds(1));
     ScriptArguments charge = ScriptArguments.slidingWindow(rate, 10);

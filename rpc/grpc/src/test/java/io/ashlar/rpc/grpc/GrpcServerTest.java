@@ -52,6 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
+@Tag("ci")
 class GrpcServerTest {
   private static final io.grpc.Metadata.Key<String> AUTHORIZATION =
       io.grpc.Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -288,7 +289,6 @@ class GrpcServerTest {
   }
 
   @Test
-  @Tag("ci")
   void oversizedHealthCheckIsReset() {
     start();
 
@@ -299,7 +299,6 @@ class GrpcServerTest {
   }
 
   @Test
-  @Tag("ci")
   void mutualTlsIdentifiesThePeerAndCredentialsAreRequired() throws Exception {
     X509Bundle bundle =
         new CertificateBuilder()
@@ -496,7 +495,6 @@ class GrpcServerTest {
    * Unread streams of small messages filled the heap while the budget counted a twentieth of it.
    */
   @Test
-  @Tag("ci")
   void budgetCountsTheOverheadOfEachUnsentMessage() throws Exception {
     start();
 

@@ -7,8 +7,10 @@ import io.ashlar.network.Transport;
 import io.ashlar.testkit.process.FreePorts;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 
 /** The contract over TCP. */
+@Tag("ci")
 class TcpPeersTest extends PeersContractTest {
 
   @Override

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
+@Tag("ci")
 class LsmToolTest {
   @TempDir Path temporary;
   private Path directory;
@@ -110,7 +111,6 @@ class LsmToolTest {
   }
 
   @Test
-  @Tag("ci")
   void drawsLargeAndEmptyStores() throws IOException {
     Path picture = temporary.resolve("levels.svg");
     Path large = temporary.resolve("large");
