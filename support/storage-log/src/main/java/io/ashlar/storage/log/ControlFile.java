@@ -26,8 +26,9 @@ import java.util.zip.CRC32C;
  * segment, the log could continue before a position that a follower has saved.
  *
  * <p>A release must work on a full disk, so the file is overwritten in place. It has two copies of
- * its content, in different sectors. The first is fsynced before the second is written, so a power
- * loss tears at most one, and either is correct until the release deletes a segment.
+ * its content, in different sectors. One is written only while the other is intact and durable, so
+ * a power loss or a failed write tears at most one, and either is correct until the release deletes
+ * a segment.
  *
  * <p>Thread-safe.
  */
@@ -44,6 +45,9 @@ final class ControlFile implements AutoCloseable {
   private ReleasedRange released = ReleasedRange.before(1);
 
   private long durable;
+
+  /** Whether the last attempt to write the second copy failed. Guarded by {@link #writing}. */
+  private boolean secondCopyMayBeTorn;
 
   /** The highest segment number that earlier runs are known to have used, or 0. */
   private int used;
@@ -174,16 +178,25 @@ final class ControlFile implements AutoCloseable {
       replace(copy); // Overwriting would change a backup, too.
     } else {
       try (UninterruptibleChannel channel = UninterruptibleChannel.openToWrite(file)) {
+        if (secondCopyMayBeTorn) {
+          writeSecondCopy(channel, encode(released, durable)); // The first is the only intact one.
+        }
         channel.write(ByteBuffer.wrap(copy), 0);
         if (durably) {
           channel.force(false);
-          channel.write(ByteBuffer.wrap(copy), SECOND_COPY);
-          channel.force(false);
+          writeSecondCopy(channel, copy);
         }
       }
     }
     released = nextReleased;
     durable = nextDurable;
+  }
+
+  private void writeSecondCopy(UninterruptibleChannel channel, byte[] copy) {
+    secondCopyMayBeTorn = true;
+    channel.write(ByteBuffer.wrap(copy), SECOND_COPY);
+    channel.force(false);
+    secondCopyMayBeTorn = false;
   }
 
   private void replace(byte[] copy) {
