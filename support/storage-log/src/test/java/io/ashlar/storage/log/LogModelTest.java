@@ -207,7 +207,8 @@ class LogModelTest {
           rejections++;
         }
       }
-      assertThat(appended).hasSizeGreaterThan(20);
+      // At worst, the disk holds seven segments of two records, each preallocated with 4 KiB.
+      assertThat(appended).hasSizeGreaterThan(10);
       for (int restarts = random.nextInt(3); restarts > 0; restarts--) {
         log.close();
         List<String> found = new ArrayList<>();
