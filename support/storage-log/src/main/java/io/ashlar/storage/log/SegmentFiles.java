@@ -90,6 +90,7 @@ final class SegmentFiles {
         || (hasLinkCount(reserved) && !isOnlyLinkedHere(reserved))) {
       return null;
     }
+    erase(reserved);
     move(reserved, directory.log(number));
     UninterruptibleChannel file;
     try {
@@ -102,6 +103,19 @@ final class SegmentFiles {
     Segment segment = new Segment(number, directory, file, windows, options, gathered);
     segment.growInSmallSteps();
     return segment;
+  }
+
+  /**
+   * A power loss can give a segment the name of the reserve again. The segment's number is then
+   * reused, so its old records would look valid, although a recovery has not returned them.
+   */
+  private static void erase(Path reserved) {
+    try (UninterruptibleChannel file = UninterruptibleChannel.openToWrite(reserved)) {
+      int bytes = (int) Math.min(file.size(), RESERVE_BYTES);
+      file.truncate(bytes);
+      file.write(ByteBuffer.allocate(bytes), 0);
+      file.force(true);
+    }
   }
 
   private static boolean hasLinkCount(Path file) {
