@@ -190,7 +190,8 @@ class LogModelTest {
   void fullDiskLosesNothingAndIsFreedByARelease(SeededRandom seeded) {
     random = seeded;
     CrashFileSystem disk = CrashFileSystem.create();
-    disk.setCapacity(random.nextInt(30_000, 60_000));
+    // At worst, a segment has two records, and is preallocated with 4 KiB.
+    disk.setCapacity(random.nextInt(60_000, 90_000));
     LogOptions options =
         new LogOptions(
             false, 512 << random.nextInt(4), random.nextInt(4), 512L << random.nextInt(8));
@@ -207,8 +208,7 @@ class LogModelTest {
           rejections++;
         }
       }
-      // At worst, the disk holds seven segments of two records, each preallocated with 4 KiB.
-      assertThat(appended).hasSizeGreaterThan(10);
+      assertThat(appended).hasSizeGreaterThan(20);
       for (int restarts = random.nextInt(3); restarts > 0; restarts--) {
         log.close();
         List<String> found = new ArrayList<>();
