@@ -1,7 +1,6 @@
 package io.ashlar.benchmarks.runner;
 
 import static java.lang.Double.parseDouble;
-import static java.util.Comparator.comparingDouble;
 import static java.util.Comparator.comparingInt;
 import static java.util.stream.Collectors.joining;
 
@@ -13,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The results in {@code docs/benchmarks}: one data file, and the table and charts made from it. */
+/** The data file in {@code docs/benchmarks}, and the tables and charts that are made from it. */
 final class PublishedResults {
   private static final String HEADER =
       "# case | label | variant | peer | unit | Ashlar | peer's result | lowest ratio"
@@ -21,11 +20,13 @@ final class PublishedResults {
   private static final String TABLE_START = "<!-- results -->\n";
   private static final String TABLE_END = "<!-- end of results -->";
 
+  private final Path readme;
   private final Path folder;
   private final Path data;
   private final List<String> caseNames;
 
   PublishedResults(Path root) throws IOException {
+    this.readme = root.resolve("README.md");
     this.folder = root.resolve("docs/benchmarks");
     this.data = folder.resolve("results.txt");
     this.caseNames =
@@ -34,7 +35,7 @@ final class PublishedResults {
             .toList();
   }
 
-  /** Replaces the rows of one case, and writes the table and the charts again. */
+  /** Replaces the rows of one case, and writes the tables and the charts again. */
   void replace(String name, List<Comparison> rows) throws IOException {
     List<Comparison> all = new ArrayList<>(read());
     all.removeIf(row -> row.name().equals(name) || !caseNames.contains(row.name()));
@@ -50,29 +51,28 @@ final class PublishedResults {
   /** Returns the content that each generated file should have. */
   Map<Path, String> generatedFiles() throws IOException {
     List<Comparison> rows = read();
-    Path page = folder.resolve("README.md");
-    String text = Files.readString(page);
-    return Map.of(
-        page,
-        text.substring(0, text.indexOf(TABLE_START) + TABLE_START.length())
-            + ResultTable.of(rows)
-            + text.substring(text.indexOf(TABLE_END)),
-        folder.resolve("overview.svg"),
-        Charts.ratios(typicalAndWeakest(rows)),
-        folder.resolve("curves.svg"),
-        Charts.curves(rows));
+    List<LibrarySummary> libraries = LibrarySummary.of(rows);
+    List<Comparison> typicalAndWeakest =
+        libraries.stream()
+            .flatMap(library -> Stream.of(library.typical(), library.weakest()))
+            .distinct()
+            .toList();
+    return Map.ofEntries(
+        withTable(readme, LibrarySummary.table(libraries)),
+        withTable(folder.resolve("README.md"), ResultTable.of(rows)),
+        Map.entry(folder.resolve("overview.svg"), Charts.ratios(typicalAndWeakest)),
+        Map.entry(folder.resolve("curves.svg"), Charts.curves(rows)));
   }
 
-  /** Selects the first row of each suite, and its row with the lowest ratio. */
-  private static List<Comparison> typicalAndWeakest(List<Comparison> rows) {
-    List<Comparison> selected = new ArrayList<>();
-    for (String suite : rows.stream().map(Comparison::suite).distinct().toList()) {
-      List<Comparison> own =
-          rows.stream().filter(row -> row.suite().equals(suite) && row.hasCompetitor()).toList();
-      own.stream().findFirst().ifPresent(selected::add);
-      own.stream().min(comparingDouble(Comparison::ratio)).ifPresent(selected::add);
-    }
-    return selected.stream().distinct().toList();
+  private static Map.Entry<Path, String> withTable(Path page, String table) throws IOException {
+    String text = Files.readString(page);
+    return Map.entry(
+        page,
+        text.substring(0, text.indexOf(TABLE_START) + TABLE_START.length())
+            + "\n"
+            + table
+            + "\n"
+            + text.substring(text.indexOf(TABLE_END)));
   }
 
   private List<Comparison> read() throws IOException {

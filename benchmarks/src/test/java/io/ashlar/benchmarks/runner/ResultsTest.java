@@ -74,6 +74,29 @@ class ResultsTest {
   }
 
   @Test
+  void summaryHasTheStrongestPeerOfTheFirstCaseAndTheLowestRatioOfAll() {
+    List<Comparison> rows =
+        List.of(
+            row("kv/mixed", "Slow", 400),
+            row("kv/mixed", "Fast", 200),
+            row("kv/get", "Slow", 50),
+            row("kv/get", "TCP echo (physical limit)", 10),
+            row("kv/get", "HashMap (baseline)", 1),
+            row("capacity/servers", "", 100));
+
+    assertThat(LibrarySummary.table(LibrarySummary.of(rows)).lines().skip(2))
+        .containsExactly(
+            "| [distributed-kv](distributed-kv/README.md#speed) | 2× | 0.5× | Slow, Fast |");
+  }
+
+  /** Returns a result in which Ashlar takes 100 ns. */
+  private static Comparison row(String name, String peer, double peerNanos) {
+    BenchmarkCase measured = new BenchmarkCase(name, List.of(), "", List.of(), List.of(), name);
+    List<Score> ours = scores("ns/op", 100);
+    return Comparison.of(measured, ours, ours, peer, scores("ns/op", peerNanos), "");
+  }
+
+  @Test
   void oneForkCanReportItsScoreAndSecondaryResults() {
     List<String> csv = List.of("Benchmark,Score,Unit", "proxy,9,ops/s", "proxy:memory,30,MiB");
 
