@@ -448,14 +448,16 @@ class BucketTest {
     CompletableFuture<?> stuck = new CompletableFuture<>();
     Thread caller = Thread.currentThread();
     while (!stuck.isDone()) {
-      names
-          .getAsync("alias")
-          .thenRun(() -> {
+      Runnable blockOnce =
+          () -> {
             if (Thread.currentThread() != caller && stuck.complete(null)) {
               assertThatCode(never::await).doesNotThrowAnyException();
             }
-          });
+          };
+      CompletableFuture<?> attempt = names.getAsync("alias").thenRun(blockOnce);
       names.get("alias");
+      // One at a time, because calls that queue behind blocked callbacks count toward maxCalls.
+      assertThat(CompletableFuture.anyOf(attempt, stuck)).succeedsWithin(LocalCluster.PATIENCE);
     }
 
     assertThat(nested)
