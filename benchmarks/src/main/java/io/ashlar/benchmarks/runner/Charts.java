@@ -17,6 +17,8 @@ final class Charts {
   private static final int TIE_X = 640;
 
   private static final int PIXELS_PER_DOUBLING = 54;
+  private static final double MIN_RATIO = 0.125;
+  private static final double MAX_RATIO = 16;
 
   private static final int PANEL_WIDTH = 300;
   private static final int PANEL_HEIGHT = 190;
@@ -47,7 +49,7 @@ final class Charts {
     int bottom = 50 + rows.size() * ROW_HEIGHT;
     chart.text(TIE_X - 8, 16, "end", "← peer is faster");
     chart.text(TIE_X + 8, 16, "start", "Ashlar is faster →");
-    for (double tick = 0.5; tick <= 16; tick *= 2) {
+    for (double tick = MIN_RATIO; tick <= MAX_RATIO; tick *= 2) {
       chart.line("grid", ratioX(tick), 44, ratioX(tick), bottom);
       chart.text(ratioX(tick), 38, "middle", format(tick) + "×");
     }
@@ -69,7 +71,7 @@ final class Charts {
 
   /** Ratios beyond the ends of the axis are drawn at those ends. */
   private static int ratioX(double ratio) {
-    double doublings = Math.log(Math.max(0.25, Math.min(16, ratio))) / Math.log(2);
+    double doublings = Math.log(Math.max(MIN_RATIO, Math.min(MAX_RATIO, ratio))) / Math.log(2);
     return TIE_X + (int) Math.round(doublings * PIXELS_PER_DOUBLING);
   }
 
