@@ -123,7 +123,7 @@
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <hikaricp.version>6.3.3</hikaricp.version>
-    <postgres-binaries.version>17.5.0</postgres-binaries.version>
+    <postgres-binaries.version>17.11.0</postgres-binaries.version>
     <!-- The system for which PostgreSQL is downloaded; profiles below set it for others. -->
     <ashlar.postgres.platform>linux-amd64</ashlar.postgres.platform>
     <xz.version>1.12</xz.version>
