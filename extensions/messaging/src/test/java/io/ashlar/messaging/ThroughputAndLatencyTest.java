@@ -90,6 +90,7 @@ class ThroughputAndLatencyTest {
     for (Future<UUID> send : sends) {
       send.get();
     }
+    // Wait in memory first, because polling the database would add to the measured load.
     eventually(() -> assertThat(latencyByOrder.size()).as("handled orders").isEqualTo(orders));
     eventually(() -> assertThat(test.number("SELECT count(*) FROM effects")).isEqualTo(sent));
     return latencyByOrder.values().stream().sorted().toList();
