@@ -5,6 +5,9 @@ import io.ashlar.capacity.internal.Checks;
 /**
  * Calculates how many machines a load requires. Each method divides a load by the capacity of one
  * machine and rounds up, see {@link #whole}. More than 2^53 machines are rejected.
+ *
+ * <p>Requests, storage and bandwidth each require a number of servers. If the same servers provide
+ * all three, the largest number decides.
  */
 public final class Fleet {
   /**
@@ -56,15 +59,54 @@ public final class Fleet {
    * @return the number of servers
    */
   public static long servers(Rate load, Rate limit, Percent target) {
-    double share = target.fraction();
-    if (!(share > 0 && share < 1)) {
-      throw new IllegalArgumentException(
-          "target="
-              + target
-              + ", must be above 0 % and less than 100 %: a queue in front of a"
-              + " fully used server grows without bound");
-    }
-    return count(load.dividedBy(limit) / share);
+    return count(load.dividedBy(limit), target);
+  }
+
+  /**
+   * Returns how many servers are needed to store an amount of data if each may be filled
+   * completely.
+   *
+   * @param data all data, including its replicas; see {@link Storage#needed}
+   * @param limit usable storage of one server, above zero
+   * @return the number of servers
+   */
+  public static long servers(DataSize data, DataSize limit) {
+    return count(data.dividedBy(limit));
+  }
+
+  /**
+   * Returns how many servers are needed to store an amount of data at a target utilization.
+   *
+   * @param data all data, including its replicas; see {@link Storage#needed}
+   * @param limit usable storage of one server, above zero
+   * @param target share of each server's storage to fill, above 0 and less than 100 %
+   * @return the number of servers
+   */
+  public static long servers(DataSize data, DataSize limit, Percent target) {
+    return count(data.dividedBy(limit), target);
+  }
+
+  /**
+   * Returns how many servers are needed to provide a bandwidth if each may run at its limit.
+   *
+   * @param bandwidth bandwidth at the peak
+   * @param limit maximum bandwidth of one server, above zero
+   * @return the number of servers
+   */
+  public static long servers(DataRate bandwidth, DataRate limit) {
+    return count(bandwidth.dividedBy(limit));
+  }
+
+  /**
+   * Returns how many servers are needed to provide a bandwidth at a target utilization.
+   *
+   * @param bandwidth bandwidth at the peak
+   * @param limit maximum bandwidth of one server, above zero
+   * @param target utilization to stay below, above 0 and less than 100 %
+   * @return the number of servers
+   */
+  public static long servers(DataRate bandwidth, DataRate limit, Percent target) {
+    return count(bandwidth.dividedBy(limit), target);
   }
 
   /**
@@ -120,6 +162,18 @@ public final class Fleet {
       throw new IllegalArgumentException("hotShare=" + hotShare + ", must be at most 100 %");
     }
     return count(data.times(hotShare.fraction()).dividedBy(node));
+  }
+
+  private static long count(double fullyUsedMachines, Percent target) {
+    double share = target.fraction();
+    if (!(share > 0 && share < 1)) {
+      throw new IllegalArgumentException(
+          "target="
+              + target
+              + ", must be above 0 % and less than 100 %: a fully used server has no headroom,"
+              + " so its queue grows without bound or its disk overflows");
+    }
+    return count(fullyUsedMachines / share);
   }
 
   private static long count(double machines) {

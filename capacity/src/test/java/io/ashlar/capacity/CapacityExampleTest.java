@@ -57,6 +57,14 @@ class CapacityExampleTest {
         .containsExactly(993L, 139L, 10L, 4_620L);
     // end
 
+    // snippet: storage-servers
+    long byStorage = Fleet.servers(withCopies, DataSize.of(200, DataUnit.TERABYTE), Percent.of(80));
+    long byBandwidth = Fleet.servers(egress.times(3), DataRate.ofBitsPerSecond(10e9));
+
+    assertThat(byStorage).isEqualTo(555);
+    assertThat(byBandwidth).isEqualTo(45);
+    // end
+
     // snippet: cost
     Money machines = // Made-up prices for an hour. A month has 730 hours.
         Money.of("0.43", "USD")

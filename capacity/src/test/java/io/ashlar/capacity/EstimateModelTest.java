@@ -165,8 +165,14 @@ class EstimateModelTest {
       Percent share = Percent.of((double) percent);
       DataSize data = DataSize.of((double) load, DataUnit.GIBIBYTE);
       DataSize node = DataSize.of((double) limit * 1024, DataUnit.MEBIBYTE);
+      DataRate bandwidth = DataRate.ofBytesPerSecond((double) load * scale);
+      DataRate link = DataRate.ofBitsPerSecond((double) limit * 8 * scale);
 
       assertSmallest(Fleet.servers(rate, each), limit, load);
+      assertSmallest(Fleet.servers(data, node), limit, load);
+      assertSmallest(Fleet.servers(data, node, share), limit * percent, load * 100);
+      assertSmallest(Fleet.servers(bandwidth, link), limit, load);
+      assertSmallest(Fleet.servers(bandwidth, link, share), limit * percent, load * 100);
       assertSmallest(Fleet.databasePrimaries(rate, each), limit, load);
       assertSmallest(Fleet.servers(rate, each, share), limit * percent, load * 100);
       assertSmallest(
