@@ -99,44 +99,44 @@
 
     <!-- Libraries -->
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <context-propagation.version>1.2.1</context-propagation.version>
     <jspecify.version>1.0.1</jspecify.version>
     <guava.version>33.8.0-jre</guava.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <jctools.version>4.0.7</jctools.version>
     <jackson.version>2.22.4</jackson.version>
-    <jackson3.version>3.1.8</jackson3.version>
-    <snakeyaml-engine.version>3.1</snakeyaml-engine.version>
+    <jackson3.version>3.1.10</jackson3.version>
+    <snakeyaml-engine.version>3.1.1</snakeyaml-engine.version>
     <fastexcel.version>0.20.2</fastexcel.version>
     <lz4.version>1.16.0</lz4.version>
-    <zstd.version>1.5.7-4</zstd.version>
+    <zstd.version>1.5.7-29</zstd.version>
     <picocli.version>4.7.7</picocli.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <jcache.version>1.1.1</jcache.version>
     <kafka.version>4.1.2</kafka.version>
-    <spring-kafka.version>4.0.0</spring-kafka.version>
+    <spring-kafka.version>4.0.9</spring-kafka.version>
     <postgresql.version>42.7.15</postgresql.version>
 
     <!-- Tests and measurements -->
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <hikaricp.version>6.3.3</hikaricp.version>
     <postgres-binaries.version>17.11.0</postgres-binaries.version>
     <!-- The system for which PostgreSQL is downloaded; profiles below set it for others. -->
     <ashlar.postgres.platform>linux-amd64</ashlar.postgres.platform>
     <xz.version>1.12</xz.version>
-    <grpc.version>1.84.1</grpc.version>
-    <netty-pkitesting.version>4.2.18.Final</netty-pkitesting.version>
+    <grpc.version>1.84.3</grpc.version>
+    <netty-pkitesting.version>4.2.22.Final</netty-pkitesting.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <lincheck.version>3.7</lincheck.version>
     <jol.version>0.17</jol.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <caffeine.version>3.3.1</caffeine.version>
     <resilience4j.version>2.4.0</resilience4j.version>
-    <rocksdb.version>11.1.1</rocksdb.version>
+    <rocksdb.version>11.1.2</rocksdb.version>
     <concurrency-limits.version>0.5.4</concurrency-limits.version>
     <bucket4j.version>8.19.0</bucket4j.version>
     <spymemcached.version>2.12.3</spymemcached.version>

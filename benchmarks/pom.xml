@@ -35,8 +35,8 @@
     <!-- Peers of resilience, loadbalancer and storage -->
     <finagle.version>24.2.0</finagle.version>
     <failsafe.version>3.3.2</failsafe.version>
-    <spring-cloud-loadbalancer.version>5.0.2</spring-cloud-loadbalancer.version>
-    <spring-context.version>7.0.8</spring-context.version>
+    <spring-cloud-loadbalancer.version>5.0.5</spring-cloud-loadbalancer.version>
+    <spring-context.version>7.0.12</spring-context.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
 

@@ -25,7 +25,7 @@
     <micrometer-tracing.version>1.7.3</micrometer-tracing.version>
     <opentelemetry.version>1.62.0</opentelemetry.version>
     <scala.version>2.13.16</scala.version>
-    <thumbnailator.version>0.4.20</thumbnailator.version>
+    <thumbnailator.version>0.4.21</thumbnailator.version>
   </properties>
 
   <dependencyManagement>

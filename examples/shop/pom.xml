@@ -27,20 +27,20 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <ashlar.skipCoverage>true</ashlar.skipCoverage>
 
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <scala.version>2.13.18</scala.version>
-    <springdoc.version>3.2.0</springdoc.version>
+    <springdoc.version>3.2.1</springdoc.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <!-- The parent's versions precede an imported BOM, so these repeat Boot's. -->
     <hikaricp.version>7.1.0</hikaricp.version>
-    <jackson.version>2.21.8</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <kafka.version>4.4.0</kafka.version>
     <lettuce.version>7.8.0.RELEASE</lettuce.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <netty.version>4.2.20.Final</netty.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
     <netty-pkitesting.version>${netty.version}</netty-pkitesting.version>
-    <postgresql.version>42.7.14</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
   </properties>
 
   <dependencyManagement>

@@ -240,11 +240,11 @@
       <!-- Tests the classes that were compiled for Boot 3.5 on Boot 4: -Pboot4 -Dmaven.main.skip -->
       <id>boot4</id>
       <properties>
-        <spring-boot.version>4.2.0</spring-boot.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
         <lettuce.version>7.8.0.RELEASE</lettuce.version>
-        <logback.version>1.6.6</logback.version>
-        <micrometer.version>1.18.0</micrometer.version>
-        <netty.version>4.2.20.Final</netty.version>
+        <logback.version>1.6.8</logback.version>
+        <micrometer.version>1.18.1</micrometer.version>
+        <netty.version>4.2.22.Final</netty.version>
       </properties>
       <dependencies>
         <dependency>

@@ -29,7 +29,7 @@
       <!-- The version of OpenSearch's log4j-api. -->
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-core</artifactId>
-      <version>2.25.5</version>
+      <version>2.25.6</version>
     </dependency>
   </dependencies>
 
