@@ -23,11 +23,10 @@ final class MeterSet {
         registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
     if (predecessor != null && !hasWarned) {
       hasWarned = true;
-      LOG.atWarn()
-          .log(
-              "{} replaces the meter of another cache; to measure both,"
-                  + " give each a name of its own",
-              predecessor.getId());
+      LOG.warn(
+          "{} replaces the meter of another cache; to measure both,"
+              + " give each a name of its own",
+          predecessor.getId());
     }
     registration.run();
   }

@@ -4,8 +4,8 @@ package io.ashlar.loadbalancer;
  * Runs secondary work, such as logging and notifying listeners, whose failure must not affect
  * calls.
  *
- * <p>Errors and undeclared checked exceptions are included. For example, with slf4j-api 1.7 on the
- * class path, methods of version 2 are missing.
+ * <p>Errors and undeclared checked exceptions are included, such as the linkage error of a logging
+ * backend that does not match its API.
  */
 final class BestEffort {
   private BestEffort() {}

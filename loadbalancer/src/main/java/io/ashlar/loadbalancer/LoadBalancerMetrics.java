@@ -91,11 +91,10 @@ public final class LoadBalancerMetrics implements MeterBinder {
           BINDINGS.computeIfAbsent(registry, any -> new HashMap<>()).put(tags, binding);
       if (former != null) {
         former.remove();
-        LOG.atWarn()
-            .log(
-                "{} replaces the meters of a balancer that is still open; to measure both,"
-                    + " give each a name of its own",
-                balancer.name());
+        LOG.warn(
+            "{} replaces the meters of a balancer that is still open; to measure both,"
+                + " give each a name of its own",
+            balancer.name());
       }
     }
     binding.add(balancer, registry);

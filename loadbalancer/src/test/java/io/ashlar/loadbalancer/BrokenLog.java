@@ -8,10 +8,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/**
- * Makes every use of one logger throw, as with slf4j-api 1.7, whose loggers lack the methods of
- * version 2.
- */
+/** Makes every use of one logger throw, as with a logging backend that does not match its API. */
 final class BrokenLog extends TurboFilter {
   private final String logger;
 

@@ -88,7 +88,7 @@ public final class RpcTracing implements ClientInterceptor, ServerInterceptor {
     try {
       call.setMetadata(call.metadata().with(key.toLowerCase(Locale.ROOT), value));
     } catch (IllegalArgumentException e) {
-      LOG.atWarn().log("{} is not propagated: {}", key, e.getMessage());
+      LOG.warn("{} is not propagated: {}", key, e.getMessage());
     }
   }
 

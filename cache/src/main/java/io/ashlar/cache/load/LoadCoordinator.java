@@ -185,9 +185,7 @@ public final class LoadCoordinator<K, V> {
   private void logFailedRefreshes(Stream<Claim<K, V>> batch, Throwable failure) {
     List<K> keys = keysOf(batch.filter(load -> load.kind == Kind.REFRESH).toList());
     if (!keys.isEmpty()) {
-      LOG.atWarn()
-          .setCause(failure)
-          .log("cache={}, keys={}, a refresh failed, the old value stays", name, keys);
+      LOG.warn("cache={}, keys={}, a refresh failed, the old value stays", name, keys, failure);
     }
   }
 

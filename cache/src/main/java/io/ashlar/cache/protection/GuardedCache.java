@@ -289,7 +289,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
     // While a store is down, every key fails. A stack trace for each would flood the log.
     long due = nextWarningAt.get();
     if (now - due >= 0 && nextWarningAt.compareAndSet(due, now + WARNING_INTERVAL_NANOS)) {
-      LOG.atWarn().setCause(failure).log("cache={}, a load failed, the old value stays", name());
+      LOG.warn("cache={}, a load failed, the old value stays", name(), failure);
     }
   }
 

@@ -75,9 +75,8 @@ public final class EvictionDispatcher<K, V> {
     } catch (Throwable failure) {
       // Catches everything, because the caller's operation has succeeded and other notices are
       // queued behind this one.
-      LOG.atWarn()
-          .setCause(failure)
-          .log("cache={}, the eviction listener failed, cause={}", cacheName, notice.cause);
+      LOG.warn(
+          "cache={}, the eviction listener failed, cause={}", cacheName, notice.cause, failure);
     } finally {
       pending.decrementAndGet();
     }

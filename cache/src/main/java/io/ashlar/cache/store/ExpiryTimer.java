@@ -95,11 +95,10 @@ final class ExpiryTimer {
     } catch (RejectedExecutionException e) {
       // The time stays on the stack, so after the scheduler has shut down, this is logged only once
       // for each earlier end.
-      LOG.atWarn()
-          .setCause(e)
-          .log(
-              "cache={}, the scheduler rejected a task, so expired entries are not removed",
-              cacheName);
+      LOG.warn(
+          "cache={}, the scheduler rejected a task, so expired entries are not removed",
+          cacheName,
+          e);
     }
   }
 
@@ -113,9 +112,7 @@ final class ExpiryTimer {
     } catch (RuntimeException e) {
       // Thrown by the ticker, since exceptions of listeners are caught. The next write schedules
       // another task.
-      LOG.atWarn()
-          .setCause(e)
-          .log("cache={}, the ticker failed, so expired entries are not removed", name);
+      LOG.warn("cache={}, the ticker failed, so expired entries are not removed", name, e);
     }
   }
 

@@ -136,9 +136,8 @@ public final class RemovalDispatcher<K, V> {
       } catch (Throwable failure) {
         // Catches everything, because the caller's operation has succeeded and other notices are
         // queued behind this one.
-        LOG.atWarn()
-            .setCause(failure)
-            .log("cache={}, the removal listener failed, cause={}", cacheName, notice.cause);
+        LOG.warn(
+            "cache={}, the removal listener failed, cause={}", cacheName, notice.cause, failure);
       } finally {
         pending.decrementAndGet();
       }

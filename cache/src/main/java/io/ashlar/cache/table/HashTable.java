@@ -219,12 +219,11 @@ public final class HashTable<K, V> {
     }
     if (others >= SLOW_CHAIN && !warned) {
       warned = true;
-      LOG.atWarn()
-          .log(
-              "{} keys of {} share one hashCode, so each request for one compares it with all of them;"
-                  + " mix hashCode better or implement Comparable",
-              others,
-              key.getClass());
+      LOG.warn(
+          "{} keys of {} share one hashCode, so each request for one compares it with all of them;"
+              + " mix hashCode better or implement Comparable",
+          others,
+          key.getClass());
     }
     return present == null ? null : present.find(key, hash);
   }

@@ -189,11 +189,10 @@ public final class Controller {
    * and until then any commit of the old one prevails.
    */
   private void replaceGroup(Topology topology) {
-    LOG.atWarn()
-        .log(
-            "{} replaces the metadata group, which has no leader, starting from version {} of the topology",
-            links.self().name,
-            topology.version());
+    LOG.warn(
+        "{} replaces the metadata group, which has no leader, starting from version {} of the topology",
+        links.self().name,
+        topology.version());
     environment.adopt(TopologyBuilder.nextGeneration(topology));
   }
 

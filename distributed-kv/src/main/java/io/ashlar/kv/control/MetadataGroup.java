@@ -108,11 +108,10 @@ public final class MetadataGroup {
         open(topology);
       }
     } catch (RuntimeException e) {
-      LOG.atError()
-          .setCause(e)
-          .log(
-              "{} cannot start its member of the metadata group, and tries again",
-              peers.cluster().self());
+      LOG.error(
+          "{} cannot start its member of the metadata group, and tries again",
+          peers.cluster().self(),
+          e);
     } finally {
       lock.unlock();
       isReopening.set(false);

@@ -128,13 +128,12 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
             .filter(cell -> cell != null && !cell.isReadable())
             .count();
     if (count > 0) {
-      LOG.atWarn()
-          .log(
-              "{}: a scan of {} has skipped {} unreadable cells in partition {}",
-              coordinator.name,
-              binding.request.name(),
-              count,
-              partition);
+      LOG.warn(
+          "{}: a scan of {} has skipped {} unreadable cells in partition {}",
+          coordinator.name,
+          binding.request.name(),
+          count,
+          partition);
     }
   }
 }

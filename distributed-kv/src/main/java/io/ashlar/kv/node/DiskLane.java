@@ -237,7 +237,7 @@ final class DiskLane implements Outbox {
   private void checkSpace() {
     store.measure();
     if (space.isFull() && !isFull) {
-      LOG.atWarn().log("{} {}", name, Rejection.DISK_FULL.text);
+      LOG.warn("{} {}", name, Rejection.DISK_FULL.text);
     }
     isFull = space.isFull();
   }
@@ -294,7 +294,7 @@ final class DiskLane implements Outbox {
     try {
       event.run();
     } catch (RuntimeException e) {
-      LOG.atError().setCause(e).log("{} has dropped a batch of messages, and continues", name);
+      LOG.error("{} has dropped a batch of messages, and continues", name, e);
     }
   }
 
@@ -313,7 +313,7 @@ final class DiskLane implements Outbox {
       writeFailure = null;
     } catch (RuntimeException e) {
       if (writeFailure == null) {
-        LOG.atError().setCause(e).log("{} cannot write to its disk, and rejects requests", name);
+        LOG.error("{} cannot write to its disk, and rejects requests", name, e);
         released = List.of(); // Later turns produce only rejections.
       }
       writeFailure =
@@ -350,7 +350,7 @@ final class DiskLane implements Outbox {
     try {
       compaction.run();
     } catch (RuntimeException e) {
-      LOG.atInfo().log("{} frees the space of deleted data later: {}", name, e.getMessage());
+      LOG.info("{} frees the space of deleted data later: {}", name, e.getMessage());
     }
   }
 
@@ -381,10 +381,9 @@ final class DiskLane implements Outbox {
     CompletableFuture<Boolean> done = CompletableFuture.supplyAsync(this::end, thread);
     ownThread.shutdown();
     if (!done.completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS).join()) {
-      LOG.atWarn()
-          .log(
-              "{} was closed before its data was synced. Its next start is like one after a crash",
-              name);
+      LOG.warn(
+          "{} was closed before its data was synced. Its next start is like one after a crash",
+          name);
     }
   }
 
@@ -394,7 +393,7 @@ final class DiskLane implements Outbox {
       store.end();
       return true;
     } catch (RuntimeException e) {
-      LOG.atWarn().setCause(e).log("{} cannot close its directory", name);
+      LOG.warn("{} cannot close its directory", name, e);
       return false;
     }
   }

@@ -141,7 +141,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
         adopt(server.storedTopology());
       }
     } catch (IllegalStateException e) {
-      LOG.atWarn().log("{} cannot start: {}", settings.name(), e.getMessage());
+      LOG.warn("{} cannot start: {}", settings.name(), e.getMessage());
       closed();
       return;
     }
@@ -187,7 +187,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       endTurn();
     } catch (RuntimeException | OutOfMemoryError e) {
       isInTurn = false;
-      LOG.atError().setCause(e).log("{} has failed in a task, and continues", settings.name());
+      LOG.error("{} has failed in a task, and continues", settings.name(), e);
     }
   }
 

@@ -201,7 +201,7 @@ public final class Server implements Controller.Environment {
   void fence(String reason) {
     if (mismatch == null) {
       mismatch = reason;
-      LOG.atError().log("{} {}", settings.name(), reason);
+      LOG.error("{} {}", settings.name(), reason);
     }
   }
 
@@ -329,7 +329,7 @@ public final class Server implements Controller.Environment {
     NodeState next = StatusReports.stateOf(topology(), settings.name(), heartbeat);
     if (next != state) {
       state = next;
-      LOG.atInfo().log("{} {}", settings.name(), explainState());
+      LOG.info("{} {}", settings.name(), explainState());
     }
   }
 

@@ -290,11 +290,8 @@ final class AntiEntropy {
   private void warnOfSpace() {
     if (!hasWarnedOfSpace) {
       hasWarnedOfSpace = true;
-      LOG.atWarn()
-          .log(
-              "{} cannot copy its buckets in memory: it {}",
-              local.settings.name(),
-              local.full().text);
+      LOG.warn(
+          "{} cannot copy its buckets in memory: it {}", local.settings.name(), local.full().text);
     }
   }
 
@@ -323,15 +320,13 @@ final class AntiEntropy {
   private void diverged(ShardPull pull) {
     if (!pull.source.isDiverged) {
       pull.source.isDiverged = true;
-      LOG.atError()
-          .log(
-              "{} has diverged from {} in partition {} of the bucket {}: it lacks a value that it cannot repair, with the encoded key 0x{}. Write or delete that key again, or restart the faulty node with an empty directory",
-              local.settings.name(),
-              local.topology.nameOf(pull.source.member),
-              pull.held.partition,
-              pull.held.bucket.name(),
-              HexFormat.of()
-                  .formatHex(KeyLayout.encoded(Objects.requireNonNull(pull.divergedKey()))));
+      LOG.error(
+          "{} has diverged from {} in partition {} of the bucket {}: it lacks a value that it cannot repair, with the encoded key 0x{}. Write or delete that key again, or restart the faulty node with an empty directory",
+          local.settings.name(),
+          local.topology.nameOf(pull.source.member),
+          pull.held.partition,
+          pull.held.bucket.name(),
+          HexFormat.of().formatHex(KeyLayout.encoded(Objects.requireNonNull(pull.divergedKey()))));
     }
     catchUp.countDivergedShards();
     copied(pull.held, pull.source, pull.report); // One bad key must not keep a node from serving.

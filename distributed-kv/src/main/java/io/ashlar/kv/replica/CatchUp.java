@@ -66,11 +66,10 @@ final class CatchUp {
     }
     long found = local.store.completeSince(BucketStorage.SYNC);
     if (local.lane == Lane.DISK && found < self.served()) {
-      LOG.atWarn()
-          .log(
-              "{} has {}, and serves after it has copied from the other replicas",
-              self.name(),
-              found == 0 ? "an empty directory" : "an older copy of its directory");
+      LOG.warn(
+          "{} has {}, and serves after it has copied from the other replicas",
+          self.name(),
+          found == 0 ? "an empty directory" : "an older copy of its directory");
     }
     if (toCatchUp.isEmpty() && !self.isServing()) {
       local.store.markComplete(self.incarnation());
@@ -125,13 +124,12 @@ final class CatchUp {
     boolean meetsEachMajority = complete >= replicas - replicas / 2;
     if (!meetsEachMajority && hasAll && !hasWarned) {
       hasWarned = true;
-      LOG.atWarn()
-          .log(
-              "{}: {} of the {} replicas of the bucket {} may have lost data at the same time. The bucket continues with all that is left",
-              local.settings.name(),
-              replicas - complete,
-              replicas,
-              held.bucket.name());
+      LOG.warn(
+          "{}: {} of the {} replicas of the bucket {} may have lost data at the same time. The bucket continues with all that is left",
+          local.settings.name(),
+          replicas - complete,
+          replicas,
+          held.bucket.name());
     }
     return meetsEachMajority || hasAll;
   }

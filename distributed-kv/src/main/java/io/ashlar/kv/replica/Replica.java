@@ -141,7 +141,7 @@ public final class Replica {
     if (readFailure == null && e instanceof CorruptionException) {
       readFailure =
           "has a corrupt file: restart it with an empty directory (" + e.getMessage() + ")";
-      LOG.atError().setCause(e).log("{} {}", local.settings.name(), readFailure);
+      LOG.error("{} {}", local.settings.name(), readFailure, e);
     }
   }
 

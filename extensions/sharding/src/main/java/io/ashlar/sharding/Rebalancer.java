@@ -212,7 +212,7 @@ public final class Rebalancer {
         BucketMove move =
             new BucketMove(cluster, job.recovery(), job.schema(), settings, group, target);
         MoveReport moved = new MoveReport(group.cardinality(), move.run(), move.longestPause());
-        LOG.atInfo().log("Moved from {} to {}: {}", source, target, moved);
+        LOG.info("Moved from {} to {}: {}", source, target, moved);
 
         report = report.plus(moved);
       }

@@ -146,7 +146,7 @@ final class LeaderListeners implements Leadership {
       listener.accept(value);
     } catch (Throwable e) {
       // The others must learn of the change, too: one of them ends the work of a former leader.
-      LOG.atError().setCause(e).log("{}: a listener of the leadership has failed", name);
+      LOG.error("{}: a listener of the leadership has failed", name, e);
     }
   }
 

@@ -86,7 +86,7 @@ final class LeaderThread {
           Thread.sleep(PAUSE_MILLIS);
         }
       } catch (InterruptedException e) {
-        LOG.atDebug().log("{}: the pause of the leader's task was interrupted", name);
+        LOG.debug("{}: the pause of the leader's task was interrupted", name);
       }
     }
   }
@@ -97,9 +97,7 @@ final class LeaderThread {
       return true;
     } catch (Throwable e) {
       if (current == token) {
-        LOG.atError()
-            .setCause(e)
-            .log("{}: the task of the leader has failed in term {}", name, token);
+        LOG.error("{}: the task of the leader has failed in term {}", name, token, e);
       }
       return false;
     }

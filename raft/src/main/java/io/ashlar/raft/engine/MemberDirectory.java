@@ -83,12 +83,11 @@ record MemberDirectory(
                 + " is corrupt, and no other member is configured to heal from: list the others, or restore a backup with RaftRecovery",
             e);
       }
-      LOG.atWarn()
-          .log(
-              "{} moves its corrupt directory to {}, and gets the state from the others: {}",
-              settings.label(),
-              aside,
-              e.getMessage());
+      LOG.warn(
+          "{} moves its corrupt directory to {}, and gets the state from the others: {}",
+          settings.label(),
+          aside,
+          e.getMessage());
       SnapshotStore.delete(aside);
       Files.move(own, aside, StandardCopyOption.ATOMIC_MOVE);
       SnapshotStore.fsync(parent);
@@ -155,7 +154,7 @@ record MemberDirectory(
     try {
       SnapshotStore.delete(folder);
     } catch (IOException | UncheckedIOException e) {
-      LOG.atWarn().setCause(e).log("cannot delete {}", folder);
+      LOG.warn("cannot delete {}", folder, e);
     }
   }
 }

@@ -245,14 +245,13 @@ final class Network implements PeerHandler {
                   settings.cluster().self(),
                   core.membership().clusterId()));
     } else if (witnesses.own().isBehind(handshake.witness())) {
-      LOG.atWarn()
-          .log(
-              "{} has an older copy of its directory than {} has seen. It continues as a new incarnation. Never copy a directory back: empty it",
-              settings.label(),
-              name);
+      LOG.warn(
+          "{} has an older copy of its directory than {} has seen. It continues as a new incarnation. Never copy a directory back: empty it",
+          settings.label(),
+          name);
       reincarnate();
     } else if (isSuperseded(handshake)) {
-      LOG.atInfo().log(
+      LOG.info(
           "{} is no member of its group, and continues as a new incarnation", settings.label());
       reincarnate();
     } else if (handshake.progress().isBehind(witnesses.of(name))) {

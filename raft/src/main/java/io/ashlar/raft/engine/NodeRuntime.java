@@ -113,11 +113,10 @@ public final class NodeRuntime {
     if (members.size() > 1
         && (settings.cluster().bootstraps() || settings.isInMemory())
         && settings.founders().equals(List.of(name))) {
-      LOG.atWarn()
-          .log(
-              "{} is configured as the only founder, but its group has {}: list them all",
-              settings.label(),
-              members);
+      LOG.warn(
+          "{} is configured as the only founder, but its group has {}: list them all",
+          settings.label(),
+          members);
     }
   }
 
@@ -179,9 +178,7 @@ public final class NodeRuntime {
             .thenAcceptAsync(
                 listener, task -> Threads.daemon(settings.label() + "-failure", task).start())
             .exceptionally(e -> {
-              LOG.atError()
-                  .setCause(e)
-                  .log("{}: a listener of the failure has failed", settings.label());
+              LOG.error("{}: a listener of the failure has failed", settings.label(), e);
               return null;
             });
   }
@@ -269,7 +266,7 @@ public final class NodeRuntime {
     }
     return result
         .exceptionally(failure -> {
-          LOG.atError().setCause(failure).log("{} has failed", name);
+          LOG.error("{} has failed", name, failure);
           return otherwise;
         })
         .completeOnTimeout(otherwise, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)

@@ -286,12 +286,11 @@ final class RaftEngine implements Network.Inputs {
     lastProgress = progress;
     core.setEligible(stuckChecks < STUCK_CHECKS && drained == null);
     if (stuckChecks == STUCK_CHECKS) {
-      LOG.atWarn()
-          .log(
-              "{}: the state machine or a callback in its thread has made no progress for {} ms{}",
-              settings.label(),
-              STUCK_CHECKS * CHECK_MILLIS,
-              applier.stack());
+      LOG.warn(
+          "{}: the state machine or a callback in its thread has made no progress for {} ms{}",
+          settings.label(),
+          STUCK_CHECKS * CHECK_MILLIS,
+          applier.stack());
     }
     if (stuckChecks >= STUCK_CHECKS) {
       core.stepDown("its state machine makes no progress");
@@ -495,11 +494,8 @@ final class RaftEngine implements Network.Inputs {
   @Override
   public void closed() {
     if (end == null) {
-      LOG.atWarn()
-          .log(
-              "{} {}. Close a member before its Peers and their transport",
-              settings.label(),
-              NO_LOOP);
+      LOG.warn(
+          "{} {}. Close a member before its Peers and their transport", settings.label(), NO_LOOP);
       end(NO_LOOP, new IllegalStateException(name + " " + NO_LOOP));
     }
   }
@@ -537,7 +533,7 @@ final class RaftEngine implements Network.Inputs {
   private void fail(Throwable cause) {
     if (end == null) {
       observer.failed(cause);
-      LOG.atError().setCause(cause).log("{} stops and must be restarted", settings.label());
+      LOG.error("{} stops and must be restarted", settings.label(), cause);
       Throwable reason = cause.getCause();
       end("has failed: " + cause + (reason == null ? "" : ", caused by " + reason), cause);
     }

@@ -70,7 +70,7 @@ final class Reconfiguration {
   private void append(Membership next) {
     goal = core.commitIndex();
     long index = core.changeMembership(next);
-    LOG.atInfo().log(
+    LOG.info(
         "{} changes the membership at entry {} to version {} with {}",
         label,
         index,

@@ -97,7 +97,7 @@ final class RoleReporter {
     String reason =
         ID.matcher(next.reason())
             .replaceAll(id -> Matcher.quoteReplacement(names.apply(Integer.parseInt(id.group(1)))));
-    LOG.atInfo().log("{} {} in term {}: {}", label, verb, next.term(), reason);
+    LOG.info("{} {} in term {}: {}", label, verb, next.term(), reason);
   }
 
   /**

@@ -139,7 +139,7 @@ final class SnapshotDownload {
         e.addSuppressed(f);
       }
       loop.execute(() -> {
-        LOG.atWarn().setCause(e).log("{} could not store a snapshot and begins again", name);
+        LOG.warn("{} could not store a snapshot and begins again", name, e);
         wasCorrupt = e instanceof CorruptionException;
         reset();
       });

@@ -148,8 +148,7 @@ final class SnapshotMaker {
       loop.execute(() -> {
         if (end == null) {
           lastBytes = snapshot.length();
-          LOG.atInfo().log(
-              "{} has a snapshot up to entry {}, {} bytes", name, applied.index(), lastBytes);
+          LOG.info("{} has a snapshot up to entry {}, {} bytes", name, applied.index(), lastBytes);
           onMade.accept(snapshot);
         }
       });
@@ -170,7 +169,7 @@ final class SnapshotMaker {
   private void fail(Throwable cause) {
     loop.execute(() -> {
       if (supported) {
-        LOG.atWarn().setCause(cause).log("{} could not make a snapshot", name);
+        LOG.warn("{} could not make a snapshot", name, cause);
       }
       CompletableFuture<Long> failed = running;
       running = null;

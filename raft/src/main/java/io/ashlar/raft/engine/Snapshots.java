@@ -197,7 +197,7 @@ final class Snapshots implements SnapshotDownload.Owner {
       store.deleteBefore(
           Math.min(Objects.requireNonNull(newest).mark().index(), backups.oldestIndex()));
     } catch (IOException | RuntimeException e) {
-      LOG.atWarn().setCause(e).log("{} could not delete an old snapshot", name);
+      LOG.warn("{} could not delete an old snapshot", name, e);
     }
   }
 
@@ -320,7 +320,7 @@ final class Snapshots implements SnapshotDownload.Owner {
       }
       return new SnapshotPiece(id, offset, snapshot.length(), snapshot.read(offset, bytes));
     } catch (IOException | RuntimeException | Error e) {
-      LOG.atWarn().log("{} cannot read its snapshot, and makes a new one: {}", name, e.toString());
+      LOG.warn("{} cannot read its snapshot, and makes a new one: {}", name, e.toString());
       loop.execute(() -> {
         maker.replaceSoon();
         appendEntry.run();

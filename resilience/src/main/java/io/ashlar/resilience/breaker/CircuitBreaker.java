@@ -548,10 +548,11 @@ public final class CircuitBreaker implements Guard {
 
   /** Uses the same keys as the load balancer's log of health. */
   private void log(CircuitState from, CircuitState to, String reason) {
-    boolean opens = to == CircuitState.OPEN || to == CircuitState.FORCED_OPEN;
-    if (opens || to == CircuitState.CLOSED) {
-      (opens ? LOG.atWarn() : LOG.atInfo())
-          .log("circuit {} was {}, is {}: {}", name, from, to, reason);
+    String message = "circuit {} was {}, is {}: {}";
+    if (to == CircuitState.OPEN || to == CircuitState.FORCED_OPEN) {
+      LOG.warn(message, name, from, to, reason);
+    } else if (to == CircuitState.CLOSED) {
+      LOG.info(message, name, from, to, reason);
     }
   }
 

@@ -24,9 +24,7 @@ public final class CallbackFailures {
   public void add(String what, Throwable failure) {
     long total = count.incrementAndGet();
     if (Long.bitCount(total) == 1) {
-      log.atWarn()
-          .setCause(failure)
-          .log("{}={}, {}, {} such failures so far", kind, name, what, total);
+      log.warn("{}={}, {}, {} such failures so far", kind, name, what, total, failure);
     }
   }
 

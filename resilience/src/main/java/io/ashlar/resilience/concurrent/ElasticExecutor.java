@@ -135,7 +135,7 @@ public final class ElasticExecutor implements Executor, AutoCloseable {
       try {
         task.run();
       } catch (Throwable e) {
-        LOG.atError().setCause(e).log("a task of {} failed", name);
+        LOG.error("a task of {} failed", name, e);
       }
       MDC.clear();
       if (virtualThreads != null && ++count % TASKS_PER_YIELD == 0) {

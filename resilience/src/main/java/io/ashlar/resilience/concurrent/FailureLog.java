@@ -58,10 +58,10 @@ public final class FailureLog {
       }
       if (logged.add(failure.getClass())) {
         loggedAt = now;
-        log.atWarn().setCause(failure).log("{} has failed and will retry", job);
+        log.warn("{} has failed and will retry", job, failure);
       } else if (now.isAfter(loggedAt.plus(REMINDER_INTERVAL))) {
         loggedAt = now;
-        log.atWarn().log(toString());
+        log.warn(toString());
       }
       return failures;
     } finally {
@@ -74,7 +74,7 @@ public final class FailureLog {
     lock.lock();
     try {
       if (last != null) {
-        log.atInfo().log("{} has recovered after {} failures", job, failures);
+        log.info("{} has recovered after {} failures", job, failures);
 
         last = null;
         failures = 0;

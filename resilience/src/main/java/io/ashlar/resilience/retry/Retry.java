@@ -252,11 +252,10 @@ public final class Retry implements Guard {
   private void noteEmptyBudget(int attempt, @Nullable Throwable failure) {
     long count = unaffordable.incrementAndGet();
     if ((count & (count - 1)) == 0) {
-      LOG.atWarn()
-          .log(
-              "the budget of retry {} is empty, {} calls were not retried so far",
-              options.name(),
-              count);
+      LOG.warn(
+          "the budget of retry {} is empty, {} calls were not retried so far",
+          options.name(),
+          count);
     }
     if (failure != null && failure.getSuppressed().length == 0) {
       failure.addSuppressed(

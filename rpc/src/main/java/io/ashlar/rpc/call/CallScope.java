@@ -127,9 +127,7 @@ public abstract class CallScope implements IncomingCall {
             try {
               action.run();
             } catch (Throwable e) {
-              LOG.atError()
-                  .setCause(e)
-                  .log("an action of {} failed after its cancellation", method());
+              LOG.error("an action of {} failed after its cancellation", method(), e);
             }
           }
         });

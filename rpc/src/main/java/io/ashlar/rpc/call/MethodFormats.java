@@ -113,7 +113,7 @@ public final class MethodFormats {
         try {
           return declared.toFailure(cause);
         } catch (IllegalAccessException | RuntimeException e) {
-          LOG.atError().setCause(e).log("{} cannot send its {}", method, declared.type.getName());
+          LOG.error("{} cannot send its {}", method, declared.type.getName(), e);
         }
       }
     }
@@ -131,9 +131,7 @@ public final class MethodFormats {
         try {
           return withCause(declared.create(detail, general), general);
         } catch (ReflectiveOperationException | RuntimeException e) {
-          LOG.atWarn()
-              .setCause(e)
-              .log("cannot create the {} of the server", declared.type.getName());
+          LOG.warn("cannot create the {} of the server", declared.type.getName(), e);
         }
       }
     }

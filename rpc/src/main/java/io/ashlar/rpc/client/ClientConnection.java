@@ -260,7 +260,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   private void endCheck(long sent) {
     if (checking && pingNanos == sent && !hasEnded()) {
-      LOG.atInfo().log("resets the connection with {}, which was idle", connection.remoteAddress());
+      LOG.info("resets the connection with {}, which was idle", connection.remoteAddress());
 
       reset("no response to a ping after a quiet time");
     }
@@ -499,7 +499,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     draining = true;
     link.retire(this, code == StatusCode.UNAVAILABLE);
     if (code != StatusCode.UNAVAILABLE) {
-      LOG.atWarn().log("{} ends the connection: {}", connection.remoteAddress(), goAwayReason);
+      LOG.warn("{} ends the connection: {}", connection.remoteAddress(), goAwayReason);
     }
   }
 

@@ -135,7 +135,7 @@ final class EndpointLink {
             return;
           }
           if (failures > 0) {
-            LOG.atInfo().log("connected with {} after {} attempts", address(), failures + 1);
+            LOG.info("connected with {} after {} attempts", address(), failures + 1);
           }
           lastFailure = "the last connection has ended"; // earlier failures explain no later one
           ClientConnection previous = ready.getAndSet(connection);
@@ -198,8 +198,7 @@ final class EndpointLink {
     }
     failures++;
     if ((failures & (failures - 1)) == 0) {
-      LOG.atInfo().log(
-          "no connection with {} after {} attempts: {}", address(), failures, lastFailure);
+      LOG.info("no connection with {} after {} attempts: {}", address(), failures, lastFailure);
     }
     lastDelay = BACKOFF.nanos(failures, lastDelay, random);
     resting = true;

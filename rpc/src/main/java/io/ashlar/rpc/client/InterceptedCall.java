@@ -126,9 +126,7 @@ final class InterceptedCall implements OutgoingCall, Traced {
       try {
         listener.accept(failure);
       } catch (Throwable e) {
-        LOG.atError()
-            .setCause(e)
-            .log("an interceptor's listener failed at the end of {}", method());
+        LOG.error("an interceptor's listener failed at the end of {}", method(), e);
       }
     }
   }

@@ -170,7 +170,7 @@ public abstract class CallContext extends CallScope implements Traced {
           try {
             listener.accept(reason == null ? null : exceptionOf(reason, -1));
           } catch (Throwable e) {
-            LOG.atError().setCause(e).log("a listener failed at the end of {}", method());
+            LOG.error("a listener failed at the end of {}", method(), e);
           }
         });
     if (ended) {
@@ -226,14 +226,12 @@ public abstract class CallContext extends CallScope implements Traced {
 
   private void writeLog(Failure reason, Throwable thrown) {
     if (reason.isUnexpected() && !(isAbandoned() && followsFromCancellation(thrown))) {
-      LOG.atError().setCause(thrown).log("{} failed", method());
+      LOG.error("{} failed", method(), thrown);
     } else if (HandlerExceptions.hidesItsCause(reason) && !isCancelled()) {
       // Under overload, these come in large numbers.
       long count = method.stats().count(reason.code()) + 1;
       if (count <= ALWAYS_LOGGED || Long.bitCount(count) == 1) {
-        LOG.atWarn()
-            .setCause(thrown)
-            .log("{} failed with {}, {} times so far", method(), reason.code(), count);
+        LOG.warn("{} failed with {}, {} times so far", method(), reason.code(), count, thrown);
       }
     }
   }
@@ -249,7 +247,7 @@ public abstract class CallContext extends CallScope implements Traced {
           if (thrown != null
               && !followsFromCancellation(thrown)
               && HandlerExceptions.classify(thrown, formats, method).isUnexpected()) {
-            LOG.atError().setCause(thrown).log("{} failed after its caller had left", method);
+            LOG.error("{} failed after its caller had left", method, thrown);
           }
         });
   }

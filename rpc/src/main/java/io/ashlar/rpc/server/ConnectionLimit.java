@@ -25,12 +25,11 @@ public final class ConnectionLimit {
       return open.add(connection);
     }
     if (Long.bitCount(++rejected) == 1) {
-      LOG.atWarn()
-          .log(
-              "Rejected a connection from {} because maxConnections={}, {} times so far",
-              connection.remoteAddress(),
-              limit,
-              rejected);
+      LOG.warn(
+          "Rejected a connection from {} because maxConnections={}, {} times so far",
+          connection.remoteAddress(),
+          limit,
+          rejected);
     }
     return false;
   }

@@ -76,9 +76,7 @@ final class HandlerExceptions {
       return Failure.describedValue(
           CompactCodec.ofDefaults().format((Type) detail.getClass()), detail);
     } catch (RuntimeException e) {
-      LOG.atError()
-          .setCause(e)
-          .log("the detail of an RpcException cannot be sent: {}", detail.getClass());
+      LOG.error("the detail of an RpcException cannot be sent: {}", detail.getClass(), e);
       return null;
     }
   }

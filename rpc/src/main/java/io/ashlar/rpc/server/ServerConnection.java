@@ -479,7 +479,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
       if (left > 0) {
         watchPause(left);
       } else {
-        LOG.atInfo().log(
+        LOG.info(
             "resets the connection with {}, which takes no responses", connection.remoteAddress());
         connection.reset();
       }

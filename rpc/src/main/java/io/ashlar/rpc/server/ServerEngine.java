@@ -163,7 +163,7 @@ public final class ServerEngine {
     try {
       return !closed.get() && settings.health().getAsBoolean();
     } catch (Throwable e) {
-      LOG.atError().setCause(e).log("the health check of {} failed", this);
+      LOG.error("the health check of {} failed", this, e);
       return false;
     }
   }

@@ -213,7 +213,7 @@ public abstract class FramedConnection<T>
     try {
       connection.executor().execute(task);
     } catch (RejectedExecutionException e) {
-      LOG.atDebug().log("the transport of {} is closed", connection);
+      LOG.debug("the transport of {} is closed", connection);
     }
   }
 
@@ -490,8 +490,7 @@ public abstract class FramedConnection<T>
         reader.read(bytes, this);
       }
     } catch (ProtocolException | CodecException e) {
-      LOG.atInfo().log(
-          "closes the connection with {}: {}", connection.remoteAddress(), e.getMessage());
+      LOG.info("closes the connection with {}: {}", connection.remoteAddress(), e.getMessage());
       goAway(StatusCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
     } finally {
       afterRead();

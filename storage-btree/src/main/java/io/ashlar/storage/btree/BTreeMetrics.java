@@ -107,11 +107,10 @@ public final class BTreeMetrics implements MeterBinder {
           registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
       if (predecessor != null && !hasWarned) {
         hasWarned = true;
-        LOG.atWarn()
-            .log(
-                "{} replaces the meter of an object that is still open; to measure both,"
-                    + " give each a name of its own",
-                predecessor.getId());
+        LOG.warn(
+            "{} replaces the meter of an object that is still open; to measure both,"
+                + " give each a name of its own",
+            predecessor.getId());
       }
       return name;
     }

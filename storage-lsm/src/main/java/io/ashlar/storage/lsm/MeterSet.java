@@ -28,11 +28,10 @@ final class MeterSet {
         registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
     if (predecessor != null && !hasWarned) {
       hasWarned = true;
-      LOG.atWarn()
-          .log(
-              "{} replaces the meter of an object that is still open; to measure both,"
-                  + " give each a name of its own",
-              predecessor.getId());
+      LOG.warn(
+          "{} replaces the meter of an object that is still open; to measure both,"
+              + " give each a name of its own",
+          predecessor.getId());
     }
     own.add(registration.get());
   }

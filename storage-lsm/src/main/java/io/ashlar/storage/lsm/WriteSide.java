@@ -448,8 +448,7 @@ final class WriteSide implements AutoCloseable {
       }
     } finally {
       if (!maintenance.stop(this::hasManySmallTables, longestWait)) {
-        LOG.atWarn()
-            .log("{} is closed although a flush or compaction has not ended", engine.directory);
+        LOG.warn("{} is closed although a flush or compaction has not ended", engine.directory);
       }
       pace.press(0); // Wakes delayed writers, which then find the store closed.
     }

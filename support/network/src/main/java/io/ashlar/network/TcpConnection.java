@@ -411,7 +411,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private void rejected(Throwable reason) {
     if (reason instanceof ClosedChannelException) {
       // Health checks connect and leave, every second.
-      LOG.atDebug().log("{} left before the connection was secure", remoteAddress);
+      LOG.debug("{} left before the connection was secure", remoteAddress);
 
       failed(new IOException(remoteAddress + " ended the connection before it was secure", reason));
     } else {
@@ -543,9 +543,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
       cause = asIoException(reason);
       abort(ctx);
     } else {
-      LOG.atError()
-          .setCause(failure)
-          .log("the handler of the connection with {} failed", remoteAddress);
+      LOG.error("the handler of the connection with {} failed", remoteAddress, failure);
       cause = asIoException(failure);
       reset();
     }

@@ -370,7 +370,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     if (!closed
         && now - next >= 0
         && nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
-      LOG.atWarn().setCause(cause).log("cache={}, {}", name(), problem);
+      LOG.warn("cache={}, {}", name(), problem, cause);
     }
   }
 

@@ -126,9 +126,7 @@ final class TrackingConnection {
           }
           fail(failure);
           if (!closed) {
-            LOG.atDebug()
-                .setCause(failure)
-                .log("no connection to {}, next attempt in {} ms", uri, pauseMillis);
+            LOG.debug("no connection to {}, next attempt in {} ms", uri, pauseMillis, failure);
             long nextPause = Math.min(heartbeatMillis, 2 * pauseMillis);
             scheduler.schedule(() -> connect(nextPause), pauseMillis, TimeUnit.MILLISECONDS);
           }
@@ -174,7 +172,7 @@ final class TrackingConnection {
     if (current.compareAndSet(connection, null)) {
       fail(new IllegalStateException("connection lost: " + uri));
       if (!closed) {
-        LOG.atWarn().log("The connection to {} is lost, and is opened again", uri);
+        LOG.warn("The connection to {} is lost, and is opened again", uri);
       }
       owner.down(this);
       if (connection.isOpen()) {

@@ -80,7 +80,7 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
     if (!metadata.getOrDefault(OWN + "prefix", options.prefix()).equals(options.prefix())) {
       return Optional.empty();
     } else if (service.get("Port").number() == 0) {
-      LOG.atWarn().log("the instance {} is ignored: it has no port", id);
+      LOG.warn("the instance {} is ignored: it has no port", id);
       return Optional.empty();
     }
     String host = service.get("Address").text();
@@ -101,7 +101,7 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
       metadata.keySet().removeIf(name -> name.startsWith(OWN));
       return Optional.of(endpoint.withMetadata(metadata));
     } catch (IllegalArgumentException e) {
-      LOG.atWarn().log("the instance {} is ignored: {}", id, e.toString());
+      LOG.warn("the instance {} is ignored: {}", id, e.toString());
       return Optional.empty();
     }
   }

@@ -107,7 +107,7 @@ final class Heartbeat implements Registration {
     try {
       presence.leave();
     } catch (RuntimeException e) {
-      LOG.atWarn().log("{}: {} was not removed and will expire: {}", scope, name, e.toString());
+      LOG.warn("{}: {} was not removed and will expire: {}", scope, name, e.toString());
     } finally {
       order.unlock();
     }

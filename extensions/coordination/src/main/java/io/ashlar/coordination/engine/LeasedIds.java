@@ -78,12 +78,11 @@ public final class LeasedIds implements IdGenerator {
         try {
           snowflake.close();
         } catch (RuntimeException e) {
-          LOG.atWarn()
-              .log(
-                  "{}: the worker number of {} was not freed and will expire: {}",
-                  scope,
-                  name,
-                  e.toString());
+          LOG.warn(
+              "{}: the worker number of {} was not freed and will expire: {}",
+              scope,
+              name,
+              e.toString());
         }
       });
       scope.remove(this);

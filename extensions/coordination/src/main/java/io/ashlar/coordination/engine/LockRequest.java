@@ -178,8 +178,7 @@ final class LockRequest {
     try {
       grant.release();
     } catch (RuntimeException e) {
-      LOG.atWarn()
-          .log("{}: the release of the lock {} is not acknowledged: {}", scope, name, e.toString());
+      LOG.warn("{}: the release of the lock {} is not acknowledged: {}", scope, name, e.toString());
       scope.workers().run(() -> retryRelease(scope, grant));
     } finally {
       if (wasInterrupted) {

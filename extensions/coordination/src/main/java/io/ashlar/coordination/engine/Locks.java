@@ -149,12 +149,11 @@ final class Locks {
         return;
       } else if (isLost) {
         scope.locksLost.increment();
-        LOG.atWarn()
-            .log(
-                "{}: the lock {} is lost: {}",
-                scope,
-                name,
-                scope.isClosing() ? "it was still held at closing" : "its lease has ended");
+        LOG.warn(
+            "{}: the lock {} is lost: {}",
+            scope,
+            name,
+            scope.isClosing() ? "it was still held at closing" : "its lease has ended");
       }
       scope.locksHeld.decrement();
       holds.remove(name, this);

@@ -49,7 +49,7 @@ final class Registry implements ServiceRegistry {
       try {
         subscriber.follower.awaitAttempt(FIRST_LIST_WAIT);
         if (Objects.requireNonNull(subscriber.lists.latest()).isEmpty()) {
-          LOG.atWarn().log("{}: no instance of the service {} is known yet", scope, service);
+          LOG.warn("{}: no instance of the service {} is known yet", scope, service);
         }
         Runnable unused = subscriber.lists.subscribe(listener);
       } catch (Throwable e) {

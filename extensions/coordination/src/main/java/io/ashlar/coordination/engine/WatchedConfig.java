@@ -125,7 +125,7 @@ final class WatchedConfig implements ConfigStore {
       ConfigSnapshot snapshot = versions.decode(entry);
       violation = versions.violation(snapshot);
       if (violation == null) {
-        LOG.atInfo().log(
+        LOG.info(
             "{}: version {} of {} has the keys {}",
             scope,
             snapshot.version(),
@@ -147,9 +147,8 @@ final class WatchedConfig implements ConfigStore {
   }
 
   private void reject(InvalidConfigException violation) {
-    LOG.atWarn()
-        .log(
-            "{}: version {} stays, because {}", scope, current().version(), violation.getMessage());
+    LOG.warn(
+        "{}: version {} stays, because {}", scope, current().version(), violation.getMessage());
     scope.configsRejected.increment();
     rejections.publish(violation);
   }

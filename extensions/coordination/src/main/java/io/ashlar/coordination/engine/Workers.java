@@ -115,7 +115,7 @@ final class Workers {
         } catch (InterruptedException e) {
           wasInterrupted = true;
         } catch (ExecutionException | TimeoutException e) {
-          LOG.atWarn().log("closing did not finish within {}; leases will expire instead", maxWait);
+          LOG.warn("closing did not finish within {}; leases will expire instead", maxWait);
         }
       }
     }

@@ -52,7 +52,7 @@ final class InstanceFormat {
               .withMetadata(metadata);
       return Optional.of(new Directory.Instance(endpoint, !"false".equals(fields.get("healthy"))));
     } catch (IllegalArgumentException e) {
-      LOG.atWarn().log("the instance {} is ignored: {}", entry.key(), e.toString());
+      LOG.warn("the instance {} is ignored: {}", entry.key(), e.toString());
       return Optional.empty();
     }
   }

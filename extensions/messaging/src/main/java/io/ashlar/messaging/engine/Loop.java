@@ -39,19 +39,8 @@ public final class Loop {
   }
 
   public Loop(String name, Step step) {
-    requireFluentLogging();
     failureLog = new FailureLog(LOG, name, Failures::describe);
     thread = Threads.nonDaemon("ashlar " + name, () -> repeat(step));
-  }
-
-  /** Kafka's client depends on SLF4J 1.7, with which a loop would die of its first warning. */
-  private static void requireFluentLogging() {
-    try {
-      Object unused = LOG.atTrace();
-    } catch (LinkageError e) {
-      throw new IllegalStateException(
-          "Ashlar needs org.slf4j:slf4j-api 2: declare it in your build", e);
-    }
   }
 
   public void start() {

@@ -65,9 +65,7 @@ public final class Watchdog {
       expiry = new TimeoutException("the handler of " + subject.get() + " exceeded " + limit);
       expiry.setStackTrace(thread.getStackTrace());
       timeouts.increment();
-      LOG.atWarn()
-          .setCause(expiry)
-          .log("{} interrupts a handler and aborts its transaction", owner);
+      LOG.warn("{} interrupts a handler and aborts its transaction", owner, expiry);
       try {
         connection.abort(Runnable::run);
       } catch (SQLException | RuntimeException e) {

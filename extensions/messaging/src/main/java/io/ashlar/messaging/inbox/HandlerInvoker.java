@@ -160,26 +160,24 @@ final class HandlerInvoker {
     ReceivedMessage message = failure.message();
     String description = Failures.describe(failure.cause());
     if (failure.delayMillis() != RetryPolicy.NEVER) {
-      LOG.atWarn()
-          .log(
-              "{}: attempt {} of message {} has failed; next attempt in {} ms: {}",
-              group,
-              failure.attempt(),
-              message.id,
-              failure.delayMillis(),
-              description);
+      LOG.warn(
+          "{}: attempt {} of message {} has failed; next attempt in {} ms: {}",
+          group,
+          failure.attempt(),
+          message.id,
+          failure.delayMillis(),
+          description);
       onRetry.run();
       return;
     }
-    LOG.atError()
-        .setCause(failure.cause())
-        .log(
-            "{}: message {} is a dead letter after {} attempts; key {} is parked until you call"
-                + " retry or discard",
-            group,
-            message.id,
-            failure.attempt(),
-            message.envelope.key());
+    LOG.error(
+        "{}: message {} is a dead letter after {} attempts; key {} is parked until you call"
+            + " retry or discard",
+        group,
+        message.id,
+        failure.attempt(),
+        message.envelope.key(),
+        failure.cause());
   }
 
   InboxStats stats(Duration lag) {

@@ -46,13 +46,12 @@ final class MemberPositions implements PositionStore {
   @Override
   public void stop(int partition, String reason) {
     if (table.stopIfAt(partition, expected(partition), reason)) {
-      LOG.atError()
-          .log(
-              "{} has stopped partition {}: {}. Send lost messages again with Outbox.replay,"
-                  + " and then call Inbox.resume",
-              group,
-              partition,
-              reason);
+      LOG.error(
+          "{} has stopped partition {}: {}. Send lost messages again with Outbox.replay,"
+              + " and then call Inbox.resume",
+          group,
+          partition,
+          reason);
     }
     markStale(partition);
   }

@@ -206,7 +206,7 @@ final class KafkaSubscription implements Subscription {
       store.stop(partition.partition(), reason);
       return;
     }
-    LOG.atWarn().log("{} continues with the oldest records, because {}", name, reason);
+    LOG.warn("{} continues with the oldest records, because {}", name, reason);
     long first = requireNonNull(consumer.beginningOffsets(List.of(partition)).get(partition));
     seek(partition, at(awaitTopicId(topics.requestId(topic)), first));
   }
@@ -347,7 +347,7 @@ final class KafkaSubscription implements Subscription {
         (attempted, failure) -> {
           if (failure != null) {
             committed = Map.of();
-            LOG.atDebug().log("{} could not commit its offsets: {}", name, failure.toString());
+            LOG.debug("{} could not commit its offsets: {}", name, failure.toString());
           }
         });
   }
@@ -359,7 +359,7 @@ final class KafkaSubscription implements Subscription {
     try {
       consumer.close(CLOSE_TIMEOUT);
     } catch (KafkaException e) {
-      LOG.atWarn().setCause(e).log("{} could not leave its group", name);
+      LOG.warn("{} could not leave its group", name, e);
     }
   }
 

@@ -116,12 +116,8 @@ final class TopicRelay {
       failures.increment();
       if (batch.size() == 1 && tables.reject(held, batch.get(0), Failures.describe(e))) {
         String id = envelopes.get(0).headers().get(Envelope.ID);
-        LOG.atError()
-            .setCause(e)
-            .log(
-                "Message {} for {} is a dead letter; its key waits for retry or discard",
-                id,
-                topic);
+        LOG.error(
+            "Message {} for {} is a dead letter; its key waits for retry or discard", id, topic, e);
       }
       release();
       return;

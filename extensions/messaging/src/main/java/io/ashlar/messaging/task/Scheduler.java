@@ -126,9 +126,8 @@ final class Scheduler {
 
     if (!valid.equals(expression)) {
       if (!valid.equals(entry.supersededBy)) {
-        LOG.atWarn()
-            .log(
-                "schedule {}: {} is superseded by {} of another instance", name, expression, valid);
+        LOG.warn(
+            "schedule {}: {} is superseded by {} of another instance", name, expression, valid);
       }
       entry.supersededBy = valid;
       return pause(entry.schedule.next(now), now);

@@ -90,7 +90,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
   }
 
   void start() {
-    risks().forEach(risk -> LOG.atWarn().log("{}: {}", this, risk));
+    risks().forEach(risk -> LOG.warn("{}: {}", this, risk));
     if (outbox != null) {
       outbox.route(outboxTopic(), submitter);
     }

@@ -296,11 +296,10 @@ final class Workers<T> {
             logDeadLetter(task.id(), task.attempts(), task.failure(), null);
           }
           default ->
-              LOG.atError()
-                  .log(
-                      "{}: task {} is lost, because its key was evicted or deleted",
-                      name,
-                      reply.string());
+              LOG.error(
+                  "{}: task {} is lost, because its key was evicted or deleted",
+                  name,
+                  reply.string());
         }
       }
       unreported.forEach(this::recorded);
@@ -321,8 +320,7 @@ final class Workers<T> {
       if (lost != null) {
         lost.abort();
         fenced.increment();
-        LOG.atWarn()
-            .log("{}: the lease on task {} was lost, so this attempt does not count", name, id);
+        LOG.warn("{}: the lease on task {} was lost, so this attempt does not count", name, id);
       }
     }
 
@@ -342,28 +340,26 @@ final class Workers<T> {
     private void recordedFailure(Report report) {
       Lease task = report.lease();
       if (report.action() == Action.RETRY) {
-        LOG.atWarn()
-            .log(
-                "{}: attempt {} of task {} has failed; next attempt in {} ms: {}",
-                name,
-                task.attempt,
-                task.id,
-                report.delayMillis(),
-                report.description());
+        LOG.warn(
+            "{}: attempt {} of task {} has failed; next attempt in {} ms: {}",
+            name,
+            task.attempt,
+            task.id,
+            report.delayMillis(),
+            report.description());
       } else {
         logDeadLetter(task.id, task.attempt, report.description(), report.failure());
       }
     }
 
     private void logDeadLetter(String id, int attempts, String failure, @Nullable Throwable cause) {
-      LOG.atError()
-          .setCause(cause)
-          .log(
-              "{}: task {} is dead after {} attempts; call retry or discard: {}",
-              name,
-              id,
-              attempts,
-              failure);
+      LOG.error(
+          "{}: task {} is dead after {} attempts; call retry or discard: {}",
+          name,
+          id,
+          attempts,
+          failure,
+          cause);
     }
 
     @Override
@@ -371,9 +367,7 @@ final class Workers<T> {
       try {
         run();
       } catch (RuntimeException e) {
-        LOG.atWarn()
-            .setCause(e)
-            .log("{}: {} tasks will run again when their leases expire", name, held.size());
+        LOG.warn("{}: {} tasks will run again when their leases expire", name, held.size(), e);
       }
     }
   }

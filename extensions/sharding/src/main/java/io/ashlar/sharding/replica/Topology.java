@@ -77,7 +77,7 @@ final class Topology {
     monitors.forEach(Thread::start);
     try {
       if (!checked.await(maxWait.toNanos(), TimeUnit.NANOSECONDS)) {
-        LOG.atWarn().log("{} starts without knowing all nodes: {}", name, nodes);
+        LOG.warn("{} starts without knowing all nodes: {}", name, nodes);
       }
     } catch (InterruptedException e) {
       throw SqlWaits.interrupted(e);
@@ -103,7 +103,7 @@ final class Topology {
         }
       } catch (SQLException | RuntimeException e) {
         if ((first || node.status != null) && !closed) {
-          LOG.atWarn().log("{} cannot use {}: {}", name, node.name, e.toString());
+          LOG.warn("{} cannot use {}: {}", name, node.name, e.toString());
         }
         node.lastFailure = e;
         node.status = null;
@@ -175,11 +175,10 @@ final class Topology {
             Long.parseLong(line.group(2), 16) << 32 | Long.parseLong(line.group(3), 16));
       }
     } catch (SQLException e) {
-      LOG.atWarn()
-          .log(
-              "{} cannot tell which commits survived the failover; GRANT EXECUTE ON FUNCTION pg_read_file(text): {}",
-              name,
-              e.toString());
+      LOG.warn(
+          "{} cannot tell which commits survived the failover; GRANT EXECUTE ON FUNCTION pg_read_file(text): {}",
+          name,
+          e.toString());
     }
     return forks;
   }
@@ -190,8 +189,7 @@ final class Topology {
             known -> known == null || known.timeline() < next.timeline() ? next : known);
     if (old != null && old.timeline() < next.timeline()) {
       failovers.increment();
-      LOG.atWarn()
-          .log("{} now writes to {} on timeline {}", name, next.node().name, next.timeline());
+      LOG.warn("{} now writes to {} on timeline {}", name, next.node().name, next.timeline());
     }
   }
 

@@ -252,12 +252,11 @@ public final class Saga implements AutoCloseable {
   private void reportOverdue() throws SQLException {
     long count = log.countOverdue(overdueAfter, lease);
     if (overdue.getAndSet(count) < count) {
-      LOG.atWarn()
-          .log(
-              "{} sagas of {} are older than {} or belong to a release that no longer runs; see listUnfinished",
-              count,
-              name,
-              overdueAfter);
+      LOG.warn(
+          "{} sagas of {} are older than {} or belong to a release that no longer runs; see listUnfinished",
+          count,
+          name,
+          overdueAfter);
     }
   }
 
@@ -322,7 +321,7 @@ public final class Saga implements AutoCloseable {
       }
       return moveTo(row.step() + (row.backward() ? -1 : 1), row.backward(), row.status().failure());
     } catch (Exception | Error e) {
-      LOG.atDebug().setCause(e).log("Step {} of saga {} has failed", step.name(), call.id());
+      LOG.debug("Step {} of saga {} has failed", step.name(), call.id(), e);
       String text = (step.name() + ": " + e).replace('\0', ' ');
       String failure = text.substring(0, Math.min(text.length(), MAX_FAILURE_LENGTH));
       int attempts = row.attempts() + 1;
@@ -343,7 +342,7 @@ public final class Saga implements AutoCloseable {
     try {
       return retryIf.test(failure);
     } catch (Exception | Error e) {
-      LOG.atWarn().setCause(e).log("retryIf of {} has failed", name);
+      LOG.warn("retryIf of {} has failed", name, e);
       return false;
     }
   }
@@ -363,16 +362,15 @@ public final class Saga implements AutoCloseable {
 
   private void report(SagaStatus status) {
     stuck.increment();
-    LOG.atError()
-        .log(
-            "Saga {} of {} is stuck at {}. Fix the cause, and call resume.",
-            status.id(),
-            name,
-            status.failure());
+    LOG.error(
+        "Saga {} of {} is stuck at {}. Fix the cause, and call resume.",
+        status.id(),
+        name,
+        status.failure());
     try {
       onStuck.accept(status);
     } catch (Exception | Error e) {
-      LOG.atWarn().setCause(e).log("onStuck of {} has failed", name);
+      LOG.warn("onStuck of {} has failed", name, e);
     }
   }
 

@@ -108,12 +108,11 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
     }
     for (String other : configured) {
       if (areSimilar(normalized(name), normalized(other))) {
-        LOG.atWarn()
-            .log(
-                "the cache {} is not configured and uses ashlar.cache.defaults. Is"
-                    + " ashlar.cache.caches.{} meant for it?",
-                name,
-                other);
+        LOG.warn(
+            "the cache {} is not configured and uses ashlar.cache.defaults. Is"
+                + " ashlar.cache.caches.{} meant for it?",
+            name,
+            other);
       }
     }
   }

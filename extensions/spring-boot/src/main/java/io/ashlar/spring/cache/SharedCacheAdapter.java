@@ -157,8 +157,7 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
   private void complain(RemoteStoreException failure) {
     long count = failures.incrementAndGet();
     if (Long.bitCount(count) == 1) {
-      LOG.atWarn()
-          .log("cache {} was bypassed {} times so far: {}", getName(), count, failure.getMessage());
+      LOG.warn("cache {} was bypassed {} times so far: {}", getName(), count, failure.getMessage());
     }
   }
 

@@ -104,7 +104,7 @@ final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
         .getPropertySources()
         .addFirst(new MapPropertySource("ashlarRpcPort", Map.of("local.rpc.port", started.port())));
     listeners.forEach(listener -> listener.accept(started));
-    LOG.atInfo().log("rpc server listens on {}", started.address());
+    LOG.info("rpc server listens on {}", started.address());
   }
 
   private RpcServer listen(RpcServerBuilder builder) {

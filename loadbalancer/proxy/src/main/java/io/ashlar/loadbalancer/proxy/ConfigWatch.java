@@ -63,7 +63,7 @@ final class ConfigWatch {
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
       Runnable reload =
           () -> {
-            LOG.atInfo().log("SIGHUP: reloading {}", file);
+            LOG.info("SIGHUP: reloading {}", file);
             check(true);
           };
       MethodHandle run =
@@ -78,7 +78,7 @@ final class ConfigWatch {
               MethodHandleProxies.asInterfaceInstance(
                   handler, MethodHandles.dropArguments(run, 0, signal)));
     } catch (ReflectiveOperationException e) {
-      LOG.atInfo().log("SIGHUP is not available here; changes of {} are still applied", file);
+      LOG.info("SIGHUP is not available here; changes of {} are still applied", file);
     }
   }
 

@@ -163,7 +163,7 @@ public final class ReverseProxy implements AutoCloseable {
       } else {
         engine.update(next.settings);
         engine.context().reloads().apply();
-        LOG.atInfo().log("the configuration has changed: {}", changes);
+        LOG.info("the configuration has changed: {}", changes);
       }
       return changes;
     } catch (IllegalArgumentException e) {
@@ -181,7 +181,7 @@ public final class ReverseProxy implements AutoCloseable {
   /** Counts and logs a configuration that cannot be used. The current one stays. */
   void reject(String reason) {
     engine.context().reloads().reject(reason);
-    LOG.atWarn().log("the new configuration is rejected, and the current one stays: {}", reason);
+    LOG.warn("the new configuration is rejected, and the current one stays: {}", reason);
   }
 
   /** {@return the address of the first listener, with its actual port} */

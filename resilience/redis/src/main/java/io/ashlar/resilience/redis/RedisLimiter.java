@@ -233,9 +233,7 @@ public final class RedisLimiter {
     failures.increment();
     long count = failures.sum();
     if ((count & (count - 1)) == 0) {
-      LOG.atWarn()
-          .setCause(failure)
-          .log("limiter={} continues without Redis, {} failures so far", name, count);
+      LOG.warn("limiter={} continues without Redis, {} failures so far", name, count, failure);
     }
   }
 

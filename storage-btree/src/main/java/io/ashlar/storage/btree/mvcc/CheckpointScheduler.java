@@ -137,9 +137,7 @@ final class CheckpointScheduler {
     } catch (IllegalStateException closed) {
       LOG.debug("The store was closed before its checkpoint began", closed);
     } catch (StorageException e) {
-      LOG.atWarn()
-          .setCause(e)
-          .log("A checkpoint of {} has failed; its commits remain in the log", options.name());
+      LOG.warn("A checkpoint of {} has failed; its commits remain in the log", options.name(), e);
     }
   }
 }

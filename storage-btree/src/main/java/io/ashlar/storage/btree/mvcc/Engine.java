@@ -140,7 +140,7 @@ public final class Engine implements AutoCloseable {
       file = StoreFiles.open(directory, options);
       Engine engine = new Engine(directory, file, options);
       if (engine.recoveredCommits > 0) {
-        LOG.atInfo().log("Recovered {} commits from the log of {}", engine.recoveredCommits, path);
+        LOG.info("Recovered {} commits from the log of {}", engine.recoveredCommits, path);
       }
       return engine;
     } catch (Throwable e) {
@@ -531,9 +531,7 @@ public final class Engine implements AutoCloseable {
           checkpoints.take(log, () -> {});
         }
       } catch (StorageException e) {
-        LOG.atWarn()
-            .setCause(e)
-            .log("The store in {} was not closed cleanly, and will replay its log", directory);
+        LOG.warn("The store in {} was not closed cleanly, and will replay its log", directory, e);
       }
     });
   }

@@ -79,13 +79,12 @@ final class RedoLog implements AutoCloseable {
     }
 
     if (dropped != null) {
-      LOG.atWarn()
-          .log(
-              "The log in {} ends after commit {} with an incomplete record: {}. A crash can cause this;"
-                  + " after a copy, it means that commits are missing",
-              directory,
-              lastReplayed,
-              dropped);
+      LOG.warn(
+          "The log in {} ends after commit {} with an incomplete record: {}. A crash can cause this;"
+              + " after a copy, it means that commits are missing",
+          directory,
+          lastReplayed,
+          dropped);
     }
   }
 
@@ -157,7 +156,7 @@ final class RedoLog implements AutoCloseable {
       writable().roll();
     } catch (StorageException e) {
       // On a full disk the checkpoint must still free pages.
-      LOG.atDebug().setCause(e).log("The checkpoint keeps the current segment of {}", directory);
+      LOG.debug("The checkpoint keeps the current segment of {}", directory, e);
     }
     return writable().written();
   }

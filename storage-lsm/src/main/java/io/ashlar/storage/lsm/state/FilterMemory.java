@@ -45,8 +45,7 @@ public final class FilterMemory {
       long left = memory.applyAsLong(indexes);
       if (left < 0 && !hasWarned) {
         hasWarned = true;
-        LOG.atWarn()
-            .log("the indexes of tables take {} bytes, which is more than memoryBytes", indexes);
+        LOG.warn("the indexes of tables take {} bytes, which is more than memoryBytes", indexes);
       }
       for (OpenTable table : fromTopToBottom) {
         left -= table.reader.filterBytes();

@@ -33,9 +33,7 @@ public final class Health {
       }
       failure = cause;
     }
-    LOG.atError()
-        .setCause(cause)
-        .log("{}: {}; the store is read-only until it is reopened", name, what);
+    LOG.error("{}: {}; the store is read-only until it is reopened", name, what, cause);
   }
 
   /** Returns the error that made the store read-only, or null. */

@@ -89,7 +89,7 @@ public final class Replay {
       throw new CorruptionException(e.getMessage() + ADVICE, e);
     }
     if (result.corruption() != null) {
-      LOG.atWarn().log("{}; taken from it: {} writes", result.corruption(), result.records());
+      LOG.warn("{}; taken from it: {} writes", result.corruption(), result.records());
     }
     return result;
   }

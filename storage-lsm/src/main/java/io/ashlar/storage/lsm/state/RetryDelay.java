@@ -56,8 +56,7 @@ final class RetryDelay {
     if (!(cause instanceof IOException || cause instanceof OutOfMemoryError)) {
       throw error;
     }
-    LOG.atWarn()
-        .log("{} {}, and is retried later: {}", work, error.getMessage(), cause.getMessage());
+    LOG.warn("{} {}, and is retried later: {}", work, error.getMessage(), cause.getMessage());
     boolean isDiskFull = cause instanceof IOException && !(cause instanceof FileSystemException);
     last = isDiskFull && reserve.free() ? null : new FailedAttempt(error, nanoTime.getAsLong());
     return error;

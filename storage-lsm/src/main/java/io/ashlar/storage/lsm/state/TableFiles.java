@@ -240,7 +240,7 @@ public final class TableFiles implements TableAccess {
       Files.deleteIfExists(directory.table(number));
     } catch (IOException | StorageException e) {
       Path file = directory.path().resolve(FileKind.TABLE.name(number));
-      LOG.atWarn().setCause(e).log("{} could not be deleted", file);
+      LOG.warn("{} could not be deleted", file, e);
     }
   }
 }

@@ -397,7 +397,7 @@ public final class Manifest implements AutoCloseable {
     try {
       return create();
     } catch (StorageException e) {
-      LOG.atDebug().setCause(e).log("the manifest grows beyond {} bytes", limit);
+      LOG.debug("the manifest grows beyond {} bytes", limit, e);
       return null;
     }
   }

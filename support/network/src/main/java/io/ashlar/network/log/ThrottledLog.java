@@ -35,7 +35,7 @@ public final class ThrottledLog {
 
   public void warn(String line, @Nullable Throwable failure) {
     if (logged.size() < maxLines && logged.add(line)) {
-      logger.atWarn().setCause(failure).log("{}: {}", self, line);
+      logger.warn("{}: {}", self, line, failure);
     } else if (!logged.contains(line)) {
       suppressed++;
     }
@@ -43,7 +43,7 @@ public final class ThrottledLog {
 
   public void info(String line) {
     if (logged.size() < maxLines && logged.add(line)) {
-      logger.atInfo().log("{}: {}", self, line);
+      logger.info("{}: {}", self, line);
     }
   }
 
@@ -58,9 +58,7 @@ public final class ThrottledLog {
   public void startPeriod() {
     logged.clear();
     if (suppressed > 0) {
-      logger
-          .atWarn()
-          .log("{}: {} further warnings about connections were suppressed", self, suppressed);
+      logger.warn("{}: {} further warnings about connections were suppressed", self, suppressed);
       suppressed = 0;
     }
   }

@@ -66,13 +66,12 @@ final class Watchdog {
         probe();
       } else if (++waited == INTERVALS) {
         blocked = true;
-        LOG.atWarn()
-            .log(
-                "{}: the event loop has been blocked for {} ms, and serves no peer. Handlers and"
-                    + " callbacks must not block. Its stack:{}",
-                name,
-                timeoutMillis,
-                stack());
+        LOG.warn(
+            "{}: the event loop has been blocked for {} ms, and serves no peer. Handlers and"
+                + " callbacks must not block. Its stack:{}",
+            name,
+            timeoutMillis,
+            stack());
       }
     }
   }

@@ -1,9 +1,11 @@
 package io.ashlar.conventions;
 
+import static io.ashlar.conventions.Repository.ROOT;
+import static io.ashlar.conventions.Repository.filesIn;
+import static io.ashlar.conventions.Repository.textOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -15,8 +17,6 @@ import org.junit.jupiter.api.Test;
 /** Checks that concern the pages of all modules. */
 @Tag("lint")
 class RepositoryPagesTest {
-  private static final Path ROOT =
-      MarkdownSnippets.moduleDirectory().resolve("../../..").normalize();
   private static final Pattern LOCAL_LINK = Pattern.compile("]\\((?![a-z]+:)[^)\\s]+\\)");
   private static final Pattern EXPORT_TO_EVERYONE = Pattern.compile("exports ([\\w.]+);");
   private static final String DESCRIPTOR = "src/main/java/module-info.java";
@@ -74,18 +74,5 @@ class RepositoryPagesTest {
     return filesIn(ROOT.toFile(), "README.md")
         .filter(readme -> textOf(readme).contains(label))
         .map(Path::getParent);
-  }
-
-  private static String textOf(Path page) {
-    return String.join("\n", MarkdownSnippets.linesOf(page));
-  }
-
-  /** Skips the build's output, which other modules are changing while this test runs. */
-  private static Stream<Path> filesIn(File folder, String suffix) {
-    return Stream.ofNullable(folder.listFiles())
-        .flatMap(Stream::of)
-        .filter(file -> !file.getName().equals("target") && !file.getName().startsWith("."))
-        .flatMap(file -> file.isDirectory() ? filesIn(file, suffix) : Stream.of(file.toPath()))
-        .filter(file -> file.toString().endsWith(suffix));
   }
 }

@@ -148,7 +148,7 @@ public final class AccessLog implements AutoCloseable {
       file.write(lines.toString().getBytes(StandardCharsets.UTF_8));
       file.flush();
       if (isBroken) {
-        LOG.atInfo().log("the access log is written again; {} lines were lost so far", dropped());
+        LOG.info("the access log is written again; {} lines were lost so far", dropped());
       }
       isBroken = false;
     } catch (IOException e) {

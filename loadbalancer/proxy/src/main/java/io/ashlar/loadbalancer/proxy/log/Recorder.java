@@ -58,18 +58,17 @@ public final class Recorder {
       if (needsOperator
           && now - next >= 0
           && nextWarnings.compareAndSet(cause.ordinal(), next, now + WARNING_INTERVAL_NANOS)) {
-        LOG.atWarn()
-            .log(
-                "{} {} ({} so far): {}; cluster={} endpoint={} client={} requestId={} detail={}",
-                entry.status(),
-                cause.label(),
-                count,
-                cause.description(),
-                entry.cluster(),
-                entry.endpoint(),
-                entry.client(),
-                entry.requestId(),
-                Json.quoted(entry.detail()));
+        LOG.warn(
+            "{} {} ({} so far): {}; cluster={} endpoint={} client={} requestId={} detail={}",
+            entry.status(),
+            cause.label(),
+            count,
+            cause.description(),
+            entry.cluster(),
+            entry.endpoint(),
+            entry.client(),
+            entry.requestId(),
+            Json.quoted(entry.detail()));
       }
     }
     if (accessLog.isOpen()) {
