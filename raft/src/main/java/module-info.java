@@ -1,8 +1,7 @@
 /**
  * Leader election and replicated state machines using the Raft consensus algorithm.
  *
- * <p>Begin with {@link io.ashlar.raft.RaftNode}. {@link io.ashlar.raft.core} is the algorithm
- * alone, without I/O, threads or clocks. Micrometer is optional.
+ * <p>Begin with {@link io.ashlar.raft.RaftNode}. Micrometer is optional.
  */
 @SuppressWarnings("module") // The map is compiled after this module.
 module io.ashlar.raft {
@@ -14,7 +13,6 @@ module io.ashlar.raft {
   requires static org.jspecify;
 
   exports io.ashlar.raft;
-  exports io.ashlar.raft.core;
   exports io.ashlar.raft.client to
       io.ashlar.raft.map;
   exports io.ashlar.raft.wire to

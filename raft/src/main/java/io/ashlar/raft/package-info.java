@@ -6,8 +6,8 @@
  * replicate the commands of a {@link io.ashlar.raft.StateMachine}. A cluster works while more than
  * half of its members can reach each other.
  *
- * <p>The algorithm itself is in {@link io.ashlar.raft.core}, without I/O, threads or clocks. The
- * internal package {@code engine} connects it to a disk, a network and a clock.
+ * <p>The algorithm itself is in the internal package {@code core}, without I/O, threads or clocks.
+ * The internal package {@code engine} connects it to a disk, a network and a clock.
  */
 @NullMarked
 package io.ashlar.raft;

@@ -1,9 +1,16 @@
 package io.ashlar.raft;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import io.ashlar.conventions.ModuleArchitecture;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
@@ -33,6 +40,22 @@ class ArchitectureTest extends ModuleArchitecture {
         .onlyDependOnClassesThat()
         .resideInAnyPackage("java..", "org.jspecify..", "io.ashlar.raft.core..")
         .check(mainClasses());
+  }
+
+  @Test
+  void apiDoesNotMentionTheAlgorithm() {
+    List<String> signatures = new ArrayList<>();
+    for (JavaClass type : mainClasses()) {
+      Class<?> api = type.reflect();
+      if (api.getPackageName().equals("io.ashlar.raft") && Modifier.isPublic(api.getModifiers())) {
+        Stream.<Executable>concat(
+                Stream.of(api.getDeclaredMethods()), Stream.of(api.getDeclaredConstructors()))
+            .filter(each -> (each.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0)
+            .forEach(each -> signatures.add(each.toGenericString()));
+      }
+    }
+
+    assertThat(signatures).isNotEmpty().noneMatch(each -> each.contains("io.ashlar.raft.core"));
   }
 
   /** They use the API's interfaces and exceptions, such as the state machine. */
