@@ -4,17 +4,14 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;
-import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
 import io.ashlar.raft.wire.Fields;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The Java types of the commands and results of a {@link TypedStateMachine}.
+ * The Java types of the commands and results of a {@link TypedStateMachine}. Queries have {@link
+ * QueryTypes}.
  *
  * <p>Each encoded command and result includes a description of its type, so that another release of
  * the application can match fields and enum constants by name. The overhead is roughly the total
@@ -24,12 +21,16 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param <R> the type of results
  */
 public final class CommandTypes<C, R> {
-  private final Described<C> commands;
-  private final Described<R> results;
+  /** Null if the application has supplied a format. */
+  final @Nullable Class<C> commandClass;
 
-  private CommandTypes(Format<C> commands, Format<R> results) {
-    this.commands = new Described<>(commands);
-    this.results = new Described<>(results);
+  private final DescribedFormat<C> commands;
+  private final DescribedFormat<R> results;
+
+  private CommandTypes(@Nullable Class<C> commandClass, Format<C> commands, Format<R> results) {
+    this.commandClass = commandClass;
+    this.commands = new DescribedFormat<>(commands);
+    this.results = new DescribedFormat<>(results);
   }
 
   /**
@@ -43,7 +44,7 @@ public final class CommandTypes<C, R> {
    */
   public static <C, R> CommandTypes<C, R> of(Class<C> commands, Class<R> results) {
     Codec codec = CompactCodec.ofDefaults();
-    return of(codec.format(commands), codec.format(results));
+    return new CommandTypes<>(commands, codec.format(commands), codec.format(results));
   }
 
   /**
@@ -55,7 +56,7 @@ public final class CommandTypes<C, R> {
    * @param <R> the type of results
    */
   public static <C, R> CommandTypes<C, R> of(Format<C> commands, Format<R> results) {
-    return new CommandTypes<>(commands, results);
+    return new CommandTypes<>(null, commands, results);
   }
 
   /**
@@ -68,12 +69,7 @@ public final class CommandTypes<C, R> {
   }
 
   C decodeCommand(byte[] bytes) {
-    ByteInput in = Fields.input(bytes);
-    return commands.decode(Fields.array(in), in);
-  }
-
-  byte[] encodeResult(R result) {
-    return results.encode(result);
+    return commands.decode(bytes);
   }
 
   /**
@@ -99,37 +95,5 @@ public final class CommandTypes<C, R> {
           "the command was applied once, but its result cannot be encoded: " + in.readText());
     }
     return results.decode(description, in);
-  }
-
-  private static final class Described<T> {
-    private static final int MAX_DECODERS = 64;
-
-    private final Format<T> format;
-    private final byte[] description;
-    private final Map<ByteBuffer, Decoder<T>> decoders = new ConcurrentHashMap<>();
-
-    Described(Format<T> format) {
-      this.format = format;
-      this.description = format.description();
-    }
-
-    byte[] encode(T value) {
-      ByteOutput out = new ByteOutput(description.length + 64);
-      out.writeArray(description);
-      format.write(value, out);
-      return out.toByteArray();
-    }
-
-    @SuppressWarnings("NullAway") // null only if the application has encoded null
-    T decode(byte[] written, ByteInput in) {
-      if (Arrays.equals(written, description)) {
-        return format.read(in);
-      } else if (decoders.size() > MAX_DECODERS) {
-        decoders.clear();
-      }
-      return decoders
-          .computeIfAbsent(ByteBuffer.wrap(written), key -> format.decoderOf(written))
-          .read(in);
-    }
   }
 }

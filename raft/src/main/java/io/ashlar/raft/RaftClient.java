@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Executes commands exactly once, queries the state, and administers a group.
@@ -110,7 +112,7 @@ public final class RaftClient implements AutoCloseable {
    * @param <R> the type of results
    */
   public <C, R> CompletableFuture<R> callAsync(CommandTypes<C, R> types, C command) {
-    return send(Request.Kind.SESSION, types, command);
+    return send(Request.Kind.SESSION, () -> types.encodeCommand(command), types::decodeResult);
   }
 
   /**
@@ -124,16 +126,16 @@ public final class RaftClient implements AutoCloseable {
   }
 
   /**
-   * Runs a linearizable query of a {@link TypedStateMachine}, which writes nothing to the log.
+   * Runs a linearizable query of a {@link QueryableStateMachine}, which writes nothing to the log.
    *
-   * @param types the state machine's command and result types
+   * @param types the state machine's query and response types
    * @param query the query
-   * @param <C> the type of commands and queries
-   * @param <R> the type of results
-   * @return the result of {@link TypedStateMachine#read}
+   * @param <Q> the type of queries
+   * @param <A> the type of responses
+   * @return the result of {@link QueryableStateMachine#read}
    */
-  public <C, R> R query(CommandTypes<C, R> types, C query) {
-    return types.decodeResult(query(types.encodeCommand(query)));
+  public <Q, A> A query(QueryTypes<Q, A> types, Q query) {
+    return types.responses.decode(query(types.encodeQuery(query)));
   }
 
   /**
@@ -146,22 +148,23 @@ public final class RaftClient implements AutoCloseable {
   }
 
   /**
-   * {@return a future of {@link #query(CommandTypes, Object)}}
+   * {@return a future of {@link #query(QueryTypes, Object)}}
    *
-   * @param types the state machine's command and result types
+   * @param types the state machine's query and response types
    * @param query the query
-   * @param <C> the type of commands and queries
-   * @param <R> the type of results
+   * @param <Q> the type of queries
+   * @param <A> the type of responses
    */
-  public <C, R> CompletableFuture<R> queryAsync(CommandTypes<C, R> types, C query) {
-    return send(Request.Kind.QUERY, types, query);
+  public <Q, A> CompletableFuture<A> queryAsync(QueryTypes<Q, A> types, Q query) {
+    return send(Request.Kind.QUERY, () -> types.encodeQuery(query), types.responses::decode);
   }
 
-  private <C, R> CompletableFuture<R> send(Request.Kind kind, CommandTypes<C, R> types, C request) {
+  /** Encodes inside a stage, so that a value that the codec rejects fails the future. */
+  private <T> CompletableFuture<T> send(
+      Request.Kind kind, Supplier<byte[]> request, Function<byte[], T> decoder) {
     return caller.deliver(
-        CompletableFuture.completedFuture(request)
-            .thenCompose(value -> send(kind, types.encodeCommand(value))),
-        types::decodeResult);
+        CompletableFuture.completedFuture(request).thenCompose(bytes -> send(kind, bytes.get())),
+        decoder);
   }
 
   private CompletableFuture<byte[]> send(Request.Kind kind, byte[] bytes) {

@@ -4,7 +4,8 @@ import java.util.Objects;
 
 /**
  * A state machine whose commands and results are Java objects. Clients call {@link
- * RaftClient#call(CommandTypes, Object)}. The leader rejects commands that it cannot decode.
+ * RaftClient#call(CommandTypes, Object)}. The leader rejects commands that it cannot decode. Extend
+ * {@link QueryableStateMachine} instead if clients outside the group read the state.
  *
  * @param <C> the type of commands
  * @param <R> the type of results
@@ -32,18 +33,6 @@ public abstract class TypedStateMachine<C, R> implements StateMachine {
   protected abstract R execute(long index, C command);
 
   /**
-   * Responds to {@link RaftClient#query(CommandTypes, Object)}, without changing the state. An
-   * exception fails only this query. By default, all queries fail.
-   *
-   * @param query a value of the type of commands, which is not written to the log
-   * @return the result
-   */
-  protected R read(C query) {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " has no queries; override read to respond to " + query);
-  }
-
-  /**
    * {@return the oldest {@link #version} that understands a command; 1 by default} Raise it for a
    * new kind of command, and for one that uses a new field, which an older release would ignore.
    * The rules of {@link StateMachine#versionOf} apply.
@@ -61,7 +50,8 @@ public abstract class TypedStateMachine<C, R> implements StateMachine {
 
   @Override
   public byte[] query(byte[] query) {
-    return types.encodeResult(read(types.decodeCommand(query)));
+    throw new UnsupportedOperationException(
+        getClass().getName() + " has no queries; extend QueryableStateMachine to respond to them");
   }
 
   @Override

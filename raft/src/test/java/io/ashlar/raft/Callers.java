@@ -204,7 +204,7 @@ final class Callers {
     int before = ledger.size();
     CompletableFuture<String> result =
         isTyped()
-            ? caller.client.queryAsync(Ledger.TYPES, "size")
+            ? caller.client.queryAsync(Ledger.QUERIES, true)
             : caller.client.queryAsync(new byte[1]).thenApply(ledger::decode);
     return watchRead("query", caller, before, result.thenApply(Integer::valueOf));
   }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Ledger {
   static final CommandTypes<String, String> TYPES = CommandTypes.of(String.class, String.class);
+  static final QueryTypes<Boolean, String> QUERIES = QueryTypes.of(Boolean.class, String.class);
 
   /** The version of a command that the state machine cannot decode. */
   static final int MALFORMED = 0;
@@ -326,11 +327,11 @@ final class Ledger {
 
   private final class DurableAndTimed extends Timed implements DurableStateMachine {}
 
-  private static final class Typed extends TypedStateMachine<String, String> {
+  private static final class Typed extends QueryableStateMachine<String, String, Boolean, String> {
     private final Machine machine;
 
     Typed(Machine machine) {
-      super(TYPES);
+      super(TYPES, QUERIES);
       this.machine = machine;
     }
 
@@ -340,7 +341,7 @@ final class Ledger {
     }
 
     @Override
-    protected String read(String query) {
+    protected String read(Boolean query) {
       return Integer.toString(machine.state.lines());
     }
 

@@ -215,7 +215,7 @@ class ThreadedGroupTest {
       RaftClient client = isVoter ? member.node.client() : outside;
       try {
         int before = ledger.size();
-        ledger.read(before, Integer.parseInt(client.query(Ledger.TYPES, "size")));
+        ledger.read(before, Integer.parseInt(client.query(Ledger.QUERIES, true)));
       } catch (NoLeaderException | IllegalStateException e) {
         continue; // The member was closed.
       }

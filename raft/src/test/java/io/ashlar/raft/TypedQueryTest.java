@@ -1,24 +1,38 @@
 package io.ashlar.raft;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.testkit.process.FreePorts;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class TypedQueryTest {
-  private static final CommandTypes<Long, Long> TYPES = CommandTypes.of(Long.class, Long.class);
+  private static final CommandTypes<Long, Long> COMMANDS = CommandTypes.of(Long.class, Long.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final String member = "alpha=localhost:" + FreePorts.next();
 
-  private static class Sum extends TypedStateMachine<Long, Long> {
-    long sum;
+  // snippet: queries
+  public record Times(long factor) {}
+
+  static final QueryTypes<Times, Long> QUERIES = QueryTypes.of(Times.class, Long.class);
+
+  static final class Sum extends QueryableStateMachine<Long, Long, Times, Long> {
+    private long sum;
 
     Sum() {
-      super(TYPES);
+      super(COMMANDS, QUERIES);
     }
 
     @Override
@@ -26,7 +40,14 @@ class TypedQueryTest {
       sum += summand;
       return sum;
     }
+
+    @Override
+    protected Long read(Times query) {
+      return sum * query.factor();
+    }
   }
+
+  // end
 
   private RaftNode start(StateMachine state) {
     return RaftNode.builder(Cluster.of("alpha", member))
@@ -39,30 +60,88 @@ class TypedQueryTest {
 
   @Test
   void outsideClientReadsWithoutChangingTheState() {
-    Sum state =
-        new Sum() {
-          @Override
-          protected Long read(Long factor) {
-            return sum * factor;
-          }
-        };
-    try (RaftNode node = start(state);
+    try (RaftNode node = start(new Sum());
         RaftClient client = RaftClient.builder(Cluster.ofClient(member)).timeout(TIMEOUT).build()) {
-      node.client().call(TYPES, 7L);
+      node.client().call(COMMANDS, 7L);
 
-      assertThat(client.query(TYPES, 2L)).isEqualTo(14);
-      assertThat(client.queryAsync(TYPES, 3L).join()).isEqualTo(21);
-      assertThat(client.call(TYPES, 1L)).isEqualTo(8);
+      assertThat(client.query(QUERIES, new Times(2))).isEqualTo(14);
+      assertThat(client.queryAsync(QUERIES, new Times(3)).join()).isEqualTo(21);
+      assertThat(client.call(COMMANDS, 1L)).isEqualTo(8);
     }
   }
 
   @Test
-  void queryOfAStateMachineWithoutReadFailsAndNamesTheMethod() {
-    try (RaftNode node = start(new Sum())) {
-      assertThatThrownBy(() -> node.client().query(TYPES, 2L))
-          .hasMessageContaining("override read");
+  void queryOfAStateMachineWithoutQueriesFailsAndNamesTheClassToExtend() {
+    StateMachine echo =
+        new TypedStateMachine<>(COMMANDS) {
+          @Override
+          protected Long execute(long index, Long command) {
+            return command;
+          }
+        };
+    try (RaftNode node = start(echo)) {
+      assertThatThrownBy(() -> node.client().query(QUERIES, new Times(2)))
+          .hasMessageContaining("extend QueryableStateMachine");
 
-      assertThat(node.client().call(TYPES, 1L)).isEqualTo(1);
+      assertThat(node.client().call(COMMANDS, 1L)).isEqualTo(1);
+    }
+  }
+
+  /** A query that was passed to call() stopped all members, and again after every restart. */
+  @Test
+  void queryInPlaceOfACommandDoesNotCompileNorTheReverse(@TempDir Path folder) throws IOException {
+    List<String> mistakes =
+        List.of(
+            "client.call(commands, query);",
+            "client.call(queries, query);",
+            "client.callAsync(commands, query);",
+            "client.callAsync(queries, query);",
+            "commands.encodeCommand(query);",
+            "client.query(queries, command);",
+            "client.query(commands, command);",
+            "client.queryAsync(queries, command);",
+            "client.queryAsync(commands, command);");
+    List<String> lines = new ArrayList<>(mistakes);
+    lines.add(
+        0,
+        "import io.ashlar.raft.*; class Use { void use(RaftClient client, Long command,"
+            + " String query, CommandTypes<Long, Long> commands, QueryTypes<String, Long> queries)"
+            + " { client.call(commands, command); client.query(queries, query);");
+    lines.add("}}");
+    Path source = Files.write(folder.resolve("Use.java"), lines);
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+
+    ToolProvider.getSystemJavaCompiler().run(null, null, errors, "-proc:none", source.toString());
+
+    assertThat(errors.toString(UTF_8)).contains(mistakes).doesNotContain("Use.java:1:");
+  }
+
+  @Test
+  void oneTypeForCommandsAndQueriesIsRejected() {
+    assertThatThrownBy(() ->
+            new QueryableStateMachine<>(COMMANDS, QueryTypes.of(Long.class, Long.class)) {
+              @Override
+              protected Long execute(long index, Long command) {
+                return command;
+              }
+
+              @Override
+              protected Long read(Long query) {
+                return query;
+              }
+            })
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("give queries a type of their own");
+  }
+
+  @Test
+  void leaderRejectsAQueryThatIsDeclaredAsACommand() {
+    CommandTypes<Times, Long> wrong = CommandTypes.of(Times.class, Long.class);
+    try (RaftNode node = start(new Sum())) {
+      assertThatThrownBy(() -> node.client().call(wrong, new Times(2)))
+          .isInstanceOf(IllegalArgumentException.class);
+
+      assertThat(node.client().call(COMMANDS, 1L)).isEqualTo(1);
     }
   }
 

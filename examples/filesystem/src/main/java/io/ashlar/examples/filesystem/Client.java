@@ -59,7 +59,7 @@ final class Client implements AutoCloseable {
               + path);
     }
     Namespace.Begin begin = new Namespace.Begin(random.nextLong(1, Long.MAX_VALUE));
-    Namespace.Upload target = (Namespace.Upload) master.call(Namespace.TYPES, begin);
+    Namespace.Upload target = (Namespace.Upload) master.call(Namespace.COMMANDS, begin);
     long upload = target.number();
     List<CompletableFuture<Chunk>> writes = new ArrayList<>();
     try {
@@ -81,7 +81,7 @@ final class Client implements AutoCloseable {
         throw new IOException("the upload of " + path + " took so long that the master aborted it");
       }
     } catch (IOException | RuntimeException e) {
-      Object unused = master.callAsync(Namespace.TYPES, new Namespace.Abort(upload));
+      Object unused = master.callAsync(Namespace.COMMANDS, new Namespace.Abort(upload));
       throw e;
     }
   }
@@ -109,7 +109,7 @@ final class Client implements AutoCloseable {
     Deadline deadline = Deadline.after(timeout);
     while (true) {
       List<String> alive =
-          ((Namespace.Servers) master.query(Namespace.TYPES, new Namespace.ListServers()))
+          ((Namespace.Servers) master.query(Namespace.QUERIES, new Namespace.ListServers()))
               .addresses();
       List<String> candidates = new ArrayList<>(alive);
       while (candidates.size() >= Chunk.REPLICAS) {
@@ -182,7 +182,7 @@ final class Client implements AutoCloseable {
   }
 
   List<Chunk> chunksOf(String path) throws NoSuchFileException {
-    if (master.query(Namespace.TYPES, new Namespace.Lookup(path))
+    if (master.query(Namespace.QUERIES, new Namespace.Lookup(path))
         instanceof Namespace.Layout layout) {
       return layout.chunks();
     }
@@ -195,7 +195,8 @@ final class Client implements AutoCloseable {
     Namespace.Page page;
     do {
       String after = files.isEmpty() ? "" : files.get(files.size() - 1).path();
-      page = (Namespace.Page) master.query(Namespace.TYPES, new Namespace.ListFiles(prefix, after));
+      page =
+          (Namespace.Page) master.query(Namespace.QUERIES, new Namespace.ListFiles(prefix, after));
       files.addAll(page.files());
     } while (page.files().size() == Namespace.PAGE_SIZE);
     return files;
@@ -212,8 +213,8 @@ final class Client implements AutoCloseable {
     return new NoSuchFileException(path, null, "the distributed file system has no such file");
   }
 
-  private boolean isFound(Namespace.Request command) {
-    return ((Namespace.Found) master.call(Namespace.TYPES, command)).isFound();
+  private boolean isFound(Namespace.Command command) {
+    return ((Namespace.Found) master.call(Namespace.COMMANDS, command)).isFound();
   }
 
   /** Returns the name of the master that leads. */

@@ -6,8 +6,9 @@ import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
 import io.ashlar.raft.CommandTypes;
+import io.ashlar.raft.QueryTypes;
+import io.ashlar.raft.QueryableStateMachine;
 import io.ashlar.raft.SnapshotTask;
-import io.ashlar.raft.TypedStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,45 +28,51 @@ import java.util.TreeSet;
  * <p>A file appears atomically with the commit of its upload, after all its replicas are on disk.
  * Confined to the thread of the state machine.
  */
-final class Namespace extends TypedStateMachine<Namespace.Request, Namespace.Response> {
-  static final CommandTypes<Request, Response> TYPES =
-      CommandTypes.of(Request.class, Response.class);
+final class Namespace
+    extends QueryableStateMachine<
+        Namespace.Command, Namespace.Response, Namespace.Query, Namespace.Response> {
+  static final CommandTypes<Command, Response> COMMANDS =
+      CommandTypes.of(Command.class, Response.class);
+  static final QueryTypes<Query, Response> QUERIES = QueryTypes.of(Query.class, Response.class);
   static final int PAGE_SIZE = 500;
   private static final long RANDOM_BITS = (1 << 24) - 1;
 
-  /** A command or a query. */
-  sealed interface Request {}
+  /** A change of the state. */
+  sealed interface Command {}
 
   /** Opens an upload, which protects its chunks from garbage collection. */
-  record Begin(long random) implements Request {}
+  record Begin(long random) implements Command {}
 
   /** Ends an upload, and creates or replaces a file. */
-  record Commit(long upload, String path, List<Chunk> chunks) implements Request {}
+  record Commit(long upload, String path, List<Chunk> chunks) implements Command {}
 
   /** Ends an upload without a file. */
-  record Abort(long upload) implements Request {}
+  record Abort(long upload) implements Command {}
 
-  record Remove(String path) implements Request {}
+  record Remove(String path) implements Command {}
 
   /** Records the servers that have the replicas of some chunks now. */
-  record Relocate(List<Chunk> chunks) implements Request {}
+  record Relocate(List<Chunk> chunks) implements Command {}
 
   /** Records the servers that can take new chunks. */
-  record Alive(List<String> servers) implements Request {}
+  record Alive(List<String> servers) implements Command {}
 
   /** Sets a new id, after which no unreferenced chunk with the old one is deleted. */
-  record Fork(long id) implements Request {}
+  record Fork(long id) implements Command {}
+
+  /** A read of the state. */
+  sealed interface Query {}
 
   /** Queries the servers that can take new chunks. */
-  record ListServers() implements Request {}
+  record ListServers() implements Query {}
 
   /** Queries the chunks of a file. */
-  record Lookup(String path) implements Request {}
+  record Lookup(String path) implements Query {}
 
   /** Queries a page of the files with a prefix. */
-  record ListFiles(String prefix, String after) implements Request {}
+  record ListFiles(String prefix, String after) implements Query {}
 
-  /** The result of a request. */
+  /** The result of a command or a query. */
   sealed interface Response {}
 
   /** Whether the file or the upload existed. */
@@ -102,42 +109,42 @@ final class Namespace extends TypedStateMachine<Namespace.Request, Namespace.Res
   private final Map<ChunkId, Chunk> chunks = new HashMap<>();
 
   Namespace() {
-    super(TYPES);
+    super(COMMANDS, QUERIES);
   }
 
   @Override
-  protected Response execute(long index, Request request) {
-    if (request instanceof Begin begin) {
+  protected Response execute(long index, Command command) {
+    if (command instanceof Begin begin) {
       id = id == 0 ? begin.random : id;
       // Increases, and ends in random bits, so that a master from a backup repeats no number.
       lastUpload = (lastUpload | RANDOM_BITS) + 1 + (begin.random & RANDOM_BITS);
       uploads.add(lastUpload);
       return new Upload(id, lastUpload);
-    } else if (request instanceof Fork fork) {
+    } else if (command instanceof Fork fork) {
       id = fork.id;
       return new Found(true);
-    } else if (request instanceof Commit commit) {
+    } else if (command instanceof Commit commit) {
       boolean isOpen = uploads.remove(commit.upload);
       if (isOpen) {
         put(commit.path, commit.chunks);
       }
       return new Found(isOpen);
-    } else if (request instanceof Abort abort) {
+    } else if (command instanceof Abort abort) {
       return new Found(uploads.remove(abort.upload));
-    } else if (request instanceof Remove remove) {
+    } else if (command instanceof Remove remove) {
       return new Found(remove(remove.path));
-    } else if (request instanceof Relocate relocate) {
+    } else if (command instanceof Relocate relocate) {
       relocate.chunks.forEach(chunk -> chunks.replace(chunk.id(), chunk));
       return new Found(true);
-    } else if (request instanceof Alive alive) {
+    } else if (command instanceof Alive alive) {
       servers = List.copyOf(alive.servers);
       return new Found(true);
     }
-    return read(request);
+    throw new AssertionError("unknown command " + command);
   }
 
   @Override
-  protected Response read(Request query) {
+  protected Response read(Query query) {
     if (query instanceof Lookup lookup) {
       return files.containsKey(lookup.path) ? new Layout(chunksOf(lookup.path)) : new Found(false);
     } else if (query instanceof ListServers) {
@@ -151,7 +158,7 @@ final class Namespace extends TypedStateMachine<Namespace.Request, Namespace.Res
               .map(this::statusOf)
               .toList());
     }
-    throw new IllegalArgumentException(query + " is a command, not a query");
+    throw new AssertionError("unknown query " + query);
   }
 
   private void put(String path, List<Chunk> content) {

@@ -236,7 +236,7 @@ final class Repair {
     return inventories.keySet().stream().filter(server -> !has(server, chunk)).toList();
   }
 
-  private void submit(Namespace.Request command) {
-    Object unused = raft.client().call(Namespace.TYPES, command);
+  private void submit(Namespace.Command command) {
+    Object unused = raft.client().call(Namespace.COMMANDS, command);
   }
 }

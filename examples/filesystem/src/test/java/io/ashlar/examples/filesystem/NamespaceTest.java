@@ -1,7 +1,6 @@
 package io.ashlar.examples.filesystem;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.raft.SnapshotTask;
 import java.io.IOException;
@@ -31,10 +30,7 @@ class NamespaceTest {
 
     assertThat(namespace.execute(3, new Namespace.Commit(upload, "/a", List.of())))
         .isEqualTo(new Namespace.Found(false));
-    assertThat(namespace.execute(4, new Namespace.Lookup("/a")))
-        .isEqualTo(new Namespace.Found(false));
-    assertThatThrownBy(() -> namespace.read(new Namespace.Remove("/a")))
-        .hasMessageContaining("not a query");
+    assertThat(namespace.read(new Namespace.Lookup("/a"))).isEqualTo(new Namespace.Found(false));
   }
 
   @Test
