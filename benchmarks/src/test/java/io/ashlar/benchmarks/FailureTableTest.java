@@ -22,7 +22,6 @@ import io.ashlar.kv.ClockSkewException;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.OverloadedException;
-import io.ashlar.kv.UnknownWriteOutcomeException;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.LoadBalancer;
@@ -116,7 +115,6 @@ class FailureTableTest {
           TimeLimitExceededException.class,
           UnknownOutcomeException.class,
           UnknownUpdateOutcomeException.class,
-          UnknownWriteOutcomeException.class,
           WatchLaggedException.class,
           WriteStallException.class);
 
@@ -243,6 +241,9 @@ class FailureTableTest {
               failure,
               new Attempt("Bank.pay", row.contains("Idempotent"), false, null, 1, 0, -1),
               false);
+    }
+    if (row.equals("UnknownOutcomeException: of distributed-kv")) {
+      return new io.ashlar.kv.UnknownOutcomeException(1, 2, "no quorum");
     }
     Class<? extends RuntimeException> type =
         TYPES.stream()

@@ -87,7 +87,7 @@ public interface Bucket<K, V> {
    * @param key the key
    * @param value the value
    * @throws NotEnoughReplicasException if too few replicas can be reached; nothing was written
-   * @throws UnknownWriteOutcomeException if too few replicas acknowledge; the write may exist
+   * @throws UnknownOutcomeException if too few replicas acknowledge; the write may exist
    * @throws OverloadedException if there are too many calls, or a memory budget or a disk is full;
    *     nothing was written
    * @throws ClockSkewException if the bucket uses last-write-wins and the local clock is skewed;
@@ -191,8 +191,8 @@ public interface Bucket<K, V> {
    * bucket. Idempotent.
    *
    * @throws NotEnoughReplicasException if the metadata group has no majority
-   * @throws UnknownWriteOutcomeException if the bucket was dropped, but most replicas of a
-   *     partition have not confirmed that. If they are cut off, they serve it until they reconnect
+   * @throws UnknownOutcomeException if the bucket was dropped, but most replicas of a partition
+   *     have not confirmed that. If they are cut off, they serve it until they reconnect
    */
   void drop();
 

@@ -78,7 +78,7 @@ public interface SiblingBucket<K, V> {
    * @param context from a read of the same key
    * @throws IllegalArgumentException if the context belongs to another key
    * @throws NotEnoughReplicasException if too few replicas can be reached; nothing was written
-   * @throws UnknownWriteOutcomeException if too few replicas acknowledge; the write may exist
+   * @throws UnknownOutcomeException if too few replicas acknowledge; the write may exist
    * @throws OverloadedException if the node has too many calls; nothing was written
    */
   void put(K key, V value, Context context);
@@ -163,8 +163,8 @@ public interface SiblingBucket<K, V> {
    * bucket. Idempotent.
    *
    * @throws NotEnoughReplicasException if the metadata group has no majority
-   * @throws UnknownWriteOutcomeException if the bucket was dropped, but most replicas of a
-   *     partition have not confirmed that. If they are cut off, they serve it until they reconnect
+   * @throws UnknownOutcomeException if the bucket was dropped, but most replicas of a partition
+   *     have not confirmed that. If they are cut off, they serve it until they reconnect
    */
   void drop();
 

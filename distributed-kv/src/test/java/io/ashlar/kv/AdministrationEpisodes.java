@@ -190,7 +190,7 @@ final class AdministrationEpisodes {
                 stage.simulation.always("a dropped bucket acknowledges no write", () -> false));
       }
       stage.run(500);
-    } catch (UnknownWriteOutcomeException e) {
+    } catch (UnknownOutcomeException e) {
       assertThat(isMajorityAway).as("whether a majority is away after %s", e).isTrue();
       stage.simulation.reached("a drop was not confirmed");
     }

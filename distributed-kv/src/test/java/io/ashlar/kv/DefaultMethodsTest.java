@@ -115,7 +115,7 @@ class DefaultMethodsTest {
     assertThat(FailureKind.of(new NotEnoughReplicasException(2, 1, "")))
         .isEqualTo(FailureKind.UNAVAILABLE);
     assertThat(FailureKind.of(new ClockSkewException(""))).isEqualTo(FailureKind.UNAVAILABLE);
-    assertThat(FailureKind.of(new UnknownWriteOutcomeException(1, 2, "")))
+    assertThat(FailureKind.of(new UnknownOutcomeException(1, 2, "")))
         .isEqualTo(FailureKind.UNCERTAIN);
     assertThat(FailureKind.of(new OverloadedException("ada", Duration.ZERO, "")))
         .isEqualTo(FailureKind.REJECTED);

@@ -94,7 +94,7 @@ enum Episode {
                 "POWER_LOSS of all nodes",
                 "PROCESS_KILL of all nodes",
                 "an administration through a client",
-                "UnknownWriteOutcomeException",
+                "UnknownOutcomeException",
                 "NotEnoughReplicasException",
                 "OverloadedException",
                 "ClockSkewException",

@@ -133,7 +133,7 @@ class KillTest {
         String key = incarnation + "-" + number;
         try {
           bucket.put(key, key);
-        } catch (NotEnoughReplicasException | UnknownWriteOutcomeException e) {
+        } catch (NotEnoughReplicasException | UnknownOutcomeException e) {
           continue; // The others are stopped, or not there yet.
         }
         System.out.println(key);

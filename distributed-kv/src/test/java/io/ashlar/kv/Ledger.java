@@ -250,7 +250,7 @@ final class Ledger {
   }
 
   private static boolean hadNoEffect(Throwable failure) {
-    return !(causeOf(failure) instanceof UnknownWriteOutcomeException);
+    return !(causeOf(failure) instanceof UnknownOutcomeException);
   }
 
   /** The key must not be written meanwhile, except by a write that is stuck. */

@@ -289,7 +289,7 @@ class MembershipChangeProcessTest {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(10))
         .atMost(TIMEOUT)
-        .ignoreExceptionsMatching(e ->
-            e instanceof NotEnoughReplicasException || e instanceof UnknownWriteOutcomeException);
+        .ignoreExceptionsMatching(
+            e -> e instanceof NotEnoughReplicasException || e instanceof UnknownOutcomeException);
   }
 }

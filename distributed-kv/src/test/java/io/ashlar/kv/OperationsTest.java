@@ -387,7 +387,7 @@ class OperationsTest {
                   .build());
 
       assertThatThrownBy(() -> client.dropBucket("single"))
-          .isInstanceOf(UnknownWriteOutcomeException.class)
+          .isInstanceOf(UnknownOutcomeException.class)
           .hasMessageContaining("single was dropped, but [");
 
       assertThat(ada.dropBucket("single")).isFalse();

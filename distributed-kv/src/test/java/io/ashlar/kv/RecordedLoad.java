@@ -73,7 +73,7 @@ final class RecordedLoad implements AutoCloseable {
     try {
       call.ok(action.get());
       acknowledged.incrementAndGet();
-    } catch (UnknownWriteOutcomeException e) {
+    } catch (UnknownOutcomeException e) {
       call.unknown();
       uncertain.incrementAndGet();
     } catch (NotEnoughReplicasException | OverloadedException e) {

@@ -259,7 +259,7 @@ class ScriptedFaultsTest {
           assertThat(script.nodes.call("n0", at -> at.last().putAsync("k", "v")))
               .failsWithin(Duration.ZERO)
               .withThrowableThat()
-              .withCauseInstanceOf(UnknownWriteOutcomeException.class)
+              .withCauseInstanceOf(UnknownOutcomeException.class)
               .withMessageContaining("1 of 2 required replicas");
 
           script.simulation.network().heal();

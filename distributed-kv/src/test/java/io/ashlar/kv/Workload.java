@@ -158,7 +158,7 @@ final class Workload {
   }
 
   private static boolean hadNoEffect(@Nullable Throwable failure) {
-    return failure != null && !(causeOf(failure) instanceof UnknownWriteOutcomeException);
+    return failure != null && !(causeOf(failure) instanceof UnknownOutcomeException);
   }
 
   // Linearizable

@@ -3,7 +3,7 @@ package io.ashlar.kv.coordinator;
 import io.ashlar.kv.ClockSkewException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.OverloadedException;
-import io.ashlar.kv.UnknownWriteOutcomeException;
+import io.ashlar.kv.UnknownOutcomeException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -37,7 +37,7 @@ public final class KvStats {
         return SUCCESS;
       } else if (failure instanceof NotEnoughReplicasException) {
         return NOT_ENOUGH_REPLICAS;
-      } else if (failure instanceof UnknownWriteOutcomeException) {
+      } else if (failure instanceof UnknownOutcomeException) {
         return UNKNOWN_OUTCOME;
       } else if (failure instanceof OverloadedException) {
         return OVERLOADED;

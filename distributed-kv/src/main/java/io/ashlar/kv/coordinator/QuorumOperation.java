@@ -4,7 +4,7 @@ import io.ashlar.kv.ClockSkewException;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.OverloadedException;
-import io.ashlar.kv.UnknownWriteOutcomeException;
+import io.ashlar.kv.UnknownOutcomeException;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;
@@ -370,7 +370,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     }
     if (effects > 0) {
       fail(
-          new UnknownWriteOutcomeException(
+          new UnknownOutcomeException(
               count,
               required,
               "%s: %d of %d required replicas have acknowledged it%s: %s%s. It may exist and spread: read the key, or write it again"

@@ -538,7 +538,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     }
     for (PeerStatus peer : links.status()) {
       text.append("\n  ").append(peer);
-      if (peer.connected()) {
+      if (peer.isConnected()) {
         text.append(", ")
             .append(StatusReports.stateOf(topology, peer.name(), links.heartbeatOf(peer.name())));
       }

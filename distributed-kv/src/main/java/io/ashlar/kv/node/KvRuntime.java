@@ -7,7 +7,7 @@ import io.ashlar.kv.MovePlan;
 import io.ashlar.kv.NodeState;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.OverloadedException;
-import io.ashlar.kv.UnknownWriteOutcomeException;
+import io.ashlar.kv.UnknownOutcomeException;
 import io.ashlar.kv.coordinator.Admission;
 import io.ashlar.kv.coordinator.Coordinator;
 import io.ashlar.kv.coordinator.Operation;
@@ -120,7 +120,7 @@ public final class KvRuntime {
 
   /** Returns the number of other nodes with a connection. */
   public long connected() {
-    return engine.links.status().stream().filter(PeerStatus::connected).count();
+    return engine.links.status().stream().filter(PeerStatus::isConnected).count();
   }
 
   /** Returns how long a call that begins now may take. */
@@ -221,7 +221,7 @@ public final class KvRuntime {
       String message =
           "the event loop of " + settings.name() + " is blocked; the log has its stack";
       throw writes
-          ? new UnknownWriteOutcomeException(0, 1, message)
+          ? new UnknownOutcomeException(0, 1, message)
           : new NotEnoughReplicasException(1, 0, message);
     }
   }
@@ -277,7 +277,7 @@ public final class KvRuntime {
       if (unaware.isEmpty()) {
         return;
       } else if (settings.nanos() - start > timeoutNanos) {
-        throw new UnknownWriteOutcomeException(
+        throw new UnknownOutcomeException(
             0,
             1,
             "the bucket %s was dropped, but %s have not confirmed that. If they are running, they may acknowledge writes to it until they reconnect, and then discard them"

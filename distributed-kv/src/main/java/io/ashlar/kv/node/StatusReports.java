@@ -153,7 +153,7 @@ final class StatusReports {
   static boolean waitsForLaterMembers(Cluster cluster, Topology topology, Links links) {
     // A member that responds and rejects this node is not one that has yet to start.
     if (links.status().stream()
-        .anyMatch(peer -> !peer.connected() && peer.reason() != PeerStatus.Reason.UNREACHABLE)) {
+        .anyMatch(peer -> !peer.isConnected() && peer.reason() != PeerStatus.Reason.UNREACHABLE)) {
       return false;
     }
     boolean isAnyAbsent = false;

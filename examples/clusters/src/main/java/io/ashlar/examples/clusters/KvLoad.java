@@ -2,7 +2,7 @@ package io.ashlar.examples.clusters;
 
 import io.ashlar.kv.Bucket;
 import io.ashlar.kv.KvStore;
-import io.ashlar.kv.UnknownWriteOutcomeException;
+import io.ashlar.kv.UnknownOutcomeException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -100,7 +100,7 @@ final class KvLoad implements AutoCloseable {
         .handle((done, failure) -> {
           if (failure == null) {
             acknowledged.set(key, value);
-          } else if (failure.getCause() instanceof UnknownWriteOutcomeException) {
+          } else if (failure.getCause() instanceof UnknownOutcomeException) {
             unknown.add(Map.entry(key, value));
           }
           (failure == null ? writes : failed).increment();

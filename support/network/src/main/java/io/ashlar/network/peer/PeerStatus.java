@@ -40,7 +40,7 @@ public record PeerStatus(String name, InetSocketAddress address, Reason reason, 
   }
 
   /** {@return whether messages can be sent} */
-  public boolean connected() {
+  public boolean isConnected() {
     return reason == Reason.CONNECTED;
   }
 

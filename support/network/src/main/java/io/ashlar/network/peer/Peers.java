@@ -304,7 +304,7 @@ public final class Peers implements AutoCloseable {
     return status().stream()
         .map(link -> {
           Channel.State state = channel.states.getOrDefault(link.name(), absent);
-          return link.connected() ? link.with(state.reason(), state.text()) : link;
+          return link.isConnected() ? link.with(state.reason(), state.text()) : link;
         })
         .toList();
   }

@@ -65,11 +65,11 @@ class EventLoopTroubleTest {
       block(ada, bob);
 
       await().atMost(PATIENCE).until(() -> log.lines().toString().contains("Careless.onConnected"));
-      assertThat(ada.status()).noneMatch(PeerStatus::connected);
+      assertThat(ada.status()).noneMatch(PeerStatus::isConnected);
       assertThat(ada.describe()).contains("the event loop of ada is blocked");
 
       release();
-      await().atMost(PATIENCE).until(() -> ada.status().get(0).connected());
+      await().atMost(PATIENCE).until(() -> ada.status().get(0).isConnected());
     }
   }
 

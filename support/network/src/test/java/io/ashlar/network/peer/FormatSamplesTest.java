@@ -67,7 +67,7 @@ class FormatSamplesTest {
         }
         return null;
       });
-      await().until(() -> ada.status(chat).get(0).connected());
+      await().until(() -> ada.status(chat).get(0).isConnected());
       ada.executor()
           .execute(() -> {
             ada.send("bob", chat, UTF_8.encode("hello"));

@@ -133,7 +133,7 @@ abstract class PeersContractTest {
     assertThat(firstOfBob.sizes).containsExactly(4, frame, frame + 1, 5, 3 * frame, 1_000_000, 6);
     assertThat(first.sizes).isEmpty();
     assertThat(first.connected.get("bob")).isEqualTo(bob.self());
-    assertThat(ada.status()).singleElement().matches(PeerStatus::connected);
+    assertThat(ada.status()).singleElement().matches(PeerStatus::isConnected);
   }
 
   @Seeds(value = 3, quick = 1)

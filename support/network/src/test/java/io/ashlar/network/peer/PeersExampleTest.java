@@ -29,7 +29,7 @@ class PeersExampleTest {
           Audience.MEMBERS,
           (peer, message) -> received.complete(peer.name() + ": " + UTF_8.decode(message)));
       Channel chat = ada.register("chat", Audience.MEMBERS, (peer, message) -> {});
-      eventually(() -> assertThat(ada.status(chat).get(0).connected()).isTrue());
+      eventually(() -> assertThat(ada.status(chat).get(0).isConnected()).isTrue());
 
       ada.executor()
           .execute(() -> {

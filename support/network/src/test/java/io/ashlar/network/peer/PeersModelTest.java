@@ -281,7 +281,7 @@ class PeersModelTest {
           assertThat(own.connected).as(story).containsKey(name);
           assertThat(remote.countReceived(member)).as(story).isEqualTo(own.countSent(name));
           assertThat(own.countReceived(name)).as(story).isEqualTo(remote.countSent(member));
-          assertThat(nodes.get(member).peers.status(own.channel)).allMatch(PeerStatus::connected);
+          assertThat(nodes.get(member).peers.status(own.channel)).allMatch(PeerStatus::isConnected);
           Set<String> pair = Set.of(member, machine);
           if (!mayDisconnect(fault, one, other, pair, channel)) {
             assertThat(remote.disconnected).as(story).doesNotContain(member);

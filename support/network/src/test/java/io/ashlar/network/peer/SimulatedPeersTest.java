@@ -132,7 +132,7 @@ class SimulatedPeersTest extends PeersContractTest {
     simulation.runFor(Duration.ofSeconds(10));
     broken.clear();
 
-    waitUntil(() -> ada.status(other).get(0).connected() && bob.status(own).get(0).connected());
+    waitUntil(() -> ada.status(other).get(0).isConnected() && bob.status(own).get(0).isConnected());
     assertThat(healthy.disconnections).hasValue(0);
   }
 

@@ -99,7 +99,7 @@ class TlsPeersTest extends TcpPeersTest {
       listening.register("test", Audience.CLIENTS, (peer, message) -> {});
       try (Peers dialling = patient(bobDials ? claimant : other, second)) {
         waitUntil(() -> dialling.status().get(0).reason() != PeerStatus.Reason.PENDING);
-        return dialling.status().get(0).connected();
+        return dialling.status().get(0).isConnected();
       }
     }
   }

@@ -94,7 +94,7 @@ final class Membership implements AutoCloseable {
             .filter(node -> node.name().equals(store.name()))
             .mapToInt(ClusterStatus.Node::partitions)
             .sum(),
-        peers.status().stream().filter(peer -> !peer.connected()).map(PeerStatus::name).toList(),
+        peers.status().stream().filter(peer -> !peer.isConnected()).map(PeerStatus::name).toList(),
         breakers.stream().collect(Collectors.toMap(CircuitBreaker::name, CircuitBreaker::state)),
         pullThreshold);
   }

@@ -10,7 +10,7 @@ import io.ashlar.resilience.Outcome;
  * new value does not depend on the previous one. In a sibling bucket, a retry may create a
  * duplicate sibling.
  */
-public final class UnknownWriteOutcomeException extends KvException {
+public final class UnknownOutcomeException extends KvException {
   private static final long serialVersionUID = 1L;
 
   /** The number of replicas that have acknowledged the write. */
@@ -26,7 +26,7 @@ public final class UnknownWriteOutcomeException extends KvException {
    * @param required the quorum of the call
    * @param message says what happened and what to do
    */
-  public UnknownWriteOutcomeException(int acknowledged, int required, String message) {
+  public UnknownOutcomeException(int acknowledged, int required, String message) {
     super(message);
     this.acknowledged = acknowledged;
     this.required = required;
