@@ -34,7 +34,10 @@ import java.util.zip.CRC32C;
  */
 final class ControlFile implements AutoCloseable {
   private static final int COPY_BYTES = 3 * Long.BYTES + Integer.BYTES;
-  private static final int SECOND_COPY = 512;
+
+  /** The largest sector size of common disks, which write and tear whole sectors. */
+  private static final int SECOND_COPY = 4096;
+
   private static final int BYTES = SECOND_COPY + COPY_BYTES;
 
   private final StoreDirectory directory;

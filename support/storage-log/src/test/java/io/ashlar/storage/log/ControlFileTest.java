@@ -22,7 +22,7 @@ class ControlFileTest {
   private final CrashFileSystem disk = CrashFileSystem.create();
 
   @ParameterizedTest
-  @CsvSource({"0, 0", "0, 512", "512, 0", "512, 512"})
+  @CsvSource({"0, 0", "0, 4096", "4096, 0", "4096, 4096"})
   void logOpensAfterTwoReleasesHaveEachTornACopy(int firstOffset, int secondOffset) {
     WriteAheadLog log =
         WriteAheadLog.open(
