@@ -1133,6 +1133,8 @@
                     <includes>${ashlar.stable.packages}</includes>
                     <!-- A subpackage is stable only if it is listed, too. -->
                     <includeExclusively>true</includeExclusively>
+                    <!-- Exported packages, classes and methods that are outside the promise. Most libraries have none. -->
+                    <excludes>${ashlar.stable.excludes}</excludes>
                     <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
                     <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                     <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

@@ -124,6 +124,8 @@ public sealed class TreeReader<K, V> permits Tree {
   /**
    * Describes the pages that hold the committed entries, for drawing a small tree.
    *
+   * <p>This method is exempt from the compatibility promise, so any minor release may change it.
+   *
    * @param labels formats a key
    * @return the pages with their keys. This reads the whole tree
    */
