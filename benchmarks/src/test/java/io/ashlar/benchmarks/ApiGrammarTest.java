@@ -46,6 +46,10 @@ class ApiGrammarTest {
           Map.entry("onLateResult", "onUnclaimed"),
           Map.entry("refused", "rejected"),
           Map.entry("refusals", "rejections"),
+          Map.entry("salvage", "repair"),
+          Map.entry("verifyChecksums", "verify"),
+          Map.entry("compactMajor", "compact"),
+          Map.entry("multiGet", "getAll"),
           Map.entry("damage", "corruption"),
           Map.entry("lives", "incarnations"));
 

@@ -134,7 +134,7 @@ class FullDiskContractTest {
           key -> store.read(view -> view.tree("t").get(ints().encode(key)) != null),
           () -> {
             store.compact();
-            store.check();
+            store.verify();
           },
           store::close);
     }
@@ -154,7 +154,7 @@ class FullDiskContractTest {
           },
           end -> store.deleteRange(new byte[0], ints().encode(end)),
           key -> store.get(ints().encode(key)) != null,
-          store::compactMajor,
+          store::compact,
           store::close);
     }
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A key-value store on disk that three members keep the same. Its snapshots are checkpoints. */
+/** A key-value store on disk that three members keep the same. Its snapshots are backups. */
 @Tag("ci")
 class ReplicatedStoreTest {
   /** The state of one member. */
@@ -57,10 +57,10 @@ class ReplicatedStoreTest {
       return store.get(key.getBytes(UTF_8), value -> UTF_8.decode(value).toString());
     }
 
-    /** A checkpoint links the tables instead of copying them, so nothing is left to do later. */
+    /** A backup links the tables instead of copying them, so nothing is left to do later. */
     @Override
     public SnapshotTask snapshot(Path folder) {
-      store.checkpoint(folder.resolve("store"));
+      store.backup(folder.resolve("store"));
       return () -> {};
     }
 
@@ -87,7 +87,7 @@ class ReplicatedStoreTest {
   private final Map<String, ReplicatedStore> stores = new TreeMap<>();
 
   @Test
-  void aMemberThatWasAwayGetsACheckpointAndTheCommandsAfterIt() throws IOException {
+  void aMemberThatWasAwayGetsABackupAndTheCommandsAfterIt() throws IOException {
     try (TestCluster cluster = new TestCluster(directory, "alpha", "beta", "gamma")) {
       for (String name : List.of("alpha", "beta", "gamma")) {
         start(cluster, name);

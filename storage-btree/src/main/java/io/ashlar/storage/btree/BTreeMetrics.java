@@ -63,7 +63,7 @@ public final class BTreeMetrics implements MeterBinder {
     meters.gauge("file.free", "bytes", "Reusable pages", BTreeStats::freeBytes);
     meters.gauge("retained", "bytes", "Old versions of pages", BTreeStats::oldVersionBytes);
     meters.gauge("log", "bytes", "Commits since the last checkpoint", BTreeStats::logBytes);
-    meters.gauge("writable", null, "0 after a failed fsync", stats -> stats.writable() ? 1 : 0);
+    meters.gauge("writable", null, "0 after a failed fsync", stats -> stats.isWritable() ? 1 : 0);
     // Meters that a successor has replaced are equal to its own, so they are compared by identity.
     store.onClose(
         () -> registry.getMeters().stream().filter(meters.own::contains).forEach(registry::remove));

@@ -19,7 +19,7 @@ package io.ashlar.storage.btree;
  * @param logBytes the size of the log records written since the last checkpoint
  * @param pagesRead pages read from the file, mostly cache misses
  * @param pagesWritten pages written to the file
- * @param writable false if the store was opened read-only, has failed, or is closed
+ * @param isWritable false if the store was opened read-only, has failed, or is closed
  */
 public record BTreeStats(
     long commits,
@@ -36,4 +36,4 @@ public record BTreeStats(
     long logBytes,
     long pagesRead,
     long pagesWritten,
-    boolean writable) {}
+    boolean isWritable) {}

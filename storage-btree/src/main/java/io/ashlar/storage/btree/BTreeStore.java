@@ -1,7 +1,7 @@
 package io.ashlar.storage.btree;
 
 import io.ashlar.storage.btree.mvcc.Engine;
-import io.ashlar.storage.btree.mvcc.Salvage;
+import io.ashlar.storage.btree.mvcc.Repair;
 import io.ashlar.storage.btree.mvcc.TransactionState;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
@@ -84,11 +84,10 @@ public final class BTreeStore implements AutoCloseable {
    * @return a description of each loss, with its keys. Empty if the copy is complete
    * @throws CorruptionException if the data file is missing, or both of its meta pages are corrupt
    */
-  public static List<String> salvage(Path corrupt, Path target) {
+  public static List<String> repair(Path corrupt, Path target) {
     UnfinishedCopy.reject(corrupt);
     List<String> losses = new ArrayList<>();
-    UnfinishedCopy.write(
-        target, StoreKind.BTREE, () -> losses.addAll(Salvage.run(corrupt, target)));
+    UnfinishedCopy.write(target, StoreKind.BTREE, () -> losses.addAll(Repair.run(corrupt, target)));
     return losses;
   }
 
@@ -270,8 +269,8 @@ public final class BTreeStore implements AutoCloseable {
    * @return the numbers of entries and pages
    * @throws CorruptionException as soon as an inconsistency is found
    */
-  public CheckReport check() {
-    return engine.check();
+  public VerificationReport verify() {
+    return engine.verify();
   }
 
   /** {@return the store's name, which is the value of the {@code name} tag in its metrics} */

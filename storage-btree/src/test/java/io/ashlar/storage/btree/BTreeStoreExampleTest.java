@@ -92,7 +92,7 @@ class BTreeStoreExampleTest {
     }
 
     try (BTreeStore restored = BTreeStore.open(directory.resolve("backup"))) {
-      assertThat(restored.check().entries()).isEqualTo(1);
+      assertThat(restored.verify().entries()).isEqualTo(1);
     }
   }
 }

@@ -197,7 +197,7 @@ class BackgroundCheckpointTest {
         List.of(
             store -> Stores.put(store, 0, 1, "starts one in the background"),
             BTreeStore::checkpoint,
-            BTreeStore::check,
+            BTreeStore::verify,
             BTreeStore::compact);
     for (Consumer<BTreeStore> first : calls) {
       for (Consumer<BTreeStore> second : calls) {
@@ -244,7 +244,7 @@ class BackgroundCheckpointTest {
       for (FutureTask<Boolean> caller : callers) {
         caller.get(20, TimeUnit.SECONDS);
       }
-      assertThat(store.check().entries()).isEqualTo(2);
+      assertThat(store.verify().entries()).isEqualTo(2);
     }
   }
 
@@ -352,7 +352,7 @@ class BackgroundCheckpointTest {
             }
           });
       assertThat(store.stats().checkpoints()).isGreaterThan(3);
-      assertThat(store.check().entries()).isEqualTo(600);
+      assertThat(store.verify().entries()).isEqualTo(600);
     }
   }
 }

@@ -65,7 +65,7 @@ class CommitCostTest {
     await().until(() -> !deleting.isAlive());
 
     assertThat(store.stats().pagesRead() - readBeforeLock.get()).isLessThan(35);
-    assertThat(store.check().entries()).isEqualTo(20 + 1);
+    assertThat(store.verify().entries()).isEqualTo(20 + 1);
   }
 
   /** Provokes three conflicts, after which an update runs alone. Leaves one more entry. */

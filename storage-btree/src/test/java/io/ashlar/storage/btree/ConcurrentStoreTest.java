@@ -83,7 +83,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
   protected void maintain(BTreeStore store, SeededRandom random) {
     switch (random.nextInt(30)) {
       case 0 -> store.compact();
-      case 1 -> store.check();
+      case 1 -> store.verify();
       case 2 -> store.checkpoint();
       case 3 -> {
         Path backup = CrashFileSystem.create().getPath("/backup");
@@ -159,7 +159,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
               }
             }
           });
-      assertThat(store.check().snapshotPages()).isZero();
+      assertThat(store.verify().snapshotPages()).isZero();
       assertThat(store.stats().openReaders()).isZero();
       assertThat(store.stats().dirtyBytes()).isZero();
     }

@@ -77,9 +77,9 @@ class ExperimentsExampleTest {
     System.out.println(chain + "; version 2 had no reader, and is already gone");
 
     assertThat(chain).isEqualTo("v4: 90 -> v3: 40 -> v1: 100");
-    assertThat(store.check().snapshotPages()).isEqualTo(2);
+    assertThat(store.verify().snapshotPages()).isEqualTo(2);
     newestFirst.forEach(Snapshot::close);
-    assertThat(store.check().snapshotPages()).isZero();
+    assertThat(store.verify().snapshotPages()).isZero();
   }
 
   @Test
@@ -190,7 +190,7 @@ class ExperimentsExampleTest {
       long snapshotWrites = store.stats().commits() - 1;
       System.out.printf(
           "writes during one report: %s with a read-write lock, %s with a snapshot; old pages retained: %s%n",
-          lockedWrites, snapshotWrites, store.check().snapshotPages());
+          lockedWrites, snapshotWrites, store.verify().snapshotPages());
 
       assertThat(lockedWrites).hasValue(0);
       assertThat(snapshotWrites).isEqualTo(100);

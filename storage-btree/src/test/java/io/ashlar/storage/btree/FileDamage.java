@@ -55,7 +55,7 @@ final class FileDamage {
       destroy(damaged);
       boolean isReported = fails(() -> read(damaged));
       if (kind == Kind.FLIPPED_PAGES || kind == Kind.MISPLACED_PAGES || kind == Kind.STALE_PAGES) {
-        salvage(damaged);
+        repair(damaged);
       }
       return isReported;
     } catch (IOException e) {
@@ -170,8 +170,8 @@ final class FileDamage {
           default -> hasFailed |= fails(() -> verify(store));
         }
       }
-      store.check();
-      assertThat(hasFailed).as("check() has missed %s", kind).isFalse();
+      store.verify();
+      assertThat(hasFailed).as("verify() has missed %s", kind).isFalse();
       verify(store);
     }
   }
@@ -180,9 +180,9 @@ final class FileDamage {
     assertThat(Stores.content(store)).as("after %s", kind).isEqualTo(content);
   }
 
-  private void salvage(Path damaged) {
-    Path target = CrashFileSystem.create().getPath("/salvaged");
-    List<String> losses = BTreeStore.salvage(damaged, target);
+  private void repair(Path damaged) {
+    Path target = CrashFileSystem.create().getPath("/repaired");
+    List<String> losses = BTreeStore.repair(damaged, target);
     try (BTreeStore store = BTreeStore.open(target, options)) {
       assertThat(content.entrySet().containsAll(Stores.content(store).entrySet())).isTrue();
       if (losses.isEmpty()) {

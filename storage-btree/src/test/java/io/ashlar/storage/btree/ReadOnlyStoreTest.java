@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store can be read, verified and salvaged without any change to its files. */
+/** A store can be read, verified and repaired without any change to its files. */
 class ReadOnlyStoreTest {
   private static final BTreeOptions READ_ONLY = Stores.tiny().readOnly(true).build();
 
@@ -63,9 +63,9 @@ class ReadOnlyStoreTest {
     original.backup(live.getPath("/backup"));
     try (BTreeStore store =
         BTreeStore.open(writeProtected(killed()).getPath(directory), READ_ONLY)) {
-      assertThat(store.check().entries()).isEqualTo(302);
+      assertThat(store.verify().entries()).isEqualTo(302);
       assertThat(Stores.content(store)).isEqualTo(Stores.content(original));
-      assertThat(store.stats().writable()).isFalse();
+      assertThat(store.stats().isWritable()).isFalse();
       for (Runnable change :
           List.<Runnable>of(
               store::compact, store::checkpoint, () -> Stores.put(store, 0, 1, "x"))) {
@@ -89,7 +89,7 @@ class ReadOnlyStoreTest {
     "logged, 300, the last commits",
     "last, 301, possibly the last commits"
   })
-  void salvageCopiesEverythingElseAndNamesTheLoss(String corrupted, int lostKey, String loss)
+  void repairCopiesEverythingElseAndNamesTheLoss(String corrupted, int lostKey, String loss)
       throws IOException {
     CrashFileSystem disk = killed();
     try (Stream<Path> files = Files.walk(Stores.directory(disk))) {
@@ -101,11 +101,11 @@ class ReadOnlyStoreTest {
       }
     }
 
-    assertThat(BTreeStore.salvage(Stores.directory(writeProtected(disk)), Stores.directory(rescue)))
+    assertThat(BTreeStore.repair(Stores.directory(writeProtected(disk)), Stores.directory(rescue)))
         .anyMatch(line -> line.contains(loss));
 
-    Map<Integer, String> salvaged = Stores.afterCrash(rescue, CrashPolicy.LOSE_UNSYNCED);
-    assertThat(salvaged).doesNotContainKey(lostKey).hasSizeGreaterThan(280);
-    assertThat(Stores.content(original)).containsAllEntriesOf(salvaged);
+    Map<Integer, String> repaired = Stores.afterCrash(rescue, CrashPolicy.LOSE_UNSYNCED);
+    assertThat(repaired).doesNotContainKey(lostKey).hasSizeGreaterThan(280);
+    assertThat(Stores.content(original)).containsAllEntriesOf(repaired);
   }
 }

@@ -244,7 +244,7 @@ class SerializabilityTest {
           clients[i] = new Client(store, isolation, readsForUpdate);
         }
       }
-      assertThat(store.check().entries()).isEqualTo(Stores.content(store).size());
+      assertThat(store.verify().entries()).isEqualTo(Stores.content(store).size());
       assertThat(store.stats().conflicts()).isPositive();
       assertThat(store.stats().commits()).isGreaterThan(store.stats().conflicts());
       replay(history, store);
@@ -266,7 +266,7 @@ class SerializabilityTest {
               client.commit(history);
               if (thread == 0 && i % 50 == 0) {
                 store.compact();
-                store.check();
+                store.verify();
                 store.backup(disk.getPath("/backup" + i));
               }
             }
@@ -275,7 +275,7 @@ class SerializabilityTest {
       replay(history, store);
       assertThat(Stores.afterCrash(disk, CrashPolicy.LOSE_UNSYNCED))
           .isEqualTo(Stores.content(store));
-      assertThat(store.check().snapshotPages()).isZero();
+      assertThat(store.verify().snapshotPages()).isZero();
     }
   }
 

@@ -99,7 +99,7 @@ class StoreFaultTest {
         failures++;
       }
     }
-    if (store.stats().writable()) {
+    if (store.stats().isWritable()) {
       assertThat(failures).as("the store continues after one error").isLessThanOrEqualTo(1);
     }
     try {
@@ -130,7 +130,7 @@ class StoreFaultTest {
       store.update(tx ->
           IntStream.range(0, 100).forEach(key -> Stores.tree(tx).put(2 * key, "b".repeat(150))));
 
-      assertThat(store.check().entries()).isEqualTo(200);
+      assertThat(store.verify().entries()).isEqualTo(200);
       assertThat(Stores.content(store)).containsEntry(198, "b".repeat(150));
     }
   }
@@ -147,7 +147,7 @@ class StoreFaultTest {
 
       assertThat(Stores.content(store)).containsEntry(0, "durable");
       assertThatThrownBy(() -> Stores.put(store, 1, 2, "x")).hasMessageContaining("reopen");
-      assertThat(store.stats().writable()).isFalse();
+      assertThat(store.stats().isWritable()).isFalse();
     }
     try (BTreeStore store = Stores.open(disk)) {
       Stores.put(store, 1, 2, "x");
@@ -176,7 +176,7 @@ class StoreFaultTest {
             IntStream.range(400 * commit, 400 * commit + 400)
                 .forEach(key -> acknowledged.put(key, value));
           } catch (StorageException e) {
-            assertThat(store.stats().writable()).isFalse();
+            assertThat(store.stats().isWritable()).isFalse();
           }
         }
       }
@@ -288,7 +288,7 @@ class StoreFaultTest {
       long deletedBytes = bytesBefore - bytesOfValues(model);
       assertThat(store.stats().fileBytes()).isLessThan(fullBytes - deletedBytes / 2);
       assertThat(Stores.content(store).equals(model)).isTrue();
-      assertThat(store.check().snapshotPages()).isZero();
+      assertThat(store.verify().snapshotPages()).isZero();
     }
     Stores.put(store, 0, 100, "fits again");
     store.close();
@@ -373,7 +373,7 @@ class StoreFaultTest {
 
       assertThat(store.stats().fileBytes()).isLessThan(fullBytes * 2 / 3);
       Stores.put(store, -100, 0, "x".repeat(50));
-      assertThat(store.check().entries()).isEqualTo((rows.get() + 3) / 4 + 100);
+      assertThat(store.verify().entries()).isEqualTo((rows.get() + 3) / 4 + 100);
     }
   }
 
@@ -398,7 +398,7 @@ class StoreFaultTest {
           .forEach(key -> store.update(tx -> Stores.tree(tx).delete(2 * key)));
       store.compact();
       Stores.put(store, 0, 1, "fits again");
-      assertThat(store.check().entries()).isEqualTo(rows.get() / 2 + 1);
+      assertThat(store.verify().entries()).isEqualTo(rows.get() / 2 + 1);
     }
   }
 

@@ -67,10 +67,10 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
         });
     operation("compact", 1, BTreeStore::compact);
     operation(
-        "check",
+        "verify",
         1,
         store -> {
-          CheckReport report = store.check();
+          VerificationReport report = store.verify();
           assertThat(report.entries()).isEqualTo(state().size());
           assertThat(store.stats().openReaders()).isEqualTo(snapshots.size());
           assertThat(report.snapshotPages() == 0 || !snapshots.isEmpty())
@@ -254,14 +254,14 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
     return new TreeMap<>(Stores.content(store));
   }
 
-  /** A read-only store and a salvaged copy must agree with the recovered store. */
+  /** A read-only store and a repaired copy must agree with the recovered store. */
   @Override
   protected NavigableMap<Integer, String> inspect(Path directory) {
     List<NavigableMap<Integer, String>> others = new ArrayList<>();
     int way = Files.exists(directory.resolve("log/OLDEST")) ? random().nextInt(40) : -1;
     if (way == 0) {
-      Path copy = CrashFileSystem.create().getPath("/salvaged");
-      BTreeStore.salvage(directory, copy);
+      Path copy = CrashFileSystem.create().getPath("/repaired");
+      BTreeStore.repair(directory, copy);
       try (BTreeStore store = open(copy)) {
         others.add(read(store));
       }
@@ -280,7 +280,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
         assertThatThrownBy(() -> BTreeStore.open(directory, options.readOnly(true).build()))
             .hasMessageContaining("is open in");
       }
-      assertThat(store.check().snapshotPages()).isZero();
+      assertThat(store.verify().snapshotPages()).isZero();
       if (random().nextInt(10) == 0) {
         damageACopy(directory);
       }
@@ -300,7 +300,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
 
   @Override
   protected boolean isWritable(BTreeStore store) {
-    return store.stats().writable();
+    return store.stats().isWritable();
   }
 
   /** The two meta pages are at the start of the data file. */

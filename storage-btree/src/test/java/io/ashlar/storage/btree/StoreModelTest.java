@@ -39,7 +39,7 @@ class StoreModelTest {
         model = transact(store, model);
         switch (random.nextInt(25)) {
           case 0 -> store.compact();
-          case 1 -> store.check();
+          case 1 -> store.verify();
           case 2, 3 -> snapshots.put(store.snapshot(), model);
           case 4 ->
               snapshots.keySet().stream()
@@ -53,7 +53,7 @@ class StoreModelTest {
       snapshots.forEach(this::finish);
       finish(store.snapshot(), model);
       disk = disk.crash(CrashPolicy.LOSE_UNSYNCED, random);
-      CheckReport report = store.check();
+      VerificationReport report = store.verify();
       assertThat(report.entries()).isEqualTo(model.values().stream().mapToLong(Map::size).sum());
       assertThat(report.snapshotPages()).isZero();
       assertThat(store.stats().dirtyBytes()).isZero();

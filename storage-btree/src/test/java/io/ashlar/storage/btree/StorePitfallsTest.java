@@ -151,18 +151,18 @@ class StorePitfallsTest {
   @Test
   void longReaderCostsOneOldVersionOfEachPage() {
     Stores.put(store, 0, 500, "version 000");
-    int treePages = store.check().treePages();
+    int treePages = store.verify().treePages();
 
     try (Snapshot reader = store.snapshot()) {
       for (int version = 1; version <= 40; version++) {
         Stores.put(store, 0, 500, "version %03d".formatted(version));
       }
 
-      assertThat(store.check().snapshotPages()).isEqualTo(treePages);
+      assertThat(store.verify().snapshotPages()).isEqualTo(treePages);
       assertThat(store.stats().fileBytes() / 256).isLessThan(5L * treePages);
       assertThat(Stores.toMap(Stores.reader(reader)).values()).containsOnly("version 000");
     }
-    assertThat(store.check().snapshotPages()).isZero();
+    assertThat(store.verify().snapshotPages()).isZero();
   }
 
   @Test
@@ -170,7 +170,7 @@ class StorePitfallsTest {
     store.update(tx -> tx.tree("u").put(new byte[1], new byte[1]));
     IntStream.range(0, 300).forEach(key -> Stores.put(store, key, key + 1, "x".repeat(38)));
 
-    assertThat(store.check().treePages()).isLessThan(300 / 5 * 3 / 2);
+    assertThat(store.verify().treePages()).isLessThan(300 / 5 * 3 / 2);
   }
 
   /** Guards against this pitfall: a commit is visible before its fsync. */

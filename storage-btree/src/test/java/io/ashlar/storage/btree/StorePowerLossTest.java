@@ -40,7 +40,7 @@ class StorePowerLossTest extends DurableStoreContract {
   protected void checkRecovered(DurableStore recovered, Path directory) {
     BTreeStore store = ((Adapter) recovered).store;
     Stores.put(store, 0, 1, "after the crash");
-    assertThat(store.check().snapshotPages()).isZero();
+    assertThat(store.verify().snapshotPages()).isZero();
     IMAGES.incrementAndGet();
   }
 

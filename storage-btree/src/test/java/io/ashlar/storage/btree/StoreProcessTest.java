@@ -44,7 +44,7 @@ class StoreProcessTest {
                 lines.forEach(line -> assertThat(tickets).containsKey(Integer.valueOf(line)));
                 // Each commit adds a ticket and increments the counter, or does neither.
                 assertThat(tickets.get(-1)).isEqualTo(Integer.toString(tickets.size() - 1));
-                assertThat(store.check().snapshotPages()).isZero();
+                assertThat(store.verify().snapshotPages()).isZero();
               }
             });
 
@@ -152,7 +152,7 @@ class StoreProcessTest {
           Snapshot snapshot = store.snapshot()) {
         long pagesToOpen = store.stats().pagesRead();
         assertThat(Stores.reader(snapshot).get(19_999 * stride)).isEqualTo("y");
-        CheckReport report = store.check();
+        VerificationReport report = store.verify();
         assertThat(report.entries()).isEqualTo(rows);
         System.out.println(
             report

@@ -159,7 +159,7 @@ class StoreTroubleTest {
 
     try (BTreeStore store = BTreeStore.open(directory)) {
       assertThat(store.stats().pagesRead()).isEqualTo(1);
-      assertThat(store.check().entries()).isEqualTo(5_000);
+      assertThat(store.verify().entries()).isEqualTo(5_000);
     }
   }
 
@@ -270,7 +270,7 @@ class StoreTroubleTest {
     Files.write(pages, ByteBuffer.wrap(Files.readAllBytes(pages)).put(old, 0, 512).array());
 
     try (BTreeStore store = Stores.open(disk)) {
-      assertThat(store.check().entries()).isEqualTo(10);
+      assertThat(store.verify().entries()).isEqualTo(10);
     }
   }
 

@@ -63,7 +63,7 @@ final class Stores {
   /** Returns the content after a crash now, and checks the recovered store. */
   static Map<Integer, String> afterCrash(CrashFileSystem disk, CrashPolicy policy) {
     try (BTreeStore store = open(disk.crash(policy, new SplittableRandom(disk.operationCount())))) {
-      assertThat(store.check().snapshotPages()).isZero();
+      assertThat(store.verify().snapshotPages()).isZero();
       return content(store);
     }
   }

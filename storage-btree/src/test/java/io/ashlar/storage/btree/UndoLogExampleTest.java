@@ -266,8 +266,8 @@ class UndoLogExampleTest {
       CrashFileSystem image = disk.crash(CrashPolicy.PROCESS_KILL, new SplittableRandom(1));
 
       try (BTreeStore recovered = BTreeStore.open(image.getPath("/bank"))) {
-        System.out.println("entries to undo after the crash: " + recovered.check().entries());
-        assertThat(recovered.check().entries()).isZero();
+        System.out.println("entries to undo after the crash: " + recovered.verify().entries());
+        assertThat(recovered.verify().entries()).isZero();
       }
     }
   }

@@ -202,7 +202,7 @@ final class CommitPipeline {
     }
     if (!reserve.hold(batch.sizeBytes())) {
       throw new StorageException(
-          "the disk is full, so only deletions are accepted; free space, or delete entries and call compactRange or compactMajor",
+          "the disk is full, so only deletions are accepted; free space, or delete entries and call compactRange or compact",
           null);
     }
     nextSpaceCheck = writtenBytes + DiskReserve.CHECK_INTERVAL_BYTES;

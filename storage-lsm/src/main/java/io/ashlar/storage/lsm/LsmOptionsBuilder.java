@@ -218,7 +218,7 @@ public final class LsmOptionsBuilder {
   /**
    * Sets how much disk space the store keeps for deletions. When the disk fills up, the store
    * rejects other writes while this space is still available, so that data can still be deleted,
-   * and {@link LsmStore#compactMajor} or {@link LsmStore#compactRange} can free its space.
+   * and {@link LsmStore#compact} or {@link LsmStore#compactRange} can free its space.
    *
    * @param bytes the size of a reserve that is always held, or 0 for none. By default, the store
    *     holds a reserve only while the disk has less than about 2 GiB free. That reserve is 4 MiB
@@ -305,7 +305,7 @@ public final class LsmOptionsBuilder {
   /**
    * Sets whether to open the store read-only. A read-only store changes no file and takes no lock,
    * so no other store may write to the directory meanwhile. To read a store that is in use, open a
-   * checkpoint or a copy.
+   * backup or a copy.
    *
    * @param only default: false
    * @return this builder

@@ -97,17 +97,17 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * current ones. Deleted keys can then reappear, and merge operands can be applied twice. The
    * returned list reports this case.
    *
-   * @param from the directory of the corrupted store, which must not be open
-   * @param to a directory without a store. If the repair does not finish, it cannot be opened;
+   * @param corrupt the directory of the corrupted store, which must not be open
+   * @param target a directory without a store. If the repair does not finish, it cannot be opened;
    *     delete it
    * @param options the options with which the store was used
    * @return a description of each corruption. Empty if everything could be read
    * @throws io.ashlar.storage.log.StorageException if there is nothing to save, or the new store
    *     cannot be written
    */
-  public static List<String> repair(Path from, Path to, LsmOptions options) {
+  public static List<String> repair(Path corrupt, Path target, LsmOptions options) {
     List<String> corruption = new ArrayList<>();
-    new Repair(from, options, corruption::add).into(to);
+    new Repair(corrupt, options, corruption::add).into(target);
     return List.copyOf(corruption);
   }
 
@@ -116,7 +116,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
   /**
    * Sets the value of a key.
    *
-   * @param key at most {@link WriteBatch#MAXIMUM_KEY_LENGTH} bytes, may be empty; copied
+   * @param key at most {@link WriteBatch#MAX_KEY_BYTES} bytes, may be empty; copied
    * @param value may be empty; copied
    */
   public void put(byte[] key, byte[] value) {
@@ -127,7 +127,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * Sets the value of a key with a time to live. After it expires, the key has no value. An earlier
    * value does not reappear.
    *
-   * @param key at most {@link WriteBatch#MAXIMUM_KEY_LENGTH} bytes, may be empty; copied
+   * @param key at most {@link WriteBatch#MAX_KEY_BYTES} bytes, may be empty; copied
    * @param value may be empty; copied
    * @param timeToLive the positive duration after which the value expires, with a precision of
    *     milliseconds
@@ -361,7 +361,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
   }
 
   @Override
-  public List<byte @Nullable []> multiGet(List<byte[]> keys) {
+  public List<byte @Nullable []> getAll(List<byte[]> keys) {
     return engine.reads.getAll(keys, Reads.NOW);
   }
 
@@ -420,20 +420,20 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * @throws io.ashlar.storage.log.CorruptionException if a table is corrupted. The table is left as
    *     it is, and the store remains usable
    */
-  public void compactMajor() {
+  public void compact() {
     engine.writeSide().compact(null);
   }
 
   /**
    * Creates a copy of the store as it is now, which can be opened as a separate store. On the same
-   * file system, tables are hard-linked instead of copied. The checkpoint then takes only moments,
-   * and needs space only for what either store changes later. Other threads can write meanwhile.
+   * file system, tables are hard-linked instead of copied. The backup then takes only moments, and
+   * needs space only for what either store changes later. Other threads can write meanwhile.
    *
-   * @param directory a directory that is empty or does not exist
+   * @param target a directory that is empty or does not exist
    */
-  public void checkpoint(Path directory) {
+  public void backup(Path target) {
     engine.writeSide().flushUsingReserve();
-    engine.tree.checkpoint(engine.directory, directory);
+    engine.tree.backup(engine.directory, target);
   }
 
   /**
@@ -441,10 +441,10 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *
    * @throws io.ashlar.storage.log.CorruptionException at the first corruption
    */
-  public void verifyChecksums() {
+  public void verify() {
     TableSet tables = engine.tree.retainTables();
     try {
-      tables.all().forEach(table -> table.reader.verifyChecksums());
+      tables.all().forEach(table -> table.reader.verify());
     } finally {
       tables.release();
     }

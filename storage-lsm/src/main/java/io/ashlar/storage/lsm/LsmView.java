@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * they would otherwise return corrupted data.
  *
  * <p>Expiry is judged for each value at the moment when it is read. A value can therefore expire
- * within a snapshot, an iteration or a {@code multiGet}.
+ * within a snapshot, an iteration or a {@code getAll}.
  */
 public interface LsmView {
   /**
@@ -48,7 +48,7 @@ public interface LsmView {
    * @param keys the keys, in any order. Sorted keys are the fastest
    * @return for each key, in the same order, a copy of its value or null
    */
-  List<byte @Nullable []> multiGet(List<byte[]> keys);
+  List<byte @Nullable []> getAll(List<byte[]> keys);
 
   /**
    * Creates an iterator over the current keys and values. Later writes are not visible to it.

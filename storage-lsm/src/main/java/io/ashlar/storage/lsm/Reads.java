@@ -118,7 +118,7 @@ final class Reads {
     lookup.state.lookups.give(lookup);
   }
 
-  /** Implements {@link LsmView#multiGet}. */
+  /** Implements {@link LsmView#getAll}. */
   List<byte @Nullable []> getAll(List<byte[]> keys, long sequence) {
     List<byte @Nullable []> values;
     Lookup lookup = begin();

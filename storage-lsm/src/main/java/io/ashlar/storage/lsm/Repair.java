@@ -159,7 +159,7 @@ final class Repair {
         report.accept(file + " is lost: a table of another store has taken its place");
         return;
       }
-      table.verifyChecksums();
+      table.verify();
       take(table);
     } catch (StorageException e) {
       report(e);

@@ -40,7 +40,7 @@ public final class Snapshot implements LsmView, AutoCloseable {
   }
 
   @Override
-  public List<byte @Nullable []> multiGet(List<byte[]> keys) {
+  public List<byte @Nullable []> getAll(List<byte[]> keys) {
     return reads.getAll(keys, sequence());
   }
 

@@ -19,10 +19,10 @@ import java.util.Objects;
  */
 public final class WriteBatch {
   /** The maximum length of a key, in bytes. */
-  public static final int MAXIMUM_KEY_LENGTH = 65_535;
+  public static final int MAX_KEY_BYTES = 65_535;
 
   /** The maximum size of a batch in bytes, which also limits the length of a value. */
-  public static final int MAXIMUM_SIZE = 1 << 30;
+  public static final int MAX_BYTES = 1 << 30;
 
   private static final int FIRST_CAPACITY = 256;
   private static final Instant FIRST_MILLISECOND = Instant.ofEpochMilli(Long.MIN_VALUE);
@@ -42,7 +42,7 @@ public final class WriteBatch {
   /**
    * Sets the value of a key.
    *
-   * @param key at most {@link #MAXIMUM_KEY_LENGTH} bytes, may be empty
+   * @param key at most {@link #MAX_KEY_BYTES} bytes, may be empty
    * @param value may be empty
    * @return this batch
    */
@@ -54,7 +54,7 @@ public final class WriteBatch {
    * Sets the value of a key with an expiry time. After it expires, the key has no value. An earlier
    * value does not reappear.
    *
-   * @param key at most {@link #MAXIMUM_KEY_LENGTH} bytes, may be empty
+   * @param key at most {@link #MAX_KEY_BYTES} bytes, may be empty
    * @param value may be empty
    * @param until when the value expires, by the store's clock, with a precision of milliseconds
    * @return this batch
@@ -179,13 +179,12 @@ public final class WriteBatch {
   private void begin(int kind, byte[] key, long valueLength) {
     checkKey(key);
     long needed = size + 1L + 2 * BatchFormat.MAXIMUM_VARINT + key.length + valueLength;
-    if (needed > MAXIMUM_SIZE) {
+    if (needed > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "the batch would have " + needed + " bytes, at most " + MAXIMUM_SIZE + " are allowed");
+          "the batch would have " + needed + " bytes, at most " + MAX_BYTES + " are allowed");
     }
     if (needed > bytes.length) {
-      bytes =
-          Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(2L * bytes.length, MAXIMUM_SIZE)));
+      bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(2L * bytes.length, MAX_BYTES)));
     }
     bytes[size++] = (byte) kind;
     size = BatchFormat.putVarint(bytes, size, key.length);
@@ -199,9 +198,9 @@ public final class WriteBatch {
   }
 
   static void checkKey(byte[] key) {
-    if (key.length > MAXIMUM_KEY_LENGTH) {
+    if (key.length > MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
-          "a key has " + key.length + " bytes, at most " + MAXIMUM_KEY_LENGTH + " are allowed");
+          "a key has " + key.length + " bytes, at most " + MAX_KEY_BYTES + " are allowed");
     }
   }
 

@@ -73,14 +73,14 @@ class AllocationTest {
   void aLookupIntoAnArrayAllocatesNothing() {
     assertThat(bytes(this::getAll)).as("in a memtable").isLessThan(1);
 
-    store.compactMajor();
+    store.compact();
 
     assertThat(bytes(this::getAll)).as("in a cached table").isLessThan(1);
   }
 
   @Test
   void aStepOfAnIteratorAllocatesNothing() {
-    store.compactMajor();
+    store.compact();
     try (LsmIterator iterator = store.iterator()) {
       Runnable walk =
           () -> {

@@ -72,9 +72,9 @@ class ByteFlipTest {
       return true;
     }
     try (store) {
-      boolean isNoticed = fails(store::verifyChecksums);
+      boolean isNoticed = fails(store::verify);
       assertThat(isNoticed || !isReadOnly || !file.toString().endsWith(".sst"))
-          .as("verifyChecksums fails")
+          .as("verify fails")
           .isTrue();
       for (int left = 4; left > 0; left--) {
         int way = random.nextInt(isReadOnly ? 4 : 5);
@@ -87,11 +87,11 @@ class ByteFlipTest {
                   .forEach(i ->
                       fails(() -> {
                         List<byte[]> keys = KEYS.subList(4 * i, 4 * i + 4);
-                        List<byte[]> values = store.multiGet(keys);
+                        List<byte[]> values = store.getAll(keys);
                         IntStream.range(0, 4)
                             .forEach(j -> verify(keys.get(j), values.get(j), expected));
                       }));
-          default -> fails(store::compactMajor);
+          default -> fails(store::compact);
         }
       }
       return isNoticed;
@@ -134,7 +134,7 @@ class ByteFlipTest {
         Arrays.fill(value, 0, i < 20 ? 25 : 0, (byte) i); // Some blocks are compressed.
         store.put(new byte[] {(byte) (i * 7)}, value);
         if (i == 40) {
-          store.compactMajor();
+          store.compact();
         } else if (i == 50) {
           store.deleteRange(new byte[] {20}, new byte[] {40});
           store.flush();

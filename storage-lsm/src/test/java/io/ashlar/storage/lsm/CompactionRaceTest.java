@@ -98,7 +98,7 @@ class CompactionRaceTest {
           }
         };
 
-    store.compactMajor();
+    store.compact();
 
     assertThat(keys(store)).isEmpty();
     store.put(key(7), new byte[20]);
@@ -120,7 +120,7 @@ class CompactionRaceTest {
           }
         };
 
-    store.compactMajor();
+    store.compact();
 
     store.put(key(600), new byte[20]);
     assertThat(keys(store)).containsExactly(100, 500, 501, 502, 503, 504, 600, 900);
@@ -140,20 +140,20 @@ class CompactionRaceTest {
           kept[0] = store.stats().iteratorBytes();
         };
 
-    store.compactMajor();
+    store.compact();
 
     assertThat(kept[0]).isZero();
   }
 
-  /** Red when a checkpoint lets go of the tables before it has linked them. */
+  /** Red when a backup lets go of the tables before it has linked them. */
   @Test
-  void aCheckpointHasTheTablesThatACompactionReplacesMeanwhile() throws InterruptedException {
+  void aBackupHasTheTablesThatACompactionReplacesMeanwhile() throws InterruptedException {
     fill();
-    Thread compaction = new Thread(store::compactMajor);
+    Thread compaction = new Thread(store::compact);
     whileLinking = () -> startAndAwait(compaction, Thread.State.WAITING);
     disk.injectAt(2, FileFault.delay(Duration.ofNanos(1)), OperationKind.LINK);
 
-    store.checkpoint(disk.getPath("/copy"));
+    store.backup(disk.getPath("/copy"));
 
     compaction.join();
     assertThat(keys(store)).isEqualTo(all());
@@ -162,9 +162,9 @@ class CompactionRaceTest {
     }
   }
 
-  /** Red when no edit can be made while a checkpoint is: to another disk it may take an hour. */
+  /** Red when no edit can be made while a backup is: to another disk it may take an hour. */
   @Test
-  void writesContinueDuringACheckpoint() throws InterruptedException {
+  void writesContinueDuringABackup() throws InterruptedException {
     fill();
     boolean[] isDone = {false};
     Thread flush =
@@ -181,7 +181,7 @@ class CompactionRaceTest {
         };
     disk.injectAt(2, FileFault.delay(Duration.ofNanos(1)), OperationKind.LINK);
 
-    store.checkpoint(disk.getPath("/copy"));
+    store.backup(disk.getPath("/copy"));
 
     flush.join();
     assertThat(wasDone[0]).isTrue();
@@ -198,7 +198,7 @@ class CompactionRaceTest {
     Thread closing = new Thread(store::close);
     whileCompacting = () -> startAndAwait(closing, Thread.State.TIMED_WAITING);
 
-    assertThatIllegalStateException().isThrownBy(store::compactMajor);
+    assertThatIllegalStateException().isThrownBy(store::compact);
 
     closing.join();
     assertThat(tables()).isEqualTo(tables);

@@ -68,7 +68,7 @@ class ConcurrencyTest {
       CompletableFuture.runAsync(
               () -> {
                 while (!allWritten.isDone()) {
-                  store.compactMajor();
+                  store.compact();
                 }
               },
               threads)
@@ -160,7 +160,7 @@ class ConcurrencyTest {
     List<byte[]> pair = new ArrayList<>();
     switch (way) {
       case 0 -> pair.addAll(Collections.nCopies(2, store.get(first)));
-      case 1 -> pair.addAll(store.multiGet(List.of(first, second)));
+      case 1 -> pair.addAll(store.getAll(List.of(first, second)));
       case 2 -> {
         try (Snapshot snapshot = store.snapshot()) {
           pair.add(snapshot.get(first));
@@ -220,7 +220,7 @@ class ConcurrencyTest {
     for (; !until.isDone(); sums++) {
       try (Snapshot snapshot = store.snapshot()) {
         long one = keys.stream().mapToLong(key -> number(snapshot.get(key))).sum();
-        long all = snapshot.multiGet(keys).stream().mapToLong(ConcurrencyTest::number).sum();
+        long all = snapshot.getAll(keys).stream().mapToLong(ConcurrencyTest::number).sum();
         assertThat(one).isEqualTo(ACCOUNTS * EACH);
         assertThat(all).isEqualTo(ACCOUNTS * EACH);
         assertThat(sum(snapshot)).isEqualTo(ACCOUNTS * EACH);

@@ -134,7 +134,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
   protected int[] read(LsmStore store) {
     int[] counts = IntStream.range(0, WRITERS).map(i -> length(store.get(counter(i)))).toArray();
     List<byte[]> values =
-        store.multiGet(List.of(counter(0), counter(1), counter(2), counter(3), TOTAL));
+        store.getAll(List.of(counter(0), counter(1), counter(2), counter(3), TOTAL));
     assertThat(values.stream().limit(WRITERS).mapToInt(ConcurrentStoreTest::length).sum())
         .isEqualTo(loggedWrites(values.get(WRITERS)));
     try (Snapshot snapshot = store.snapshot()) {
@@ -172,12 +172,12 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
   @Override
   protected void maintain(LsmStore store, SeededRandom random) {
     switch (random.nextInt(20)) {
-      case 0 -> store.compactMajor();
+      case 0 -> store.compact();
       case 1 -> store.flush();
-      case 2 -> store.verifyChecksums();
+      case 2 -> store.verify();
       case 3 -> {
         Path copy = directory.resolveSibling("copy" + random.nextLong());
-        store.checkpoint(copy);
+        store.backup(copy);
         try (LsmStore opened =
             LsmStore.open(
                 copy,

@@ -66,7 +66,7 @@ class ConditionalWriteTest {
         change.accept(store);
         if (flushed) {
           store.flush();
-          store.compactMajor();
+          store.compact();
         }
 
         assertThat(store.writeIfUnchanged(batch, before, List.of(new byte[] {1}, KEY))).isFalse();
@@ -243,7 +243,7 @@ class ConditionalWriteTest {
     for (int i = 0; i < 10_000; i++) {
       entries.put(i, "value " + i);
     }
-    store.compactMajor();
+    store.compact();
     StorageCodec<Integer> key = StorageCodec.ints();
 
     RangeEstimate all = store.estimate(new byte[0], null);

@@ -130,7 +130,7 @@ class DamagedDirectoryTest {
   void repairIgnoresObsoleteTables() {
     LsmStore store = fill();
     LsmIterator unused = store.iterator(); // Keeps the old tables on the disk.
-    store.compactMajor();
+    store.compact();
     kill();
 
     assertThat(repair()).isEmpty();
@@ -148,10 +148,10 @@ class DamagedDirectoryTest {
   }
 
   @Test
-  void checkpointThatIsCopiedOverAnotherStoreIsRejected() throws IOException {
+  void backupThatIsCopiedOverAnotherStoreIsRejected() throws IOException {
     try (LsmStore store = fill();
         LsmStore other = open("/other")) {
-      store.checkpoint(disk.getPath("/backup"));
+      store.backup(disk.getPath("/backup"));
       other.put(KEY, new byte[] {9});
     }
     for (Path file : files("/backup", "")) {
@@ -165,7 +165,7 @@ class DamagedDirectoryTest {
   void iteratorThatOutlivesItsStoreDeletesNoFile() throws IOException {
     LsmStore store = fill();
     LsmIterator iterator = store.iterator();
-    store.compactMajor();
+    store.compact();
     store.close();
     List<Path> tables = files("/db", ".sst");
 
@@ -178,7 +178,7 @@ class DamagedDirectoryTest {
   void errorInTheMergeOperatorDoesNotMakeTheStoreReadOnly() {
     try (LsmStore store = fill()) {
       store.merge(KEY, new byte[2]);
-      store.compactMajor();
+      store.compact();
       store.put(KEY, new byte[] {7});
     }
 

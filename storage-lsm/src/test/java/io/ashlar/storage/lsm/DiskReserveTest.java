@@ -114,7 +114,7 @@ class DiskReserveTest {
       assertThat(accepted).isGreaterThan(300);
 
       store.deleteRange(key(0), null);
-      store.compactMajor();
+      store.compact();
 
       assertThat(store.stats().tableBytes()).isZero();
       nanos += Duration.ofSeconds(10).toNanos();
@@ -140,7 +140,7 @@ class DiskReserveTest {
       assertThat(store.get(key(first))).hasSize(400);
 
       store.deleteRange(key(0), null);
-      store.compactMajor();
+      store.compact();
 
       assertThat(store.stats().tableBytes()).isZero();
     }
@@ -190,7 +190,7 @@ class DiskReserveTest {
       for (Consumer<LsmStore> deletion : deletionsOfHalf(model, random)) {
         store = perform(deletion, store, small, options);
       }
-      store = perform(LsmStore::compactMajor, store, small, options);
+      store = perform(LsmStore::compact, store, small, options);
       for (Map.Entry<Integer, byte[]> entry : model.entrySet()) {
         assertThat(Arrays.equals(store.get(key(entry.getKey())), entry.getValue())).isTrue();
       }

@@ -145,7 +145,7 @@ class EverydayTroubleTest {
       for (int i = 0; i < 20_000; i++) {
         store.put(key(random.nextInt()), noise(i, 50));
       }
-      store.compactMajor();
+      store.compact();
       long before = store.stats().tableBytesWritten();
 
       for (int i = 0; i < 100; i++) {
@@ -167,7 +167,7 @@ class EverydayTroubleTest {
       for (int i = 0; i < 3_000; i++) {
         store.put(key(i), noise(i, 100));
       }
-      store.compactMajor();
+      store.compact();
       assertThat(tables(store)).isGreaterThan(50);
     }
 
@@ -220,7 +220,7 @@ class EverydayTroubleTest {
       nanos += Duration.ofMinutes(2).toNanos();
 
       store.write(new WriteBatch().put(key(1000), VALUE), WriteOptions.sync());
-      store.compactMajor();
+      store.compact();
 
       assertThat(store.stats().isWritable()).isTrue();
       assertThat(store.stats().corruption()).isEmpty();
@@ -271,13 +271,13 @@ class EverydayTroubleTest {
       store.flush();
       isShort[0] = true;
 
-      assertThatThrownBy(store::compactMajor)
+      assertThatThrownBy(store::compact)
           .isInstanceOf(StorageException.class)
           .hasMessage("cannot compact: needs more memory");
 
       isShort[0] = false;
       store.put(key(2), VALUE);
-      store.compactMajor();
+      store.compact();
       assertThat(store.get(key(1))).isEqualTo(VALUE);
     }
   }
@@ -299,12 +299,12 @@ class EverydayTroubleTest {
           store.put(key(i), VALUE);
           attempt(store::flush);
         }
-        attempt(store::compactMajor);
+        attempt(store::compact);
         reached = readsLeft[0] <= 0;
         readsLeft[0] = 0;
 
         store.put(key(3), VALUE);
-        store.compactMajor();
+        store.compact();
 
         assertThat(store.stats().isWritable()).isTrue();
         for (int i = 0; i < 4; i++) {
@@ -531,14 +531,14 @@ class EverydayTroubleTest {
     try (LsmStore store = LsmStore.open(directory, options().build())) {
       store.put(key(1), VALUE, Duration.ofHours(1));
       now = start.plus(Duration.ofDays(365));
-      store.compactMajor();
+      store.compact();
       now = start;
       assertThat(store.get(key(1))).isEqualTo(VALUE);
 
       now = start.plus(Duration.ofDays(365));
-      store.compactMajor();
+      store.compact();
       nanos += Duration.ofMinutes(10).toNanos();
-      store.compactMajor();
+      store.compact();
       assertThat(store.stats().tableBytes()).as("the clock is right after all").isZero();
     }
   }

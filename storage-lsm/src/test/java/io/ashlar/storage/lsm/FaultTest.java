@@ -295,7 +295,7 @@ class FaultTest {
           acknowledged.add(batch);
           synced = isSynced ? acknowledged.size() : synced;
           if (batch % 7 == 6) {
-            store.compactMajor();
+            store.compact();
             synced = acknowledged.size();
           }
         } catch (StorageException e) {

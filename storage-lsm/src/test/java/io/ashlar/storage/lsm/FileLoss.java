@@ -90,7 +90,7 @@ final class FileLoss {
       store.put(bytes(FLUSHED), bytes("1"));
       store.flush();
       if (random.nextInt(3) == 0) {
-        store.compactMajor();
+        store.compact();
       }
       if (isKilled) {
         executor.hold(); // The writes then stay in several segments.

@@ -17,7 +17,7 @@ class FormatSamplesTest {
     FormatSample.extract("store-0.1.zip", directory, this::record);
 
     try (LsmStore store = LsmStore.open(directory)) {
-      store.verifyChecksums();
+      store.verify();
       for (int i = 1_000; i < 2_000; i++) {
         boolean isDeleted = i == 1_007 || i >= 1_900;
         assertThat(store.get(bytes("key " + i))).isEqualTo(isDeleted ? null : bytes("value " + i));
@@ -31,7 +31,7 @@ class FormatSamplesTest {
       for (int i = 1_000; i < 2_000; i++) {
         store.put(bytes("key " + i), bytes("value " + i));
       }
-      store.compactMajor();
+      store.compact();
       store.delete(bytes("key 1007"));
       store.deletePrefix(bytes("key 19"));
       store.flush();

@@ -34,7 +34,7 @@ class HeapExhaustionTest {
       for (String trial : trials) {
         String[] words = trial.split(" ");
         try (LsmStore store = LsmStore.open(folder.resolve(words[0]))) {
-          store.compactMajor(); // It verifies every block.
+          store.compact(); // It verifies every block.
           assertThat(List.of(words).subList(1, words.length))
               .as(trial)
               .allMatch(key -> store.get(key.getBytes(UTF_8)) != null);

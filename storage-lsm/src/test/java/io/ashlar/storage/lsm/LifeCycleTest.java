@@ -65,8 +65,8 @@ class LifeCycleTest {
     assertThatIllegalStateException().isThrownBy(store::iterator);
     assertThatIllegalStateException().isThrownBy(store::snapshot);
     assertThatIllegalStateException().isThrownBy(store::flush);
-    assertThatIllegalStateException().isThrownBy(store::compactMajor);
-    assertThatIllegalStateException().isThrownBy(store::verifyChecksums);
+    assertThatIllegalStateException().isThrownBy(store::compact);
+    assertThatIllegalStateException().isThrownBy(store::verify);
     assertThatIllegalStateException().isThrownBy(store::stats);
     assertThatIllegalStateException().isThrownBy(() -> snapshot.get(KEY));
     assertThatIllegalStateException().isThrownBy(iterator::next);
@@ -474,12 +474,12 @@ class LifeCycleTest {
   void rejectsInvalidWritesAndAcceptsTheLongestKey() {
     try (LsmStore store = LsmStore.open(directory, small().build())) {
       assertThatIllegalArgumentException()
-          .isThrownBy(() -> store.put(new byte[WriteBatch.MAXIMUM_KEY_LENGTH + 1], VALUE))
+          .isThrownBy(() -> store.put(new byte[WriteBatch.MAX_KEY_BYTES + 1], VALUE))
           .withMessageContaining("65536");
       assertThatIllegalArgumentException().isThrownBy(() -> store.merge(KEY, VALUE));
       assertThatIllegalArgumentException().isThrownBy(() -> store.put(KEY, VALUE, Duration.ZERO));
 
-      byte[] longest = new byte[WriteBatch.MAXIMUM_KEY_LENGTH];
+      byte[] longest = new byte[WriteBatch.MAX_KEY_BYTES];
       store.put(longest, new byte[300_000]);
       assertThat(store.get(longest)).hasSize(300_000);
       store.flush();

@@ -32,7 +32,7 @@ class LsmMetricsTest {
 
   /** Red when only keys that are looked up one by one count. */
   @Test
-  void countsTablesThatMultiGetSkips() {
+  void countsTablesThatGetAllSkips() {
     LsmOptions options = LsmOptions.builder().memoryBytes(8 << 20).executor(Runnable::run).build();
     try (LsmStore store = LsmStore.open(CrashFileSystem.create().getPath("/db"), options)) {
       List<byte[]> older = new ArrayList<>();
@@ -48,7 +48,7 @@ class LsmMetricsTest {
       older.forEach(key -> assertThat(store.get(key)).hasSize(10));
       long spared = store.stats().filterNegatives();
 
-      assertThat(store.multiGet(older)).hasSize(100).doesNotContainNull();
+      assertThat(store.getAll(older)).hasSize(100).doesNotContainNull();
 
       assertThat(store.stats().filterNegatives()).isEqualTo(2 * spared).isPositive();
     }
@@ -68,7 +68,7 @@ class LsmMetricsTest {
     for (int i = 0; i < 1000; i++) {
       store.put(new byte[] {(byte) i}, new byte[100]);
     }
-    store.compactMajor();
+    store.compact();
     store.get(new byte[] {1});
     store.get(new byte[] {1});
 

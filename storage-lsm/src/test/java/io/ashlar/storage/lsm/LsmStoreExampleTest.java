@@ -87,7 +87,7 @@ class LsmStoreExampleTest {
       // snippet: snapshot
       try (Snapshot before = store.snapshot()) {
         store.put(bytes("k"), bytes("new"));
-        store.compactMajor(); // keeps the values that the snapshot sees
+        store.compact(); // keeps the values that the snapshot sees
         assertThat(text(before.get(bytes("k")))).isEqualTo("old");
       }
       // end
@@ -112,7 +112,7 @@ class LsmStoreExampleTest {
       assertThat(store.get(bytes("none"), target)).isEqualTo(-1);
       Long none = store.get(bytes("none"), ByteBuffer::getLong);
       assertThat(none).isNull();
-      assertThat(store.multiGet(List.of(bytes("none"), bytes("n")))).containsExactly(null, target);
+      assertThat(store.getAll(List.of(bytes("none"), bytes("n")))).containsExactly(null, target);
     }
   }
 
@@ -193,11 +193,11 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void checkpointCreatesACopyOfTheStore(@TempDir Path other) {
+  void backupCreatesACopyOfTheStore(@TempDir Path other) {
     Path copy = other.resolve("copy");
     try (LsmStore store = LsmStore.open(directory)) {
       store.put(bytes("k"), bytes("then"));
-      store.checkpoint(copy);
+      store.backup(copy);
       store.put(bytes("k"), bytes("now"));
     }
 

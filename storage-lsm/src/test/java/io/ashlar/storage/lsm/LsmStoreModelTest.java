@@ -224,7 +224,7 @@ class LsmStoreModelTest {
       StoreModel model = index == 0 ? world.model : world.seen.get(index - 1);
       List<byte[]> keys =
           random.ints(random.nextInt(1, 80), 0, KEYS).mapToObj(LsmStoreModelTest::keyOf).toList();
-      assertThat(view.multiGet(keys).toArray())
+      assertThat(view.getAll(keys).toArray())
           .isEqualTo(keys.stream().map(key -> model.get(key, world.now)).toArray());
       byte[] expected = model.get(keys.get(0), world.now);
       byte[] target = new byte[expected == null ? 0 : expected.length];
@@ -365,7 +365,7 @@ class LsmStoreModelTest {
       if (world.comparator().compare(keyOf(from), keyOf(to)) <= 0) {
         world.store.compactRange(keyOf(from), keyOf(to));
       } else {
-        world.store.compactMajor();
+        world.store.compact();
       }
     }
   }
@@ -434,7 +434,7 @@ class LsmStoreModelTest {
       world.walk(world.store, world.model, SeededRandom.of(1), 200);
       world.reopen(true);
       world.walk(world.store, world.model, SeededRandom.of(2), 200);
-      world.store.verifyChecksums();
+      world.store.verify();
     }
   }
 

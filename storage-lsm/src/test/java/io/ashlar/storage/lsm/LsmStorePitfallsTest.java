@@ -85,7 +85,7 @@ class LsmStorePitfallsTest {
       iterator.seekToFirst();
       assertThat(iterator.isValid()).isFalse();
     }
-    store.compactMajor();
+    store.compact();
     assertThat(store.stats().tableBytes()).as("nothing is left").isZero();
   }
 
@@ -183,7 +183,7 @@ class LsmStorePitfallsTest {
     now = 2000;
 
     assertThat(store.get(KEY)).isNull();
-    store.compactMajor();
+    store.compact();
     assertThat(store.get(KEY)).isNull();
   }
 
@@ -204,7 +204,7 @@ class LsmStorePitfallsTest {
   @Test
   void aRangeTombstoneAppliesEvenIfTheFilterExcludesTheKey() {
     store.put(KEY, OLD);
-    store.compactMajor();
+    store.compact();
     store.put(new byte[] {0}, NEW);
     store.deleteRange(new byte[] {1}, new byte[] {2});
     store.flush();
@@ -270,7 +270,7 @@ class LsmStorePitfallsTest {
     store = LsmStore.open(directory, options);
     int keys = 200;
     overwrite(keys, OLD);
-    store.compactMajor();
+    store.compact();
     store.close();
     List<Path> before = files(".sst").toList();
     Path corrupted = before.get(before.size() / 2);
@@ -280,11 +280,11 @@ class LsmStorePitfallsTest {
     store = LsmStore.open(directory, options);
 
     String name = corrupted.getFileName().toString();
-    assertThatThrownBy(store::compactMajor)
+    assertThatThrownBy(store::compact)
         .isInstanceOf(CorruptionException.class)
         .hasMessageContaining(name);
     long reads = disk.operationCount(OperationKind.READ);
-    assertThatThrownBy(store::compactMajor).isInstanceOf(CorruptionException.class);
+    assertThatThrownBy(store::compact).isInstanceOf(CorruptionException.class);
     assertThat(disk.operationCount(OperationKind.READ)).as("not tried again").isEqualTo(reads);
     assertThat(store.stats().corruption()).singleElement().asString().contains(name);
 
@@ -341,13 +341,13 @@ class LsmStorePitfallsTest {
         FileFault.noSpace(),
         operation -> operation.kind() == OperationKind.WRITE && operation.path().endsWith(".sst"));
 
-    assertThatThrownBy(store::compactMajor)
+    assertThatThrownBy(store::compact)
         .isInstanceOf(StorageException.class)
         .hasMessageStartingWith("cannot compact: ");
 
     store.put(KEY, NEW);
     disk.clearFaults();
-    store.compactMajor();
+    store.compact();
     assertThat(store.get(KEY)).isEqualTo(NEW);
     assertThat(store.stats().corruption()).isEmpty();
   }
@@ -361,7 +361,7 @@ class LsmStorePitfallsTest {
         FileFault.ioError(),
         operation -> operation.kind() == OperationKind.READ && operation.path().endsWith(".sst"));
 
-    assertThatThrownBy(store::compactMajor).isInstanceOf(CorruptionException.class);
+    assertThatThrownBy(store::compact).isInstanceOf(CorruptionException.class);
 
     disk.clearFaults();
     assertThat(store.stats().corruption()).hasSize(1);
@@ -458,16 +458,16 @@ class LsmStorePitfallsTest {
   }
 
   @Test
-  void aCheckpointAndAnIteratorKeepTablesThatACompactionReplaces() {
+  void aBackupAndAnIteratorKeepTablesThatACompactionReplaces() {
     for (int i = 0; i < 300; i++) {
       store.put(key(i), new byte[100]);
     }
     store.flush();
     try (LsmIterator iterator = store.iterator()) {
       iterator.seekToFirst();
-      store.checkpoint(disk.getPath("/copy"));
-      store.compactMajor();
-      store.compactMajor();
+      store.backup(disk.getPath("/copy"));
+      store.compact();
+      store.compact();
 
       int count = 0;
       for (; iterator.isValid(); iterator.next()) {
@@ -476,17 +476,17 @@ class LsmStorePitfallsTest {
       assertThat(count).isEqualTo(300);
     }
     try (LsmStore copy = LsmStore.open(disk.getPath("/copy"), small().build())) {
-      copy.verifyChecksums();
+      copy.verify();
       assertThat(copy.get(key(299))).hasSize(100);
       copy.put(KEY, NEW);
-      copy.compactMajor();
+      copy.compact();
     }
-    store.verifyChecksums();
+    store.verify();
     assertThat(store.get(KEY)).isNull();
   }
 
   @Test
-  void aFailedCheckpointLeavesNoFilesAndCanBeRetried() {
+  void aFailedBackupLeavesNoFilesAndCanBeRetried() {
     store.put(KEY, OLD);
     store.flush();
     store.put(key(7), NEW);
@@ -496,9 +496,9 @@ class LsmStorePitfallsTest {
         operation ->
             operation.kind() == OperationKind.FORCE && operation.path().startsWith("/copy"));
 
-    assertThatThrownBy(() -> store.checkpoint(copy)).isInstanceOf(StorageException.class);
+    assertThatThrownBy(() -> store.backup(copy)).isInstanceOf(StorageException.class);
     disk.clearFaults();
-    store.checkpoint(copy);
+    store.backup(copy);
 
     CrashFileSystem after = disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(1));
     try (LsmStore survivor = LsmStore.open(after.getPath("/copy"), small().build())) {

@@ -39,7 +39,7 @@ class RepairTest {
       for (int i = 0; i < 1000; i++) {
         store.put(new byte[] {9, (byte) (i >> 8), (byte) i}, new byte[100]);
       }
-      store.compactMajor();
+      store.compact();
       store.put(bytes("wren"), bytes("noon"));
     }
     byte[] bytes = Files.readAllBytes(table());

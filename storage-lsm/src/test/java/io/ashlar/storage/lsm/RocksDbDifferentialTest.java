@@ -71,7 +71,7 @@ class RocksDbDifferentialTest {
   private record Compact() implements Step {
     @Override
     public void run(Pair pair) throws RocksDBException {
-      pair.store.compactMajor();
+      pair.store.compact();
       pair.rocks.compactRange();
     }
   }

@@ -100,9 +100,9 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
         store -> compact(() -> store.compactRange(bytes(isDescending ? "6" : "2"), bytes("4"))));
     operation("put that expires", 2, this::putAndExpire);
 
-    operation("compactMajor", 1, store -> compact(store::compactMajor));
-    operation("verifyChecksums", 1, LsmStore::verifyChecksums);
-    operation("checkpoint", 1, store -> copy(store::checkpoint));
+    operation("compact", 1, store -> compact(store::compact));
+    operation("verify", 1, LsmStore::verify);
+    operation("backup", 1, store -> copy(store::backup));
     operation("get", 2, store -> verify(store, state()));
     operation("open a snapshot", 1, store -> snapshots.add(Map.entry(store.snapshot(), state())));
     operation(
@@ -311,7 +311,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
 
   private void verify(LsmView view, NavigableMap<String, String> expected) {
     List<String> keys = IntStream.range(0, 20).mapToObj(i -> key()).toList();
-    List<byte[]> values = view.multiGet(keys.stream().map(StoreHistoryTest::bytes).toList());
+    List<byte[]> values = view.getAll(keys.stream().map(StoreHistoryTest::bytes).toList());
     for (int i = 0; i < keys.size(); i++) {
       String value = expected.get(keys.get(i));
       assertThat(text(values.get(i))).isEqualTo(value);

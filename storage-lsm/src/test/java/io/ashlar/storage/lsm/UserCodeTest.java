@@ -118,7 +118,7 @@ class UserCodeTest {
       for (String key : List.of("owl", "Lark", "Owl", "lark")) {
         store.put(key.getBytes(UTF_8), key.getBytes(UTF_8));
       }
-      store.compactMajor();
+      store.compact();
 
       assertThat(store.get("owl".getBytes(UTF_8))).asString().isEqualTo("owl");
       List<String> keys = new ArrayList<>();
@@ -169,7 +169,7 @@ class UserCodeTest {
       store.delete(number(4));
       store.merge(number(4), new byte[3]);
 
-      store.compactMajor();
+      store.compact();
 
       assertThat(store.get(number(1))).isEqualTo(number(11));
       for (int failing = 2; failing <= 4; failing++) {
@@ -177,7 +177,7 @@ class UserCodeTest {
         assertThatThrownBy(() -> store.get(key)).isInstanceOf(RuntimeException.class);
       }
       store.put(number(2), number(22));
-      store.compactMajor();
+      store.compact();
       assertThat(store.get(number(2))).isEqualTo(number(22));
     }
   }

@@ -72,7 +72,7 @@ class WriteBatchTest {
 
   @Test
   void rejectsKeysThatAreTooLong() {
-    byte[] key = new byte[WriteBatch.MAXIMUM_KEY_LENGTH + 1];
+    byte[] key = new byte[WriteBatch.MAX_KEY_BYTES + 1];
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new WriteBatch().deleteRange(KEY, key))

@@ -1,6 +1,6 @@
 package io.ashlar.storage.btree.mvcc;
 
-import io.ashlar.storage.btree.CheckReport;
+import io.ashlar.storage.btree.VerificationReport;
 import io.ashlar.storage.btree.cow.PageTree;
 import io.ashlar.storage.btree.cow.TreeCheck;
 import io.ashlar.storage.btree.page.MetaPage;
@@ -179,7 +179,7 @@ final class Checkpoints {
   }
 
   /** Verifies the last checkpoint as the file has it. Commits and checkpoints can continue. */
-  CheckReport check() {
+  VerificationReport verify() {
     Version retained;
     MetaPage stored;
     SpaceMapFormat.SpaceMap storedMap;
@@ -201,7 +201,7 @@ final class Checkpoints {
       PageTree tree = new PageTree(pager, stored.root());
       int treePages = TreeCheck.run(tree, storedMap.listed());
       int metadataPages = pager.file().firstAddress() + storedMap.pages().size();
-      return new CheckReport(
+      return new VerificationReport(
           TreeCheck.userEntries(tree),
           tree.height(),
           treePages,

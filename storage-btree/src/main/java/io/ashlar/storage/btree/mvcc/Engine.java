@@ -2,8 +2,8 @@ package io.ashlar.storage.btree.mvcc;
 
 import io.ashlar.storage.btree.BTreeOptions;
 import io.ashlar.storage.btree.BTreeStats;
-import io.ashlar.storage.btree.CheckReport;
 import io.ashlar.storage.btree.ConflictException;
+import io.ashlar.storage.btree.VerificationReport;
 import io.ashlar.storage.btree.cow.CompactionPass;
 import io.ashlar.storage.btree.cow.PageBuilder;
 import io.ashlar.storage.btree.cow.PageTree;
@@ -421,14 +421,14 @@ public final class Engine implements AutoCloseable {
   }
 
   /** Writes a checkpoint, unless the store is read-only, and verifies the data file. */
-  public CheckReport check() {
+  public VerificationReport verify() {
     if (!options.readOnly()) {
       checkpoint();
-      return checkpoints.check();
+      return checkpoints.verify();
     }
     requireOpen();
-    CheckReport stored = checkpoints.check();
-    return new CheckReport(
+    VerificationReport stored = checkpoints.verify();
+    return new VerificationReport(
         TreeCheck.userEntries(versions.latest().tree),
         stored.height(),
         stored.treePages(),

@@ -72,7 +72,7 @@ public final class Replay {
       throw new CorruptionException(
           "the log in "
               + directory
-              + " does not belong to its manifest; restore a checkpoint only into an empty directory");
+              + " does not belong to its manifest; restore a backup only into an empty directory");
     }
   }
 

@@ -202,7 +202,7 @@ public final class TableFiles implements TableAccess {
    */
   @Nullable CorruptionException corruptionOf(FileMetadata file) {
     try {
-      table(file.number()).reader.verifyChecksums();
+      table(file.number()).reader.verify();
       return null;
     } catch (CorruptionException e) {
       return e;

@@ -265,7 +265,7 @@ public final class Tree implements AutoCloseable {
   /**
    * Copies the store's tables into another directory. Flushes and compactions continue meanwhile.
    */
-  public void checkpoint(StoreDirectory from, Path to) {
+  public void backup(StoreDirectory from, Path to) {
     ReadState state;
     ManifestState named;
     installing.lock();
@@ -276,7 +276,7 @@ public final class Tree implements AutoCloseable {
       installing.unlock();
     }
     try {
-      Checkpoint.write(from, named, to);
+      Backup.write(from, named, to);
     } finally {
       state.leave();
     }

@@ -248,7 +248,7 @@ public final class TableReader implements AutoCloseable {
    *
    * @throws CorruptionException at the first corruption
    */
-  public void verifyChecksums() {
+  public void verify() {
     checkOpen();
     byte[] header = new byte[TableLayout.HEADER_BYTES];
     file.read(0, header, header.length);

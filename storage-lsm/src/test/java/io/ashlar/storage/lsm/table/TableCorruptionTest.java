@@ -88,7 +88,7 @@ class TableCorruptionTest {
 
   private void verify(int flipped) {
     try (TableReader table = SampleTable.open(path, OPTIONS)) {
-      table.verifyChecksums();
+      table.verify();
       fail("nothing was found after a flip at " + flipped);
     }
   }

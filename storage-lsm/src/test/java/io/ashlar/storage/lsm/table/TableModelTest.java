@@ -142,7 +142,7 @@ class TableModelTest {
         cursor.seek(key, 0, key.length, Trailer.seek(sequence));
         wander(cursor, first);
       }
-      table.verifyChecksums();
+      table.verify();
     }
 
     private void checkForwards(Cursor cursor) {

@@ -186,7 +186,7 @@ class TableTest {
     try (TableReader table = SampleTable.open(path, OPTIONS.withUniqueId(77))) {
       assertThat(table.uniqueId()).isEqualTo(77);
       assertThat(table.properties()).usingRecursiveComparison().isEqualTo(properties);
-      table.verifyChecksums();
+      table.verify();
     }
   }
 
@@ -204,7 +204,7 @@ class TableTest {
       assertThat(cursor.isValid()).isFalse();
       cursor.seek(bytes("a"), 0, 1, 0);
       assertThat(cursor.isValid()).isFalse();
-      table.verifyChecksums();
+      table.verify();
     }
   }
 
@@ -275,7 +275,7 @@ class TableTest {
 
     assertThatIllegalStateException().isThrownBy(() -> get(table, "a", 1));
     assertThatIllegalStateException().isThrownBy(() -> table.cursor(ReadPurpose.QUERY));
-    assertThatIllegalStateException().isThrownBy(table::verifyChecksums);
+    assertThatIllegalStateException().isThrownBy(table::verify);
   }
 
   private static void add(TableWriter writer, SampleEntry entry) {

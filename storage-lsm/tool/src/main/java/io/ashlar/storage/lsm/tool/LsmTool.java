@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
 /**
  * A command-line tool that shows the content of a store's files and recovers data from a corrupted
  * store. It never changes the store. The store should not be open for writing meanwhile. If it is,
- * inspect a checkpoint.
+ * inspect a backup.
  */
 @Command(
     name = "lsm",
@@ -207,7 +207,7 @@ public final class LsmTool implements Runnable {
   @Command(name = "verify", description = "Reads every table and checks all checksums.")
   void verify(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory) {
     try (LsmStore store = open(directory)) {
-      store.verifyChecksums();
+      store.verify();
       out().println("all tables are as they were written");
     }
   }

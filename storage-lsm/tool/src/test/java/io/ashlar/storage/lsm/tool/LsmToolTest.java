@@ -120,7 +120,7 @@ class LsmToolTest {
       for (byte i = 0; i < 50; i++) {
         store.put(new byte[] {i}, new byte[100_000]);
       }
-      store.compactMajor();
+      store.compact();
     }
     run(0, "stats", large.toString(), "--svg", picture.toString());
     assertThat(picture).content().containsPattern(">4\\.\\d MiB in \\d tables<");

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Several keys are searched together, with the same results as one by one. */
-class MultiGetTest {
+class GetAllTest {
   private static final int KEYS = 2_000;
   private static final MergeOperator NEWEST =
       new MergeOperator() {
@@ -75,7 +75,7 @@ class MultiGetTest {
         now = now.plus(Duration.ofHours(2));
         compare(store);
 
-        store.compactMajor();
+        store.compact();
         compare(store);
         compare(before);
 
@@ -94,7 +94,7 @@ class MultiGetTest {
     List<byte @Nullable []> values = new ArrayList<>();
     keys.forEach(key -> values.add(view.get(key)));
 
-    assertThat(view.multiGet(keys)).containsExactlyElementsOf(values);
-    assertThat(view.multiGet(keys.subList(0, 3))).containsExactlyElementsOf(values.subList(0, 3));
+    assertThat(view.getAll(keys)).containsExactlyElementsOf(values);
+    assertThat(view.getAll(keys.subList(0, 3))).containsExactlyElementsOf(values.subList(0, 3));
   }
 }

@@ -19,19 +19,18 @@ import java.nio.file.Path;
  * last, once all tables are present. Until then the directory contains no store. The log is not
  * copied, because everything in it has been flushed to tables.
  */
-final class Checkpoint {
+final class Backup {
   private static final int PIECE = 1 << 16;
 
-  private Checkpoint() {}
+  private Backup() {}
 
   /**
-   * Writes a checkpoint. The caller ensures that the tables in the manifest are not deleted
-   * meanwhile.
+   * Writes a backup. The caller ensures that the tables in the manifest are not deleted meanwhile.
    */
   static void write(StoreDirectory from, ManifestState manifest, Path to) {
     try (StoreDirectory target = StoreDirectory.lock(to, StoreKind.LSM, true)) {
       if (!target.files().isEmpty()) {
-        throw new StorageException("cannot make a checkpoint in " + to + ": it is not empty", null);
+        throw new StorageException("cannot make a backup in " + to + ": it is not empty", null);
       }
       try {
         for (FileMetadata file : manifest.version().files()) {

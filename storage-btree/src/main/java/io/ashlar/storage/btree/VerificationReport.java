@@ -1,7 +1,7 @@
 package io.ashlar.storage.btree;
 
 /**
- * The result of {@link BTreeStore#check}. Each page of the file is included in exactly one of the
+ * The result of {@link BTreeStore#verify}. Each page of the file is included in exactly one of the
  * four page counts.
  *
  * @param entries the entries of all trees
@@ -11,5 +11,5 @@ package io.ashlar.storage.btree;
  * @param snapshotPages pages that only open snapshots and transactions reference
  * @param freePages pages that can be reused
  */
-public record CheckReport(
+public record VerificationReport(
     long entries, int height, int treePages, int metadataPages, int snapshotPages, int freePages) {}

@@ -20,13 +20,13 @@ import java.util.List;
  * Copies the readable entries of a corrupt store to a new one: first its last checkpoint, then the
  * commits in its log.
  */
-public final class Salvage {
+public final class Repair {
   private static final int BATCH_BYTES = 1 << 20;
 
   private final Engine target;
   private WriteSet batch = new WriteSet();
 
-  private Salvage(Engine target) {
+  private Repair(Engine target) {
     this.target = target;
   }
 
@@ -39,15 +39,15 @@ public final class Salvage {
         PageFile file = StoreFiles.open(source, reading);
         Engine target =
             Engine.open(to, BTreeOptions.builder().pageBytes(file.pageBytes()).build())) {
-      Salvage salvage = new Salvage(target);
+      Repair repair = new Repair(target);
       MetaPage meta = file.readMeta();
       ReadableEntries.read(
           new PageTree(new Pager(file, new BitSet(), BATCH_BYTES), meta.root()),
-          salvage::add,
+          repair::add,
           losses::add);
-      salvage.commit(salvage.batch);
+      repair.commit(repair.batch);
       try (RedoLog log =
-          new RedoLog(source.resolve(StoreFiles.LOG), meta, reading, salvage::commit)) {
+          new RedoLog(source.resolve(StoreFiles.LOG), meta, reading, repair::commit)) {
         log.droppedTail().ifPresent(tail -> losses.add("possibly the last commits: " + tail));
       } catch (CorruptionException e) {
         losses.add("the last commits: " + e.getMessage());
