@@ -40,8 +40,8 @@ public interface AsyncCache<K, V extends @Nullable Object> {
    *
    * @param key the key
    * @param loader starts the load if no other load of the key is in flight
-   * @return the value; if the load fails, for whatever reason, the future completes with a {@link
-   *     CacheLoadException}
+   * @return the value; if the load fails, the future fails with the loader's exception, which is
+   *     wrapped in a {@link CacheLoadException} if it is a checked one
    */
   CompletableFuture<V> get(K key, AsyncLoader<? super K, ? extends V> loader);
 
@@ -52,7 +52,7 @@ public interface AsyncCache<K, V extends @Nullable Object> {
    * @param keys the keys; duplicates are ignored
    * @param loader starts the load of the absent keys; not called if there are none
    * @return a map with the value of each key that has one, in the order of {@code keys}; if a load
-   *     fails, the future completes with a {@link CacheLoadException}
+   *     fails, the future fails as that of {@link #get} does
    */
   CompletableFuture<Map<K, @NonNull V>> getAll(
       Collection<? extends K> keys,

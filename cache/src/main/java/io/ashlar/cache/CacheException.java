@@ -22,7 +22,7 @@ public abstract class CacheException extends RuntimeException {
   /**
    * Returns the text of an object for use in a message. Never throws.
    *
-   * @param object a key or a cause
+   * @param object usually a cause; never a key, which may be a secret
    * @return the result of its {@code toString} or, if that throws, the name of its class
    */
   protected static String textOf(Object object) {

@@ -3,11 +3,11 @@ package io.ashlar.cache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a load fails. Each caller that requested the value gets its own exception with its
- * own stack trace. They share the cause, which is the exception that the loader threw.
+ * Thrown when a loader throws a checked exception, which is the cause. Unchecked exceptions and
+ * errors are not wrapped. Each caller that requested the value gets its own exception with its own
+ * stack trace.
  *
- * <p>The message contains the {@code toString} of the key and of the cause or, if that throws, the
- * name of the class.
+ * <p>The message describes the cause. It omits the {@linkplain #key key}, which may be a secret.
  */
 public final class CacheLoadException extends CacheException {
   private static final long serialVersionUID = 1L;
@@ -23,12 +23,12 @@ public final class CacheLoadException extends CacheException {
    * @param cause the exception that the loader threw
    */
   public CacheLoadException(Object key, Throwable cause) {
-    super("key=" + MessageText.of(key) + ", load failed: " + MessageText.of(cause), cause);
+    super("load failed: " + MessageText.of(cause), cause);
     this.key = key;
   }
 
   /**
-   * Returns the key whose load failed.
+   * Returns the key whose load failed, or the list of keys that a bulk loader was given.
    *
    * @return the key; null only if this exception was deserialized
    */

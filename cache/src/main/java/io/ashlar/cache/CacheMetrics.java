@@ -1,7 +1,7 @@
 package io.ashlar.cache;
 
-import io.ashlar.cache.protection.GuardStats;
 import io.ashlar.cache.protection.GuardedCache;
+import io.ashlar.cache.protection.GuardedCacheStats;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -122,18 +122,24 @@ public final class CacheMetrics implements MeterBinder {
 
   private static void bind(GuardedCache<?, ?> guarded, Meters meters) {
     meters.gauge("cache.size", "Values in the cache", guarded, GuardedCache::size);
-    Counts<GuardStats> counts =
+    Counts<GuardedCacheStats> counts =
         (name, description, count, tags) ->
             meters.count(name, description, guarded, c -> count.applyAsDouble(c.stats()), tags);
-    counts.add("cache.guard.gets", "Requests", GuardStats::fresh, "result", "fresh");
-    counts.add("cache.guard.gets", "Requests", GuardStats::stale, "result", "stale");
+    counts.add("cache.guard.gets", "Requests", GuardedCacheStats::fresh, "result", "fresh");
+    counts.add("cache.guard.gets", "Requests", GuardedCacheStats::stale, "result", "stale");
     counts.add(
-        "cache.guard.gets", "Requests", GuardStats::staleOnError, "result", "stale-on-error");
-    counts.add("cache.guard.gets", "Requests", GuardStats::absent, "result", "absent");
-    counts.add("cache.guard.gets", "Requests", GuardStats::impossible, "result", "impossible");
-    counts.add("cache.guard.gets", "Requests", GuardStats::waited, "result", "waited");
-    counts.add("cache.guard.loads", "Calls of the loader", GuardStats::loads);
-    counts.add("cache.guard.failures", "Failed calls of the loader", GuardStats::failures);
+        "cache.guard.gets",
+        "Requests",
+        GuardedCacheStats::staleOnError,
+        "result",
+        "stale-on-error");
+    counts.add("cache.guard.gets", "Requests", GuardedCacheStats::absent, "result", "absent");
+    counts.add(
+        "cache.guard.gets", "Requests", GuardedCacheStats::impossible, "result", "impossible");
+    counts.add("cache.guard.gets", "Requests", GuardedCacheStats::waited, "result", "waited");
+    counts.add("cache.guard.loads", "Calls of the loader", GuardedCacheStats::loads);
+    counts.add(
+        "cache.guard.failures", "Failed calls of the loader", GuardedCacheStats::loadFailures);
   }
 
   /** Registers a counter that reads one count of a snapshot of the statistics. */

@@ -54,11 +54,10 @@ import org.jspecify.annotations.Nullable;
  * is locked, too. Other keys that share a {@code hashCode} are compared one by one, and a warning
  * in the log names their class.
  *
- * <p>When a load fails, the exception message contains the key's {@code toString}, which may end up
- * in logs: keys must not contain secrets. Neither keys nor values may be null; a null is rejected
- * with a {@link NullPointerException} that names the parameter. A loader, however, may return null
- * to report that there is no value (a cache for such a loader is a {@code LocalCache<K, @Nullable
- * V>}).
+ * <p>The cache never puts a key into an exception message or a log, so keys may be secrets. Neither
+ * keys nor values may be null; a null is rejected with a {@link NullPointerException} that names
+ * the parameter. A loader, however, may return null to report that there is no value (a cache for
+ * such a loader is a {@code LocalCache<K, @Nullable V>}).
  *
  * <p><b>Cost.</b> Every operation is O(1) expected, a put that evicts O(1) amortized; {@link
  * #invalidateAll} is O(n). When the table has to grow, one insertion takes O(n), which is O(1)
@@ -79,7 +78,8 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    *
    * @param key the key
    * @return the value, or null if there is none
-   * @throws CacheLoadException if the load failed, here or in the thread that ran it
+   * @throws CacheLoadException if the loader threw a checked exception, in this thread or another;
+   *     an unchecked exception is thrown as it is
    */
   @Override
   @Nullable V get(K key);
@@ -102,17 +102,17 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    * or failure; its own {@code loader} is not used. A null result is returned to all of these
    * callers and is not stored, so the next call loads again.
    *
-   * <p><b>Failures.</b> A failed load throws a {@link CacheLoadException} that contains the key and
-   * has the loader's exception as its cause. This holds for the thread that ran the loader and for
-   * those that waited, so error handling does not depend on which thread came first. Nothing is
-   * stored, and the next call loads again. There is one exception: an {@link Error} is rethrown
-   * unwrapped in the thread that ran the loader, and wrapped in the others. If a loader throws
-   * {@link InterruptedException}, the interrupt flag of its thread is set.
+   * <p><b>Failures.</b> An unchecked exception or an error of the loader is thrown as it is. A
+   * checked exception is wrapped in a {@link CacheLoadException}. This holds for the thread that
+   * ran the loader and for those that waited, so error handling does not depend on which thread
+   * came first. Nothing is stored, and the next call loads again. If a loader throws {@link
+   * InterruptedException}, the interrupt flag of its thread is set.
    *
    * @param key the key
    * @param loader loads the value if it is absent
    * @return the value; null only if the loader returned null
-   * @throws CacheLoadException if the load failed, here or in the thread that ran it
+   * @throws CacheLoadException if the loader threw a checked exception, in this thread or another;
+   *     an unchecked exception is thrown as it is
    * @throws RecursiveLoadException if a loader calls this method, directly or through other loads
    *     and threads, for a key whose load is waiting for that loader
    * @throws LoadInterruptedException if the thread is interrupted while it waits for another
@@ -131,8 +131,8 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    * @param keys the keys; duplicates are ignored
    * @param loader loads the absent values; not called if there are none
    * @return a new map with the value of each key that has one
-   * @throws CacheLoadException if this load failed, in which case the exception's key is the list
-   *     of its keys, or if another thread's load of one of the keys failed
+   * @throws CacheLoadException if this loader, or another thread's loader of one of the keys, threw
+   *     a checked exception; an unchecked exception is thrown as it is
    * @throws RecursiveLoadException if a load is part of a cycle of loads that wait for each other
    * @throws LoadInterruptedException if the thread is interrupted while it waits
    */
@@ -147,8 +147,8 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    *
    * @param key the key
    * @return completes with the loader's result even if that is not stored, or with null if the key
-   *     has no value any more; fails with a {@link CacheLoadException} if the load failed, in which
-   *     case the old value stays
+   *     has no value any more; if the load fails, the old value stays, and the future fails with
+   *     the exception that {@link #get(Object, CacheLoader)} would throw
    * @throws IllegalStateException if the cache was built without a loader
    */
   CompletableFuture<V> refresh(K key);

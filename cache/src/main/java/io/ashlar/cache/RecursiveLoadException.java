@@ -1,13 +1,13 @@
 package io.ashlar.cache;
 
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Thrown when waiting would deadlock: a loader or a remapping function needs a key whose own loader
  * or function, in this thread or in another, is waiting for it. Exactly one thread of the cycle
- * gets this exception, namely the one that closed the cycle. The others continue. The message
- * contains the text of the keys in the cycle.
+ * detects it, namely the one that closed the cycle. If its loader lets this exception escape, the
+ * callers of that load receive it too. The message omits the {@linkplain #cycle keys}, which may be
+ * secrets.
  */
 public final class RecursiveLoadException extends CacheException {
   private static final long serialVersionUID = 1L;
@@ -22,11 +22,7 @@ public final class RecursiveLoadException extends CacheException {
    * @param cycle the keys, as {@link #cycle} returns them
    */
   public RecursiveLoadException(List<Object> cycle) {
-    super(
-        "cycle="
-            + cycle.stream().map(MessageText::of).collect(Collectors.joining(" -> "))
-            + ", a load waits for itself",
-        null);
+    super("a load waits for itself; cycle() returns the keys that wait for each other", null);
     this.cycle = List.copyOf(cycle);
   }
 

@@ -201,7 +201,7 @@ class AsyncCacheTest {
   }
 
   @Test
-  void wrapsEveryFailureInCacheLoadException() {
+  void wrapsCheckedFailuresInCacheLoadException() {
     CompletableFuture<String> failing = async.get("a", this::later);
     loads.get(0).completeExceptionally(new CompletionException(new IOException("down")));
     CompletableFuture<String> thrown =

@@ -156,8 +156,8 @@ class BulkLoadTest {
     release.countDown();
 
     assertThat(bulk.failure())
-        .isInstanceOf(CacheLoadException.class)
-        .hasMessageContaining("key=[a, b]")
+        .isInstanceOfSatisfying(
+            CacheLoadException.class, e -> assertThat(e.key()).isEqualTo(List.of("a", "b")))
         .hasCause(down);
     assertThat(waiter.failure()).isInstanceOf(CacheLoadException.class).hasCause(down);
     assertThat(cache.stats().loadFailures()).isEqualTo(1);
@@ -219,10 +219,8 @@ class BulkLoadTest {
                   cache.get("b", key -> 1);
                   return Map.of();
                 }))
-        .isInstanceOf(CacheLoadException.class)
-        .cause()
-        .isInstanceOf(RecursiveLoadException.class)
-        .hasMessage("cycle=b -> b, a load waits for itself");
+        .isInstanceOfSatisfying(
+            RecursiveLoadException.class, e -> assertThat(e.cycle()).containsExactly("b", "b"));
   }
 
   @Test
@@ -254,8 +252,7 @@ class BulkLoadTest {
   @Test
   void failsIfTheLoaderReturnsNoMap() {
     assertThatThrownBy(() -> cache.getAll(List.of("a"), keys -> null))
-        .isInstanceOf(CacheLoadException.class)
-        .hasCauseInstanceOf(NullPointerException.class);
+        .isInstanceOf(NullPointerException.class);
     assertThatThrownBy(() -> cache.getAll(Arrays.asList("a", null), this::lengths))
         .isInstanceOf(NullPointerException.class)
         .hasMessage("key");

@@ -151,7 +151,7 @@ class CacheContractTest {
     assertThatThrownBy(() -> cache.get("a"))
         .isInstanceOf(CacheException.class)
         .hasRootCauseInstanceOf(IOException.class)
-        .hasMessageContaining("key=a");
+        .hasMessageEndingWith("failed: java.io.IOException: down");
 
     store.down = false;
     assertThat(cache.get("a")).isEqualTo("1");

@@ -159,7 +159,6 @@ class CacheExampleTest {
 
     assertThatThrownBy(() -> users.get(-1L, repository::find))
         .isInstanceOf(CacheLoadException.class)
-        .hasMessageContaining("key=-1")
         .cause()
         .isInstanceOf(FileNotFoundException.class);
     assertThat(users.size()).isZero();

@@ -2,14 +2,21 @@ package io.ashlar.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.google.common.base.Throwables;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class CacheExceptionTest {
 
@@ -21,44 +28,47 @@ class CacheExceptionTest {
     CacheLoadException load = copy(new CacheLoadException(key, new IOException("down")));
     RecursiveLoadException circle = copy(new RecursiveLoadException(List.of(key, key)));
 
-    assertThat(load).hasMessageContaining(key.toString()).hasMessageContaining("down");
+    assertThat(load).hasMessageContaining("down");
     assertThat(load.key()).isNull();
-    assertThat(circle).hasMessage("cycle=%s -> %s, a load waits for itself", key, key);
+    assertThat(circle).hasMessageStartingWith("a load waits for itself");
     assertThat(circle.cycle()).isEmpty();
   }
 
-  /** Red when {@code MessageText} lets through what a {@code toString} throws. */
+  /** Keys can be credentials, and they used to appear in messages and in the log. */
   @Test
-  void reportsTheFailureEvenIfTheKeysToStringThrows() {
-    LocalCache<Nameless, Integer> cache = Cache.builder().maximumSize(10).build();
-    IOException failure = new IOException("down");
+  void messagesAndLogsOmitKeys() {
+    CacheLoader<String, Integer> failing =
+        key -> {
+          throw new IOException("down");
+        };
+    LocalCache<String, Integer> cache =
+        Cache.builder().maximumSize(10).executor(Runnable::run).build(failing);
+    Logger logger = (Logger) LoggerFactory.getLogger("io.ashlar.cache.Cache");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
 
-    assertThatThrownBy(() ->
-            cache.get(
-                new Nameless(),
-                key -> {
-                  throw failure;
-                }))
-        .isInstanceOf(CacheLoadException.class)
-        .hasCause(failure)
-        .hasMessage(
-            "key=%s (its toString failed), load failed: java.io.IOException: down",
-            Nameless.class.getName());
-    assertThatThrownBy(() -> cache.get(new Nameless(), key -> cache.get(key, again -> 1)))
-        .isInstanceOf(CacheLoadException.class)
-        .hasCauseInstanceOf(RecursiveLoadException.class)
-        .rootCause()
-        .hasMessage(
-            "cycle=%1$s (its toString failed) -> %1$s (its toString failed), a load waits for"
-                + " itself",
-            Nameless.class.getName());
-    assertThat(new LoadInterruptedException(new Nameless(), new InterruptedException()))
-        .hasMessageContaining("key=" + Nameless.class.getName() + " (its toString failed)");
+    List<Throwable> failures =
+        List.of(
+            catchThrowable(() -> cache.get("secret")),
+            catchThrowable(() ->
+                cache.getAll(List.of("secret"), keys -> Map.of("secret", failing.load("secret")))),
+            catchThrowable(() -> cache.get("secret", cache::get)),
+            catchThrowable(() -> cache.refresh("secret").join()));
+    logger.detachAppender(log);
+
+    assertThat(failures)
+        .map(Throwables::getStackTraceAsString)
+        .noneMatch(text -> text.contains("secret"));
+    assertThat(log.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .isNotEmpty()
+        .noneMatch(text -> text.contains("secret"));
   }
 
   @Test
   void reportsTheFailureEvenIfTheCausesToStringThrows() {
-    class Mute extends RuntimeException {
+    class Mute extends Exception {
       private static final long serialVersionUID = 1L;
 
       @Override
@@ -66,7 +76,7 @@ class CacheExceptionTest {
         throw new IllegalStateException("no message");
       }
     }
-    RuntimeException failure = new Mute();
+    Exception failure = new Mute();
     LocalCache<String, Integer> cache = Cache.builder().maximumSize(10).build();
 
     assertThatThrownBy(() ->
@@ -76,26 +86,8 @@ class CacheExceptionTest {
                   throw failure;
                 }))
         .isInstanceOf(CacheLoadException.class)
-        .hasMessage("key=k, load failed: %s (its toString failed)", Mute.class.getName())
+        .hasMessage("load failed: %s (its toString failed)", Mute.class.getName())
         .satisfies(e -> assertThat(e.getCause() == failure).isTrue());
-  }
-
-  /** Equal to its like, and without a text: a list that contains itself is such a key. */
-  private static final class Nameless {
-    @Override
-    public int hashCode() {
-      return 1;
-    }
-
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Nameless;
-    }
-
-    @Override
-    public String toString() {
-      throw new StackOverflowError();
-    }
   }
 
   @SuppressWarnings("unchecked")

@@ -41,7 +41,7 @@ class CacheMetricsTest {
                 key -> {
                   throw new IllegalStateException("down");
                 }))
-        .isInstanceOf(CacheLoadException.class);
+        .isInstanceOf(IllegalStateException.class);
 
     assertThat(registry.get("cache.size").tag("cache", "numbers").gauge().value()).isEqualTo(1);
     assertThat(registry.get("cache.maximum").gauge().value()).isEqualTo(10);

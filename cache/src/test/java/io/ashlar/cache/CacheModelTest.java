@@ -223,7 +223,7 @@ class CacheModelTest {
         };
     if (expected == null) {
       model.loadFailures++;
-      assertThatThrownBy(() -> cache.get(key, loader)).isInstanceOf(CacheLoadException.class);
+      assertThatThrownBy(() -> cache.get(key, loader)).isInstanceOf(IllegalStateException.class);
     } else {
       assertThat(cache.get(key, loader)).isSameAs(expected);
     }

@@ -49,7 +49,7 @@ class CacheStatsTest {
                   nanos.addAndGet(7);
                   throw new IllegalStateException("down");
                 }))
-        .isInstanceOf(CacheLoadException.class);
+        .isInstanceOf(IllegalStateException.class);
 
     CacheStats stats = cache.stats();
     assertThat(stats.totalLoadNanos()).isEqualTo(12);

@@ -382,8 +382,7 @@ class ExpirationTest {
                 .timeToLive((Object key, Object value) -> Duration.parse(value.toString())));
 
     assertThatThrownBy(() -> cache.get(1, key -> "tomorrow"))
-        .isInstanceOf(CacheLoadException.class)
-        .hasCauseInstanceOf(java.time.format.DateTimeParseException.class);
+        .isInstanceOf(java.time.format.DateTimeParseException.class);
     assertThat(cache.size()).isZero();
   }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ final class HeldBatch {
     try {
       return stage.get();
     } catch (ExecutionException e) {
-      throw new IOException(e.getCause());
+      throw (Exception) e.getCause();
     } catch (InterruptedException e) {
       if (!isInterruptedInChannel) {
         throw e;
@@ -79,10 +80,26 @@ final class HeldBatch {
     return stage;
   }
 
+  /** Returns the type of exception that callers get if this batch fails. */
+  Class<? extends Exception> failureForCallers() {
+    if (requested == null) {
+      return RejectedExecutionException.class; // The executor was full, so no loader has run.
+    }
+    boolean hasWeigherFailed = !stage.isCompletedExceptionally();
+    return hasWeigherFailed || failsUnchecked()
+        ? ArithmeticException.class
+        : CacheLoadException.class;
+  }
+
+  private boolean failsUnchecked() {
+    return loads.get(0).key % 2 == 0;
+  }
+
   /** Lets the loader return these values, or fail if they are null. */
   void release(@Nullable Map<Integer, Integer> values) {
     if (values == null) {
-      stage.completeExceptionally(new IOException("down"));
+      stage.completeExceptionally(
+          failsUnchecked() ? new ArithmeticException() : new IOException("down"));
     } else {
       stage.complete(values);
     }

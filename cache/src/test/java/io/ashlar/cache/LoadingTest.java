@@ -80,7 +80,7 @@ class LoadingTest {
   }
 
   @Test
-  void wrapsALoaderExceptionWithTheKeyAndCachesNothing() {
+  void wrapsOnlyCheckedExceptionsAndCachesNothing() {
     RuntimeException unchecked = new IllegalStateException("down");
     IOException checked = new IOException("cut off");
 
@@ -90,11 +90,7 @@ class LoadingTest {
                 key -> {
                   throw unchecked;
                 }))
-        .isInstanceOf(CacheLoadException.class)
-        .hasMessage("key=k, load failed: java.lang.IllegalStateException: down")
-        .hasCause(unchecked)
-        .extracting(e -> ((CacheLoadException) e).key())
-        .isEqualTo("k");
+        .isSameAs(unchecked);
     assertThatThrownBy(() ->
             cache.get(
                 "k",
@@ -102,7 +98,10 @@ class LoadingTest {
                   throw checked;
                 }))
         .isInstanceOf(CacheLoadException.class)
-        .hasCause(checked);
+        .hasMessage("load failed: java.io.IOException: cut off")
+        .hasCause(checked)
+        .extracting(e -> ((CacheLoadException) e).key())
+        .isEqualTo("k");
 
     assertThat(cache.get("k", key -> 3)).isEqualTo(3);
     assertThat(cache.stats().loadFailures()).isEqualTo(2);
@@ -128,8 +127,7 @@ class LoadingTest {
   @Test
   void failsTheLoadIfItsResultHasANegativeWeight() {
     assertThatThrownBy(() -> cache.get("k", key -> -1))
-        .isInstanceOf(CacheLoadException.class)
-        .hasCauseInstanceOf(IllegalArgumentException.class);
+        .isInstanceOf(IllegalArgumentException.class);
 
     assertThat(cache.size()).isZero();
     assertThat(cache.stats().loadFailures()).isEqualTo(1);
@@ -267,10 +265,7 @@ class LoadingTest {
     for (int key = 0; key < 1_000; key++) {
       int wanted = key;
       reads.set(0);
-      assertThatThrownBy(() -> broken.get(wanted, k -> 1))
-          .isInstanceOf(CacheLoadException.class)
-          .cause()
-          .hasMessage("no time");
+      assertThatThrownBy(() -> broken.get(wanted, k -> 1)).hasMessage("no time");
     }
 
     assertThat(broken.loadsInFlight()).isZero();
@@ -304,7 +299,7 @@ class LoadingTest {
                   throw new IOException("down");
                 }))
         .isInstanceOf(CacheLoadException.class)
-        .hasMessage("key=1, load failed: java.io.IOException: down");
+        .hasMessage("load failed: java.io.IOException: down");
 
     assertThat(broken.stats().loadFailures()).isEqualTo(1);
     assertThat(broken.loadsInFlight()).isZero();
@@ -339,8 +334,6 @@ class LoadingTest {
                   broken.set(true);
                   return 2;
                 }))
-        .isInstanceOf(CacheLoadException.class)
-        .cause()
         .hasMessage("no equals");
     broken.set(false);
 

@@ -21,6 +21,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
@@ -497,10 +498,13 @@ class OverlapModelTest {
         expect(successor, load.key);
       }
 
+      boolean isBlocking = load.batch.runner != null;
       load.batch.abort(random.nextBoolean());
 
       requests.remove(affected.get(0));
-      affected.get(0).assertFails(CacheLoadException.class);
+      affected
+          .get(0)
+          .assertFails(isBlocking ? CacheLoadException.class : CancellationException.class);
       if (successor != null) {
         reached.add(Situation.WAITER_TAKES_OVER_ABORTED_LOAD);
         Caller.await(

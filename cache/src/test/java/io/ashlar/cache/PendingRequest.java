@@ -122,7 +122,11 @@ final class PendingRequest {
       expected.compute(load.key, (key, none) -> load.value);
     }
     if (hasFailed) {
-      assertFails(CacheLoadException.class);
+      assertFails(
+          inOrder.stream()
+              .filter(load -> load.hasFailed)
+              .map(load -> load.batch.failureForCallers())
+              .toArray(Class<?>[]::new));
     } else {
       awaitResult();
       assertThat(result()).as("%s", this).isCompletedWithValue(expected);
@@ -130,9 +134,9 @@ final class PendingRequest {
     return true;
   }
 
-  void assertFails(Class<? extends Exception> type) {
+  void assertFails(Class<?>... types) {
     awaitResult();
-    assertThatThrownBy(result()::join).as("%s", this).cause().isInstanceOf(type);
+    assertThatThrownBy(result()::join).as("%s", this).cause().isInstanceOfAny(types);
   }
 
   private void awaitResult() {

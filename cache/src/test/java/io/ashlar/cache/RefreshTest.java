@@ -359,7 +359,7 @@ class RefreshTest {
 
       assertThat(events.list)
           .hasSize(2)
-          .allSatisfy(event -> assertThat(event.getFormattedMessage()).contains("1", "refresh"))
+          .allSatisfy(event -> assertThat(event.getFormattedMessage()).contains("a refresh failed"))
           .allSatisfy(event ->
               assertThat(event.getThrowableProxy().getClassName()).contains("NoClassDefFound"));
       assertThat(cache.getIfPresent(1)).isEqualTo("v1");

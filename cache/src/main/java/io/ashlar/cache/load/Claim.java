@@ -134,12 +134,25 @@ final class Claim<K, V> implements Ticket<K, V> {
     return kind != Kind.UPDATE && !wasAborted;
   }
 
-  /** Returns the loaded value, or throws an exception of the caller's own. */
+  /** Returns the loaded value, or throws the failure of the load. */
   @Nullable V outcome() {
-    if (failure != null) {
-      throw new CacheLoadException(key, failure);
-    }
+    throwIfFailed(key);
     return result == null ? null : result.value();
+  }
+
+  /**
+   * Throws an unchecked failure as it is, and wraps a checked one.
+   *
+   * @param requested the key or keys that the loader was given
+   */
+  void throwIfFailed(Object requested) {
+    if (failure instanceof RuntimeException unchecked) {
+      throw unchecked;
+    } else if (failure instanceof Error error) {
+      throw error;
+    } else if (failure != null) {
+      throw new CacheLoadException(requested, failure);
+    }
   }
 
   /** Prepares for a thread that will wait. Called with the lock held. */

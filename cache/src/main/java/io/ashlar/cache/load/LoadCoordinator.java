@@ -1,7 +1,6 @@
 package io.ashlar.cache.load;
 
 import io.ashlar.cache.BulkLoader;
-import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheLoader;
 import io.ashlar.cache.CacheStats;
 import io.ashlar.cache.LoadInterruptedException;
@@ -183,9 +182,8 @@ public final class LoadCoordinator<K, V> {
 
   /** The callers of a refresh have the old value, so only the log can show its failure. */
   private void logFailedRefreshes(Stream<Claim<K, V>> batch, Throwable failure) {
-    List<K> keys = keysOf(batch.filter(load -> load.kind == Kind.REFRESH).toList());
-    if (!keys.isEmpty()) {
-      LOG.warn("cache={}, keys={}, a refresh failed, the old value stays", name, keys, failure);
+    if (batch.anyMatch(load -> load.kind == Kind.REFRESH)) {
+      LOG.warn("cache={}, a refresh failed, the old value stays", name, failure);
     }
   }
 
@@ -207,9 +205,6 @@ public final class LoadCoordinator<K, V> {
     }
     Claim<K, V> load = Objects.requireNonNull(ticket.own());
     run(load, null, loader);
-    if (load.failure() instanceof Error error) {
-      throw error;
-    }
     return load.outcome();
   }
 
@@ -220,7 +215,7 @@ public final class LoadCoordinator<K, V> {
       return other.isShared();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new LoadInterruptedException(other.key, e);
+      throw new LoadInterruptedException(e);
     }
   }
 
@@ -261,12 +256,7 @@ public final class LoadCoordinator<K, V> {
     // Its own loads come before any wait, because the threads that it waits for may need them.
     if (!loads.isEmpty()) {
       runAll(loads, loader);
-    }
-    Throwable failure = loads.isEmpty() ? null : loads.get(0).failure();
-    if (failure instanceof Error error) {
-      throw error;
-    } else if (failure != null) {
-      throw new CacheLoadException(keysOf(loads), failure);
+      loads.get(0).throwIfFailed(keysOf(loads));
     }
     List<K> unserved = new ArrayList<>();
     tickets.forEach((key, ticket) -> {

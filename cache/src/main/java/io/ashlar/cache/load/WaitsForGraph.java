@@ -57,7 +57,7 @@ final class WaitsForGraph {
     } finally {
       LOCK.unlock();
     }
-    throw new RecursiveLoadException(keys); // without the lock, because it calls toString
+    throw new RecursiveLoadException(keys);
   }
 
   /** Records that the calling thread no longer waits. */

@@ -67,9 +67,8 @@ import org.slf4j.LoggerFactory;
  * out.
  *
  * <p>Thread-safe. A hit costs one {@link LocalCache#getIfPresent} and one reading of the clock, and
- * takes no lock. The other guarantees are those of {@link Cache}: failures are reported as {@link
- * CacheLoadException} to all callers that wait, cycles of loads are detected, and no lock is held
- * while the loader runs.
+ * takes no lock. The other guarantees are those of {@link Cache}: a failure reaches all callers
+ * that wait, cycles of loads are detected, and no lock is held while the loader runs.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
@@ -99,12 +98,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   }
 
   /** Identifies the load that replaces one state. A caller after a change never joins it. */
-  private record Revalidation(Object key, State<?> old) {
-    @Override
-    public String toString() {
-      return key.toString();
-    }
-  }
+  private record Revalidation(Object key, State<?> old) {}
 
   private final CacheLoader<? super K, ? extends @Nullable V> loader;
   private final Predicate<? super K> mightExist;
@@ -164,8 +158,8 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
    *
    * @param key the key
    * @return the value, which may be stale as far as the options allow; null if the store has none
-   * @throws CacheLoadException if the load failed and there is no old value that may be served
-   *     instead
+   * @throws CacheLoadException if the loader threw a checked exception and there is no old value
+   *     that may be served instead; an unchecked exception is thrown as it is
    */
   @Override
   public @Nullable V get(K key) {
@@ -204,16 +198,17 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
     State<V> next;
     try {
       next = revalidations.get(new Revalidation(key, old), same -> replace(key, old));
-    } catch (CacheLoadException | Error e) { // the thread that loads gets an Error as it is
+    } catch (CacheLoadException | Error e) {
       if (ticker.getAsLong() - old.staleAt < errorNanos) {
         staleOnError.increment();
         return old.value;
       }
       waited.increment();
-      if (e instanceof CacheLoadException) {
-        throw new CacheLoadException(key, Objects.requireNonNull(e.getCause()));
+      if (e instanceof Error) {
+        throw e;
       }
-      throw e;
+      Throwable failure = Objects.requireNonNull(e.getCause());
+      throw failure instanceof RuntimeException own ? own : new CacheLoadException(key, failure);
     }
     if (old.equals(next)) {
       return get(key);
@@ -230,6 +225,10 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
     State<V> next;
     try {
       next = load(key);
+    } catch (RuntimeException e) {
+      backOff(old, e);
+      // The wrapper tells a failure of the store from an interrupted or deadlocked wait.
+      throw new CacheLoadException(key, e);
     } catch (Exception | Error e) {
       backOff(old, e);
       throw e;
@@ -340,8 +339,8 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   }
 
   /** {@return the counts of request outcomes since the cache was built} */
-  public GuardStats stats() {
-    return new GuardStats(
+  public GuardedCacheStats stats() {
+    return new GuardedCacheStats(
         fresh.sum(),
         stale.sum(),
         staleOnError.sum(),

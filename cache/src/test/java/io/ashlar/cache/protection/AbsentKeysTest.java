@@ -42,7 +42,7 @@ class AbsentKeysTest {
     assertThat(values.get("x")).isNull();
 
     assertThat(asked).hasSize(2);
-    assertThat(values.stats()).isEqualTo(new GuardStats(0, 0, 0, 1, 0, 2, 2, 0));
+    assertThat(values.stats()).isEqualTo(new GuardedCacheStats(0, 0, 0, 1, 0, 2, 2, 0));
   }
 
   @Test

@@ -87,7 +87,7 @@ class GuardedCacheTest {
     store.put("a", 2);
 
     assertThat(values.get("a")).isEqualTo(2);
-    assertThat(values.stats()).isEqualTo(new GuardStats(1, 0, 0, 0, 0, 2, 2, 0));
+    assertThat(values.stats()).isEqualTo(new GuardedCacheStats(1, 0, 0, 0, 0, 2, 2, 0));
     assertThat(values.stats().requests()).isEqualTo(3);
     assertThat(values.size()).isEqualTo(1);
   }
@@ -106,7 +106,7 @@ class GuardedCacheTest {
     tasks.remove().run();
 
     assertThat(values.get("a")).isEqualTo(2);
-    assertThat(values.stats()).isEqualTo(new GuardStats(1, 2, 0, 0, 0, 1, 2, 0));
+    assertThat(values.stats()).isEqualTo(new GuardedCacheStats(1, 2, 0, 0, 0, 1, 2, 0));
     nanos.addAndGet(15);
     store.put("a", 3);
     assertThat(values.get("a")).as("too old to be served").isEqualTo(3);
@@ -146,7 +146,7 @@ class GuardedCacheTest {
     nanos.addAndGet(1);
     assertThat(values.get("a")).isEqualTo(1);
     assertThat(asked).hasSize(3);
-    assertThat(values.stats()).isEqualTo(new GuardStats(0, 0, 3, 0, 0, 1, 3, 2));
+    assertThat(values.stats()).isEqualTo(new GuardedCacheStats(0, 0, 3, 0, 0, 1, 3, 2));
 
     nanos.addAndGet(15);
     assertThatThrownBy(() -> values.get("a"))
@@ -548,10 +548,8 @@ class GuardedCacheTest {
     assertThat(values.get("a")).isEqualTo(1);
 
     assertThat(asked).as("the third load was rejected").hasSize(2);
-    assertThat(values.stats().failures()).isEqualTo(2);
-    assertThatThrownBy(() -> values.get("b"))
-        .isInstanceOf(CacheLoadException.class)
-        .hasRootCauseMessage("open");
+    assertThat(values.stats().loadFailures()).isEqualTo(2);
+    assertThatThrownBy(() -> values.get("b")).hasMessage("open");
   }
 
   @Test

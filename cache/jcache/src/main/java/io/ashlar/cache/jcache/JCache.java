@@ -1,6 +1,5 @@
 package io.ashlar.cache.jcache;
 
-import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.jcache.ProcessedEntry.Change;
 import java.util.Arrays;
 import java.util.Collection;
@@ -103,22 +102,16 @@ final class JCache<K, V> implements Cache<K, V> {
   /** Loads a missing value, or waits for another thread that is loading it. */
   @SuppressWarnings("NullAway") // a loader may return null, which is not stored
   private @Nullable V loadOnce(K key) {
-    try {
-      return slots.share(
-          key,
-          missing ->
-              slots.loading(
-                  Set.of(missing),
-                  load -> {
-                    V loaded = source.load(missing);
-                    setLoaded(load, missing, loaded, false);
-                    return loaded;
-                  }));
-    } catch (CacheLoadException e) {
-      throw e.getCause() instanceof CacheLoaderException failure
-          ? failure
-          : new CacheLoaderException(e.getMessage(), e);
-    }
+    return slots.share(
+        key,
+        missing ->
+            slots.loading(
+                Set.of(missing),
+                load -> {
+                  V loaded = source.load(missing);
+                  setLoaded(load, missing, loaded, false);
+                  return loaded;
+                }));
   }
 
   @Override
@@ -427,7 +420,7 @@ final class JCache<K, V> implements Cache<K, V> {
     } catch (EntryProcessorException e) {
       throw e;
     } catch (Exception e) {
-      throw new EntryProcessorException("key=" + slot.key + ", the processor failed", e);
+      throw new EntryProcessorException("the processor failed", e);
     }
     V value = entry.value();
     if (entry.change() == Change.REMOVED) {

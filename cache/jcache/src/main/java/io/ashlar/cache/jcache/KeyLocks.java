@@ -88,9 +88,7 @@ final class KeyLocks<K> {
         }
         if (blocked.isDeadlockVictim()) {
           throw new IllegalStateException(
-              "Deadlock: the thread that has locked the key "
-                  + key
-                  + " is waiting for this thread. Do not use other keys from an entry processor or a writer");
+              "Deadlock: the thread that has locked this key is waiting for this thread. Do not use other keys from an entry processor or a writer");
         }
       }
       return false;

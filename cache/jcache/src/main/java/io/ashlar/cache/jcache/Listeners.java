@@ -100,8 +100,7 @@ final class Listeners<K, V> {
           first =
               e instanceof CacheEntryListenerException own
                   ? own
-                  : new CacheEntryListenerException(
-                      "key=" + event.getKey() + ", a listener failed", e);
+                  : new CacheEntryListenerException("a listener failed", e);
         } else {
           log(e);
         }

@@ -79,7 +79,7 @@ class JCacheExampleTest {
   }
 
   @Test
-  void reportsWhichEntryProcessorFailed() {
+  void wrapsTheFailureOfAnEntryProcessor() {
     Cache<Integer, Integer> cache =
         provider().getCacheManager().createCache("processed", new MutableConfiguration<>());
 
@@ -90,7 +90,8 @@ class JCacheExampleTest {
                   throw new IllegalStateException("bad");
                 }))
         .isInstanceOf(EntryProcessorException.class)
-        .hasMessageContaining("key=1");
+        .hasMessage("the processor failed")
+        .hasRootCauseMessage("bad");
   }
 
   /** If only exceptions were propagated, a caller would wait for this load indefinitely. */

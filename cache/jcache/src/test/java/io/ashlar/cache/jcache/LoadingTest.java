@@ -101,7 +101,7 @@ class LoadingTest {
 
     assertThatThrownBy(() -> cache.get("a"))
         .isInstanceOf(CacheLoaderException.class)
-        .hasStackTraceContaining("cycle=a -> a");
+        .hasStackTraceContaining("a load waits for itself");
   }
 
   @ParameterizedTest
@@ -220,7 +220,7 @@ class LoadingTest {
                 : cache.get("b"));
 
     assertThatThrownBy(() -> CompletableFuture.allOf(first, second).get(20, TimeUnit.SECONDS))
-        .hasStackTraceContaining("Deadlock: the thread that has locked the key");
+        .hasStackTraceContaining("Deadlock: the thread that has locked this key");
     cache.put("a", "still usable");
     assertThat(cache.get("a")).isEqualTo("still usable");
   }

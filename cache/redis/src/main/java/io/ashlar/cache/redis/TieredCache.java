@@ -144,7 +144,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
    * @return the value, or null if there is none
    * @throws RemoteStoreException if there is no local copy and the remote level fails, or if the
    *     thread is interrupted while it waits (its interrupt flag is set); only without a loader
-   * @throws CacheLoadException if the loader failed
+   * @throws CacheLoadException if the loader threw a checked exception
    */
   @Override
   public @Nullable V get(K key) {
@@ -152,7 +152,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     if (copy != null) {
       return copy;
     }
-    return loader == null ? await(key, ask(key)) : get(key, loader);
+    return loader == null ? await(ask(key)) : get(key, loader);
   }
 
   /**
@@ -168,7 +168,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
    * @param key the key
    * @param loader loads the value if neither level has it
    * @return the value, or null if the loader returned null
-   * @throws CacheLoadException if the loader failed
+   * @throws CacheLoadException if the loader threw a checked exception
    */
   @SuppressWarnings("NullAway") // a loader may return null, which is not stored here
   public @Nullable V get(K key, CacheLoader<? super K, ? extends @Nullable V> loader) {
@@ -191,7 +191,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
       if (known != null) {
         return known;
       }
-      granted = loads.acquire(key, () -> await(key, replace(key, null, lease, options.leaseTime)));
+      granted = loads.acquire(key, () -> await(replace(key, null, lease, options.leaseTime)));
       if (!granted) {
         // The write that came first has ended the tracking of the key, and a read resumes it.
         known = readOrClear(key);
@@ -223,10 +223,10 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
    */
   private @Nullable V readOrClear(K key) {
     try {
-      return await(key, ask(key));
+      return await(ask(key));
     } catch (RemoteStoreException e) {
       if (e.getCause() instanceof UnreadableValueException unreadable) {
-        await(key, replace(key, unreadable.bytes, null, options.leaseTime));
+        await(replace(key, unreadable.bytes, null, options.leaseTime));
         return null;
       }
       throw e;
@@ -257,7 +257,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
    * @return a new map with the value of each key that has one, in the order of {@code keys}
    * @throws RemoteStoreException if the remote level fails for one of the keys and there is no
    *     loader, or if the thread is interrupted while it waits (its interrupt flag is set)
-   * @throws CacheLoadException if the loader failed for one of the keys
+   * @throws CacheLoadException if the loader threw a checked exception for one of the keys
    */
   @Override
   public Map<K, V> getAll(Collection<? extends K> keys) {
@@ -276,7 +276,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     }
     Map<K, V> found = new LinkedHashMap<>();
     asked.forEach((key, response) -> {
-      V value = await(key, loader == null ? response : response.exceptionally(failure -> null));
+      V value = await(loader == null ? response : response.exceptionally(failure -> null));
       if (value == null && loader != null) {
         value = get(key, loader);
       }
@@ -399,7 +399,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
    */
   @Override
   public void put(K key, V value) {
-    await(Objects.requireNonNull(key, "key"), write(key, Objects.requireNonNull(value, "value")));
+    await(write(Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, "value")));
   }
 
   /**
@@ -411,7 +411,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
    */
   @Override
   public void invalidate(K key) {
-    await(Objects.requireNonNull(key, "key"), remove(key));
+    await(remove(Objects.requireNonNull(key, "key")));
   }
 
   /**
@@ -431,13 +431,13 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
               + " could delete the keys of other applications; give its store a prefix that ends with a delimiter, such as \"users:\"");
     }
     try {
-      List<byte[]> keys = await("keys", remote.keys(Integer.MAX_VALUE).toCompletableFuture());
+      List<byte[]> keys = await(remote.keys(Integer.MAX_VALUE).toCompletableFuture());
       for (int from = 0; from < keys.size(); from += MAX_IN_FLIGHT) {
         CompletableFuture<?>[] removals =
             keys.subList(from, Math.min(keys.size(), from + MAX_IN_FLIGHT)).stream()
                 .map(key -> remote.remove(key).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new);
-        await("keys", CompletableFuture.allOf(removals));
+        await(CompletableFuture.allOf(removals));
       }
     } finally {
       forgetAll();
@@ -502,14 +502,14 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     loads.invalidateAll();
   }
 
-  private static <T extends @Nullable Object> T await(Object key, CompletableFuture<T> stage) {
+  private static <T extends @Nullable Object> T await(CompletableFuture<T> stage) {
     try {
       return stage.get();
     } catch (ExecutionException e) {
-      throw new RemoteStoreException(key, Objects.requireNonNullElse(e.getCause(), e));
+      throw new RemoteStoreException(Objects.requireNonNullElse(e.getCause(), e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new RemoteStoreException(key, e);
+      throw new RemoteStoreException(e);
     }
   }
 

@@ -128,7 +128,7 @@ class TieredCacheTest {
 
     assertThatThrownBy(() -> cache.get("a"))
         .isInstanceOf(RemoteStoreException.class)
-        .hasMessageContaining("key=a")
+        .hasMessageStartingWith("remote level failed")
         .hasRootCauseMessage("gone");
     assertThat(cache.get("a", key -> "from the source")).isEqualTo("from the source");
     assertThatThrownBy(() -> cache.put("a", "2")).isInstanceOf(RemoteStoreException.class);
@@ -238,8 +238,7 @@ class TieredCacheTest {
     TieredCache<String, String> cache = options.build();
 
     assertThatThrownBy(() -> cache.get("a", key -> cache.get("a", again -> "twice")))
-        .isInstanceOf(CacheLoadException.class)
-        .hasRootCauseInstanceOf(RecursiveLoadException.class);
+        .isInstanceOf(RecursiveLoadException.class);
   }
 
   @Test

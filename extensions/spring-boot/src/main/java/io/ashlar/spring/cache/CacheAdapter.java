@@ -43,9 +43,18 @@ abstract class CacheAdapter extends AbstractValueAdaptingCache {
   @SuppressWarnings("unchecked") // Spring's interface leaves the type to the caller
   public final <T> @Nullable T get(Object key, Callable<T> loader) {
     try {
-      return (T) fromStoreValue(load(key, () -> stored(loader.call())));
+      return (T) fromStoreValue(load(key, () -> storedResult(key, loader)));
     } catch (CacheLoadException e) {
       throw new ValueRetrievalException(key, loader, e.getCause());
+    }
+  }
+
+  /** Spring expects a wrapper around every exception of the loader, but none around the cache's. */
+  private @Nullable Object storedResult(Object key, Callable<?> loader) throws Exception {
+    try {
+      return stored(loader.call());
+    } catch (RuntimeException e) {
+      throw new CacheLoadException(key, e);
     }
   }
 

@@ -3,6 +3,7 @@ package io.ashlar.spring.cache;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.cache.CacheBuilder;
+import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.redis.CacheCodec;
 import io.ashlar.cache.redis.RedisStore;
 import io.ashlar.cache.redis.RemoteStoreException;
@@ -98,8 +99,10 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
     }
     try {
       return loader.call();
+    } catch (RuntimeException e) {
+      throw e;
     } catch (Exception e) {
-      throw new ValueRetrievalException(key, loader, e);
+      throw new CacheLoadException(key, e);
     }
   }
 

@@ -8,6 +8,7 @@ import io.ashlar.cache.CacheMetrics;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.platform.Notice;
+import io.ashlar.resilience.ResilienceException;
 import io.javalin.http.Context;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -83,7 +84,7 @@ public final class Edge implements MeterBinder {
       } else {
         http.contentType("image/jpeg").result(file);
       }
-    } catch (CacheLoadException e) {
+    } catch (CacheLoadException | ResilienceException e) {
       LOG.warn("{} failed: {}", http.path(), Console.explain(e));
       http.status(503).header("Retry-After", "1").result("The origin is unavailable.\n");
     }

@@ -8,6 +8,7 @@ import io.ashlar.examples.microblog.platform.RequestException;
 import io.ashlar.examples.microblog.social.Graph;
 import io.ashlar.examples.microblog.social.Sessions;
 import io.ashlar.examples.microblog.social.Viewer;
+import io.ashlar.resilience.ResilienceException;
 import io.javalin.http.sse.SseClient;
 import io.javalin.http.sse.SseHandler;
 import java.util.List;
@@ -68,7 +69,7 @@ final class LiveUpdates implements AutoCloseable {
       try {
         viewer = graph.viewer(viewer.name());
         offer("0");
-      } catch (CacheLoadException shardIsDown) {
+      } catch (CacheLoadException | ResilienceException shardIsDown) {
         client.close();
       }
     }

@@ -9,6 +9,7 @@ import io.ashlar.examples.microblog.social.Draft;
 import io.ashlar.examples.microblog.social.Graph;
 import io.ashlar.examples.microblog.social.Post;
 import io.ashlar.examples.microblog.social.Viewer;
+import io.ashlar.resilience.ResilienceException;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -125,7 +126,7 @@ final class Pages {
     String user = visit.userOrNull();
     try {
       return user == null ? GUEST : services.graph().viewer(user);
-    } catch (CacheLoadException shardIsDown) {
+    } catch (CacheLoadException | ResilienceException shardIsDown) {
       return GUEST;
     }
   }

@@ -2,8 +2,8 @@ package io.ashlar.cache.protection;
 
 /**
  * The outcomes of the requests to a {@link GuardedCache}. Each request is counted in exactly one of
- * the first six components. {@code loads} and {@code failures} also include background loads. The
- * counts are exact once the threads that use the cache have paused.
+ * the first six components. {@code loads} and {@code loadFailures} also include background loads.
+ * The counts are exact once the threads that use the cache have paused.
  *
  * @param fresh served with a fresh value
  * @param stale served with a stale value while it is refreshed
@@ -12,9 +12,9 @@ package io.ashlar.cache.protection;
  * @param impossible served with null because the key cannot exist
  * @param waited served by a load, either their own or one they joined, whatever its outcome
  * @param loads loads, including background loads
- * @param failures loads that failed
+ * @param loadFailures loads that failed
  */
-public record GuardStats(
+public record GuardedCacheStats(
     long fresh,
     long stale,
     long staleOnError,
@@ -22,11 +22,11 @@ public record GuardStats(
     long impossible,
     long waited,
     long loads,
-    long failures) {
+    long loadFailures) {
   /**
    * Returns the number of requests.
    *
-   * @return the sum of all components except {@code loads} and {@code failures}
+   * @return the sum of all components except {@code loads} and {@code loadFailures}
    */
   public long requests() {
     return fresh + stale + staleOnError + absent + impossible + waited;
