@@ -350,8 +350,15 @@ public final class CircuitBreaker implements Guard {
       return failed != null && tests(failed, result, false) ? Outcome.FAILURE : Outcome.SUCCESS;
     }
     Outcome byDefault = Outcome.of(failure);
+    Predicate<? super Throwable> ignores = options.ignoreIf();
     Predicate<? super Throwable> failed = options.failureIf();
-    if (failed == null || Calls.isRejectedOrCancelled(failure)) {
+    if ((ignores == null && failed == null) || Calls.isRejectedOrCancelled(failure)) {
+      return byDefault;
+    }
+    if (ignores != null && tests(ignores, Calls.cause(failure), false)) {
+      return Outcome.NONE;
+    }
+    if (failed == null) {
       return byDefault;
     }
     if (!tests(failed, Calls.cause(failure), true)) {

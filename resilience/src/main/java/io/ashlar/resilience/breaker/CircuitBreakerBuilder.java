@@ -44,6 +44,7 @@ public final class CircuitBreakerBuilder {
       long chosenLease,
       OpenStateBackoff waits,
       long stableNanos,
+      @Nullable Predicate<? super Throwable> ignoreIf,
       @Nullable Predicate<? super Throwable> failureIf,
       @Nullable Predicate<? super @Nullable Object> failureIfResult,
       List<Consumer<? super CircuitTransition>> listeners) {
@@ -98,6 +99,7 @@ public final class CircuitBreakerBuilder {
   private long longestWaitNanos = Duration.ofMinutes(5).toNanos();
   private double jitter = 0.2;
   private long stableNanos = Duration.ofMinutes(5).toNanos();
+  private @Nullable Predicate<? super Throwable> ignoreIf;
   private @Nullable Predicate<? super Throwable> failureIf;
   private @Nullable Predicate<? super @Nullable Object> failureIfResult;
   private final List<Consumer<? super CircuitTransition>> listeners = new ArrayList<>();
@@ -291,13 +293,31 @@ public final class CircuitBreakerBuilder {
    *
    * <p>The predicate decides about every exception, including timeouts, and sees it without a
    * {@code CompletionException} or {@code ExecutionException} around it. Only calls that a guard
-   * has rejected or the caller has cancelled are never counted.
+   * has rejected or the caller has cancelled are never counted, nor are those that {@link
+   * #ignoreIf} selects.
    *
    * @param predicate returns true for failures; if it throws, the exception counts as a failure
    * @return this builder
    */
   public CircuitBreakerBuilder failureIf(Predicate<? super Throwable> predicate) {
     this.failureIf = Objects.requireNonNull(predicate, "predicate");
+    return this;
+  }
+
+  /**
+   * Sets which exceptions say nothing about the service. Such a call counts neither as a success
+   * nor as a failure, and is not a slow call. If it was a probe, another call takes its place.
+   * Default: none.
+   *
+   * <p>Use this for an invalid request that may never have reached the service. If {@link
+   * #failureIf} excluded it instead, it would count as a success, and many such calls would hide an
+   * outage. This predicate is asked first, and sees the same exceptions.
+   *
+   * @param predicate returns true for exceptions to ignore; if it throws, that counts as false
+   * @return this builder
+   */
+  public CircuitBreakerBuilder ignoreIf(Predicate<? super Throwable> predicate) {
+    this.ignoreIf = Objects.requireNonNull(predicate, "predicate");
     return this;
   }
 
@@ -376,6 +396,7 @@ public final class CircuitBreakerBuilder {
         leaseNanos,
         new OpenStateBackoff(waitNanos, waitFactor, longestWaitNanos, jitter),
         stableNanos,
+        ignoreIf,
         failureIf,
         failureIfResult,
         List.copyOf(listeners));

@@ -37,7 +37,7 @@ public record CircuitStats(
   }
 
   /** {@return the fraction of slow calls in the window, from 0 to 1; 0 without calls} */
-  public double slowRate() {
+  public double slowCallRate() {
     return calls == 0 ? 0 : (double) slow / calls;
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.resilience.metrics;
 
+import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.breaker.CircuitStats;
@@ -9,6 +10,7 @@ import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.meter.MeterSet;
 import io.ashlar.resilience.pipeline.Fallback;
+import io.ashlar.resilience.pipeline.Pipeline;
 import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBudget;
@@ -24,6 +26,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -34,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Publishes guard statistics as Micrometer meters. Each meter has the tag {@code name}.
  *
  * <pre>{@code
- * new ResilienceMetrics().breaker(breaker).retry(retry).bulkhead(bulkhead).bindTo(registry);
+ * new ResilienceMetrics().pipeline(stock).keyedLimiter(logins).bindTo(registry);
  * }</pre>
  *
  * <table>
@@ -72,6 +76,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
 
   private final List<Consumer<MeterSet>> bindings = new CopyOnWriteArrayList<>();
 
+  private final Set<Object> guards = ConcurrentHashMap.newKeySet();
   private final Tags commonTags;
   private final Queue<Runnable> removals = new ConcurrentLinkedQueue<>();
 
@@ -106,6 +111,38 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
   }
 
   /**
+   * Adds the meters of all parts of a pipeline, each under its own name. A guard that several
+   * pipelines share is added only once.
+   *
+   * @param pipeline the pipeline
+   * @return this
+   */
+  public ResilienceMetrics pipeline(Pipeline pipeline) {
+    for (Guard part : pipeline.parts()) {
+      if (part instanceof Retry retry) {
+        retry(retry);
+      } else if (part instanceof Hedge hedge) {
+        hedge(hedge);
+      } else if (part instanceof CircuitBreaker breaker) {
+        breaker(breaker);
+      } else if (part instanceof RateLimiter limiter) {
+        rateLimiter(limiter);
+      } else if (part instanceof Bulkhead bulkhead) {
+        bulkhead(bulkhead);
+      } else if (part instanceof TimeLimiter limiter) {
+        timeLimiter(limiter);
+      }
+    }
+    return this;
+  }
+
+  private void addOnce(Object guard, Consumer<MeterSet> binding) {
+    if (guards.add(guard)) {
+      bindings.add(binding);
+    }
+  }
+
+  /**
    * Adds the meters of a circuit breaker.
    *
    * @param breaker the breaker
@@ -113,7 +150,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics breaker(CircuitBreaker breaker) {
     Objects.requireNonNull(breaker, "breaker");
-    bindings.add(set -> bind(breaker, set));
+    addOnce(breaker, set -> bind(breaker, set));
     return this;
   }
 
@@ -127,7 +164,7 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
           b -> b.state() == state ? 1 : 0);
     }
     meters.gauge("rate", Tags.empty(), "Share of failed calls", b -> b.stats().failureRate());
-    meters.gauge("slow.rate", Tags.empty(), "Share of slow calls", b -> b.stats().slowRate());
+    meters.gauge("slow.rate", Tags.empty(), "Share of slow calls", b -> b.stats().slowCallRate());
     String judged = "Calls in the window that is judged";
     meters.gauge("window.calls", outcome("any"), judged, stat(CircuitStats::calls));
     meters.gauge("window.calls", outcome("failed"), judged, stat(CircuitStats::failed));
@@ -156,12 +193,14 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics rateLimiter(RateLimiter limiter) {
     Objects.requireNonNull(limiter, "limiter");
-    bindings.add(set -> {
-      Meters<RateLimiter> meters = new Meters<>("ratelimiter.", limiter.name(), limiter, set);
-      meters.gauge(
-          "available", Tags.empty(), "Permits that are free", RateLimiter::availablePermits);
-      meters.counter("rejected", Tags.empty(), "Requests rejected", RateLimiter::rejected);
-    });
+    addOnce(
+        limiter,
+        set -> {
+          Meters<RateLimiter> meters = new Meters<>("ratelimiter.", limiter.name(), limiter, set);
+          meters.gauge(
+              "available", Tags.empty(), "Permits that are free", RateLimiter::availablePermits);
+          meters.counter("rejected", Tags.empty(), "Requests rejected", RateLimiter::rejected);
+        });
     return this;
   }
 
@@ -173,15 +212,17 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics keyedLimiter(KeyedLimiter limiter) {
     Objects.requireNonNull(limiter, "limiter");
-    bindings.add(set -> {
-      Meters<KeyedLimiter> meters = new Meters<>("keyedlimiter.", limiter.name(), limiter, set);
-      meters.counter("rejected", Tags.empty(), "Requests rejected", KeyedLimiter::rejected);
-      meters.counter(
-          "forgotten",
-          Tags.empty(),
-          "Busy keys forgotten for lack of capacity",
-          KeyedLimiter::forgottenKeys);
-    });
+    addOnce(
+        limiter,
+        set -> {
+          Meters<KeyedLimiter> meters = new Meters<>("keyedlimiter.", limiter.name(), limiter, set);
+          meters.counter("rejected", Tags.empty(), "Requests rejected", KeyedLimiter::rejected);
+          meters.counter(
+              "forgotten",
+              Tags.empty(),
+              "Busy keys forgotten for lack of capacity",
+              KeyedLimiter::forgottenKeys);
+        });
     return this;
   }
 
@@ -193,24 +234,26 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics bulkhead(Bulkhead bulkhead) {
     Objects.requireNonNull(bulkhead, "bulkhead");
-    bindings.add(set -> {
-      Meters<Bulkhead> meters = new Meters<>("bulkhead.", bulkhead.name(), bulkhead, set);
-      meters.gauge("inflight", Tags.empty(), "Calls in flight", Bulkhead::inFlight);
-      meters.gauge("limit", Tags.empty(), "How many may be in flight", Bulkhead::limit);
-      meters.gauge("queue", Tags.empty(), "Callers that wait", Bulkhead::waiting);
-      meters.gauge(
-          "overloaded",
-          Tags.empty(),
-          "1 while the newest go first, otherwise 0",
-          b -> b.isOverloaded() ? 1 : 0);
-      for (Criticality criticality : Criticality.values()) {
-        meters.counter(
-            "rejected",
-            Tags.of("criticality", lowerCase(criticality)),
-            "Calls rejected",
-            b -> b.rejected(criticality));
-      }
-    });
+    addOnce(
+        bulkhead,
+        set -> {
+          Meters<Bulkhead> meters = new Meters<>("bulkhead.", bulkhead.name(), bulkhead, set);
+          meters.gauge("inflight", Tags.empty(), "Calls in flight", Bulkhead::inFlight);
+          meters.gauge("limit", Tags.empty(), "How many may be in flight", Bulkhead::limit);
+          meters.gauge("queue", Tags.empty(), "Callers that wait", Bulkhead::waiting);
+          meters.gauge(
+              "overloaded",
+              Tags.empty(),
+              "1 while the newest go first, otherwise 0",
+              b -> b.isOverloaded() ? 1 : 0);
+          for (Criticality criticality : Criticality.values()) {
+            meters.counter(
+                "rejected",
+                Tags.of("criticality", lowerCase(criticality)),
+                "Calls rejected",
+                b -> b.rejected(criticality));
+          }
+        });
     return this;
   }
 
@@ -226,13 +269,15 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics hedge(Hedge hedge) {
     Objects.requireNonNull(hedge, "hedge");
-    bindings.add(set -> {
-      Meters<Hedge> meters = new Meters<>("hedge.", hedge.name(), hedge, set);
-      String became = "What became of extra attempts";
-      meters.counter("attempts", outcome("made"), became, Hedge::extraAttempts);
-      meters.counter("attempts", outcome("won"), became, Hedge::wonByExtra);
-      meters.counter("attempts", outcome("unaffordable"), became, Hedge::unaffordable);
-    });
+    addOnce(
+        hedge,
+        set -> {
+          Meters<Hedge> meters = new Meters<>("hedge.", hedge.name(), hedge, set);
+          String became = "What became of extra attempts";
+          meters.counter("attempts", outcome("made"), became, Hedge::extraAttempts);
+          meters.counter("attempts", outcome("won"), became, Hedge::wonByExtra);
+          meters.counter("attempts", outcome("unaffordable"), became, Hedge::unaffordable);
+        });
     return this;
   }
 
@@ -244,15 +289,17 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics retry(Retry retry) {
     Objects.requireNonNull(retry, "retry");
-    bindings.add(set -> {
-      Meters<Retry> meters = new Meters<>("retry.", retry.name(), retry, set);
-      meters.counter(
-          "attempts", Tags.empty(), "Attempts after a first one", count(RetryStats::retries));
-      String became = "What became of calls that failed at first";
-      meters.counter("calls", outcome("recovered"), became, count(RetryStats::recovered));
-      meters.counter("calls", outcome("exhausted"), became, count(RetryStats::exhausted));
-      meters.counter("calls", outcome("unaffordable"), became, count(RetryStats::unaffordable));
-    });
+    addOnce(
+        retry,
+        set -> {
+          Meters<Retry> meters = new Meters<>("retry.", retry.name(), retry, set);
+          meters.counter(
+              "attempts", Tags.empty(), "Attempts after a first one", count(RetryStats::retries));
+          String became = "What became of calls that failed at first";
+          meters.counter("calls", outcome("recovered"), became, count(RetryStats::recovered));
+          meters.counter("calls", outcome("exhausted"), became, count(RetryStats::exhausted));
+          meters.counter("calls", outcome("unaffordable"), became, count(RetryStats::unaffordable));
+        });
     return this;
   }
 
@@ -284,9 +331,12 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
    */
   public ResilienceMetrics timeLimiter(TimeLimiter limiter) {
     Objects.requireNonNull(limiter, "limiter");
-    bindings.add(set ->
-        new Meters<>("timelimiter.", limiter.name(), limiter, set)
-            .counter("exceeded", Tags.empty(), "Calls that took too long", TimeLimiter::exceeded));
+    addOnce(
+        limiter,
+        set ->
+            new Meters<>("timelimiter.", limiter.name(), limiter, set)
+                .counter(
+                    "exceeded", Tags.empty(), "Calls that took too long", TimeLimiter::exceeded));
     return this;
   }
 

@@ -77,6 +77,13 @@ public final class Pipeline implements Guard {
   }
 
   /**
+   * {@return the guards of this pipeline, from the outside to the inside} The list is unmodifiable.
+   */
+  public List<Guard> parts() {
+    return parts;
+  }
+
+  /**
    * {@return the parts and their state, one per line, from the outside to the inside} The text is
    * meant for humans, and its format may change.
    */

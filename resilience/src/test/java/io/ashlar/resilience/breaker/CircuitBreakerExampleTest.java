@@ -213,4 +213,23 @@ class CircuitBreakerExampleTest {
     assertThat(stats.ignored()).isEqualTo(1);
     assertThat(stats.failureRate()).isEqualTo(0.5);
   }
+
+  @Test
+  void ignoredExceptionsDoNotHideAnOutage() {
+    CircuitBreaker breaker =
+        CircuitBreaker.builder().ignoreIf(e -> e instanceof IllegalArgumentException).build();
+
+    // Three of four requests are invalid, and the service fails all the others.
+    for (int i = 1; i <= 40; i++) {
+      Exception failure = i % 4 == 0 ? new IOException("reset") : new IllegalArgumentException();
+      assertThatThrownBy(() ->
+              breaker.run(() -> {
+                throw failure;
+              }))
+          .isSameAs(failure);
+    }
+
+    assertThat(breaker.state()).isEqualTo(CircuitState.OPEN);
+    assertThat(breaker.stats().ignored()).isEqualTo(30);
+  }
 }

@@ -2,13 +2,16 @@ package io.ashlar.resilience.breaker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.VirtualTime;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 class CircuitBreakerModelTest {
   private static final int OPERATIONS = 600;
+  private static final Exception RESET = new IOException("reset");
+  private static final Exception NOT_FOUND = new NoSuchElementException();
+  private static final Exception CANCELLED = new CancellationException();
+  private static final Exception INVALID_REQUEST =
+      new CompletionException(new IllegalArgumentException());
 
   private record Setting(
       int windowCalls,
@@ -254,6 +262,8 @@ class CircuitBreakerModelTest {
     CircuitBreakerBuilder builder =
         CircuitBreaker.builder()
             .ticker(clock)
+            .ignoreIf(e -> e instanceof IllegalArgumentException)
+            .failureIf(e -> !(e instanceof NoSuchElementException))
             .minimumCalls(setting.minimum)
             .failureRate(setting.failedMillionths / 1_000_000.0)
             .probes(setting.probes)
@@ -305,15 +315,14 @@ class CircuitBreakerModelTest {
       } else if (operation < 98) {
         Call call = calls.remove(random.nextInt(calls.size()));
         if (random.nextInt(10) == 0) {
-          breaker.release(call.permit, breaker.startNanos(), Outcome.NONE);
+          Exception uncounted = random.nextBoolean() ? INVALID_REQUEST : CANCELLED;
+          breaker.release(call.permit, call.start, breaker.outcomeOf(null, uncounted));
           model.release(call);
         } else {
           boolean failed = random.nextDouble() < failing;
-          if (failed) {
-            breaker.release(call.permit, call.start, Outcome.FAILURE);
-          } else {
-            breaker.release(call.permit, call.start, Outcome.SUCCESS);
-          }
+          Exception harmless = random.nextBoolean() ? NOT_FOUND : null;
+          breaker.release(
+              call.permit, call.start, breaker.outcomeOf(null, failed ? RESET : harmless));
           model.report(call, failed, now);
         }
       } else {

@@ -252,7 +252,7 @@ class CircuitBreakerPitfallsTest {
     assertThat(stats.calls()).isEqualTo(1);
     assertThat(stats.failed()).isEqualTo(1);
     assertThat(stats.slow()).isEqualTo(1);
-    assertThat(stats.slowRate()).isEqualTo(1);
+    assertThat(stats.slowCallRate()).isEqualTo(1);
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.pipeline.Fallback;
+import io.ashlar.resilience.pipeline.Pipeline;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
@@ -24,6 +25,8 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.search.RequiredSearch;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -202,5 +205,35 @@ class ResilienceMetricsTest {
     assertThat(meter("bulkhead.overloaded").gauge().value()).isZero();
     assertThat(meter("ratelimiter.rejected").functionCounter().count()).isOne();
     assertThat(meter("ratelimiter.available").gauge().value()).isZero();
+  }
+
+  @Test
+  void measuresEveryPartOfAPipeline() {
+    CircuitBreaker breaker = CircuitBreaker.ofDefaults("breaker");
+    Pipeline pipeline =
+        Pipeline.builder()
+            .deadline(Duration.ofSeconds(1))
+            .retry(Retry.ofDefaults("retry"))
+            .hedge(
+                Hedge.builder(new ScheduledThreadPoolExecutor(1))
+                    .name("hedge")
+                    .after(Duration.ofSeconds(1))
+                    .build())
+            .breaker(breaker)
+            .rateLimiter(
+                RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(1), 1)).name("rate").build())
+            .bulkhead(Bulkhead.builder(1).name("bulkhead").build())
+            .timeLimiter(TimeLimiter.builder(Duration.ofSeconds(1)).name("time").build())
+            .build();
+    Pipeline sharing = Pipeline.builder().breaker(breaker).build();
+    List<Meter> replaced = new ArrayList<>();
+    meters.config().onMeterRemoved(replaced::add);
+
+    new ResilienceMetrics().pipeline(pipeline).pipeline(sharing).bindTo(meters);
+
+    assertThat(meters.getMeters())
+        .map(meter -> meter.getId().getTag("name"))
+        .containsOnly("retry", "hedge", "breaker", "rate", "bulkhead", "time");
+    assertThat(replaced).isEmpty();
   }
 }
