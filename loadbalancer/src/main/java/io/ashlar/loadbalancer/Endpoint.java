@@ -72,6 +72,24 @@ public record Endpoint(
   }
 
   /**
+   * Returns the host to connect to, without a DNS lookup. If the address is resolved, this is its
+   * IP address, because a name can have several addresses and the balancer has chosen one of them.
+   * An IPv6 address is in brackets, so that the result suits a URL as well as a socket.
+   *
+   * @return a host name or an IP address
+   */
+  public String host() {
+    String host =
+        address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress();
+    return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+  }
+
+  /** {@return the port to connect to, from 0 to 65,535} */
+  public int port() {
+    return address.getPort();
+  }
+
+  /**
    * {@return a copy with another weight}
    *
    * @param newWeight from 0 to {@value #MAX_WEIGHT}

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * LoadBalancer balancer = LoadBalancer.builder().source(EndpointSource.fixed(a, b, c)).build();
- * String response = balancer.call(endpoint -> client.get(endpoint.address()));
+ * String response = balancer.call(endpoint -> client.get(endpoint.host(), endpoint.port()));
  * }</pre>
  *
  * <p>{@link #call} and {@link #callAsync} make the call and report its outcome. With a {@linkplain
@@ -157,7 +157,8 @@ public final class LoadBalancer implements AutoCloseable {
 
   /**
    * Chooses an endpoint for a call with a key that begins now. Policies that use keys send the same
-   * key to the same endpoint.
+   * key to the same endpoint, even inside a retry. To let a retry reach another endpoint, use
+   * {@link #call(String, EndpointCall)}.
    *
    * @param key the key, for example a user's name
    * @return a lease, to be closed with the outcome of the call
@@ -290,7 +291,31 @@ public final class LoadBalancer implements AutoCloseable {
   public <T extends @Nullable Object, X extends Exception> T call(EndpointCall<T, X> call)
       throws X {
     Objects.requireNonNull(call, "call");
-    Lease lease = leaseUntried();
+    return callOn(leaseUntried(null), call);
+  }
+
+  /**
+   * Makes a call for a key, as {@link #call(EndpointCall)} does. Policies that use keys send the
+   * first attempt to the key's owner. A retry or a hedge goes to the endpoint that would own the
+   * key without those that were already tried.
+   *
+   * @param key the key, for example a user's name
+   * @param call makes the call
+   * @param <T> the type of the result
+   * @param <X> the type of the call's checked exceptions
+   * @return the result of the call
+   * @throws X if the call throws it; never wrapped
+   * @throws NoEndpointException if there is no endpoint
+   */
+  public <T extends @Nullable Object, X extends Exception> T call(
+      String key, EndpointCall<T, X> call) throws X {
+    Objects.requireNonNull(key, "key");
+    Objects.requireNonNull(call, "call");
+    return callOn(leaseUntried(key), call);
+  }
+
+  private static <T extends @Nullable Object, X extends Exception> T callOn(
+      Lease lease, EndpointCall<T, X> call) throws X {
     Observation.Report report = reportOf(lease);
     T result;
     try {
@@ -321,21 +346,29 @@ public final class LoadBalancer implements AutoCloseable {
     };
   }
 
-  private Lease leaseUntried() {
+  private Lease leaseUntried(@Nullable String key) {
     TriedEndpoints tried = CallContext.current().tried();
     if (tried == null) {
-      return lease();
+      return leaseAny(key);
     }
-    Lease lease = tried.isRepetition() ? leaseAvoiding(tried.earlierIds(this)) : lease();
+    Lease lease = tried.isRepetition() ? leaseAvoiding(key, tried.earlierIds(this)) : leaseAny(key);
     tried.add(this, lease.endpoint().id());
     return lease;
   }
 
-  private Lease leaseAvoiding(Set<String> ids) {
+  private Lease leaseAny(@Nullable String key) {
+    return key == null ? lease() : lease(key);
+  }
+
+  private Lease leaseAvoiding(@Nullable String key, Set<String> ids) {
+    if (ids.isEmpty()) {
+      return leaseAny(key);
+    }
+    Predicate<Endpoint> isUntried = endpoint -> !ids.contains(endpoint.id());
     try {
-      return ids.isEmpty() ? lease() : lease(endpoint -> !ids.contains(endpoint.id()));
+      return key == null ? lease(isUntried) : lease(hash(key), isUntried);
     } catch (NoEndpointException allTried) {
-      return lease();
+      return leaseAny(key);
     }
   }
 
@@ -350,10 +383,30 @@ public final class LoadBalancer implements AutoCloseable {
    */
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       EndpointCall<? extends CompletionStage<T>, ?> call) {
+    return start(null, call);
+  }
+
+  /**
+   * Starts an asynchronous call for a key. The endpoint is chosen as in {@link #call(String,
+   * EndpointCall)}, and the call is tracked as in {@link #callAsync(EndpointCall)}.
+   *
+   * @param key the key, for example a user's name
+   * @param call starts the call
+   * @param <T> the type of the result
+   * @return a future of the result; it fails with {@link NoEndpointException} if there is no
+   *     endpoint
+   */
+  public <T extends @Nullable Object> CompletableFuture<T> callAsync(
+      String key, EndpointCall<? extends CompletionStage<T>, ?> call) {
+    return start(Objects.requireNonNull(key, "key"), call);
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> start(
+      @Nullable String key, EndpointCall<? extends CompletionStage<T>, ?> call) {
     Objects.requireNonNull(call, "call");
     Lease lease;
     try {
-      lease = leaseUntried();
+      lease = leaseUntried(key);
     } catch (RuntimeException rejection) {
       return CompletableFuture.failedFuture(rejection);
     }

@@ -142,7 +142,7 @@ public final class Member {
    * {@return the share of calls that fail, from 0 to 1} Recent calls weigh more, and without calls
    * the share falls to 0.
    */
-  public double failureShare() {
+  public double failureRate() {
     long measured = failing;
     return measured == 0
         ? 0

@@ -28,7 +28,7 @@ public record PickExplanation(
    * @param weight its current weight, reduced during a slow start
    * @param inFlight running calls
    * @param latencyNanos the expected duration of a call
-   * @param failureShare the share of recent calls that failed
+   * @param failureRate the share of recent calls that failed
    */
   public record Candidate(
       Endpoint endpoint,
@@ -38,7 +38,7 @@ public record PickExplanation(
       double weight,
       int inFlight,
       double latencyNanos,
-      double failureShare) {}
+      double failureRate) {}
 
   static PickExplanation of(RoutingSnapshot view, int index) {
     ClusterSnapshot snapshot = view.snapshot();
@@ -70,7 +70,7 @@ public record PickExplanation(
         snapshot.weight(index) / (double) ClusterSnapshot.WEIGHT_UNIT,
         member.inFlight(),
         member.latencyNanos(),
-        member.failureShare());
+        member.failureRate());
   }
 
   @Override
@@ -89,7 +89,7 @@ public record PickExplanation(
               candidate.weight,
               candidate.inFlight,
               candidate.latencyNanos / 1e6,
-              100 * candidate.failureShare,
+              100 * candidate.failureRate,
               candidate.reasons.isEmpty() ? "" : candidate.reasons));
     }
     return text.toString();

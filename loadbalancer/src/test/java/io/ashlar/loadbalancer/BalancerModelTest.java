@@ -134,7 +134,7 @@ class BalancerModelTest {
       failures.remove(id);
       listed.put(
           id,
-          Endpoint.of(id, id, before.address().getPort() + 1)
+          Endpoint.of(id, id, before.port() + 1)
               .withWeight(before.weight())
               .withZone(before.zone())
               .withPriority(before.priority()));

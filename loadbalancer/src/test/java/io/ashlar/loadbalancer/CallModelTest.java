@@ -126,10 +126,15 @@ class CallModelTest {
     Runnable attempt =
         () -> {
           for (int i = 0; i < callsPerAttempt; i++) {
+            String key = "user " + random.nextInt(100);
             priorities.add(
-                random.nextBoolean()
-                    ? balancer.call(Endpoint::priority)
-                    : balancer.callAsync(endpoint -> completedFuture(endpoint.priority())).join());
+                switch (random.nextInt(4)) {
+                  case 0 -> balancer.call(Endpoint::priority);
+                  case 1 -> balancer.call(key, Endpoint::priority);
+                  case 2 -> balancer.callAsync(each -> completedFuture(each.priority())).join();
+                  default ->
+                      balancer.callAsync(key, each -> completedFuture(each.priority())).join();
+                });
           }
           if (priorities.size() == 4 * callsPerAttempt) {
             priorities.add(other.call(Endpoint::priority));
@@ -158,6 +163,34 @@ class CallModelTest {
     expected.add(0);
     assertThat(priorities).isEqualTo(expected);
     assertThat(balancer.call(Endpoint::priority)).isZero();
+  }
+
+  /** A retry with a key used to go to the same dead owner in every attempt. */
+  @Seeds(50)
+  void keyedRetryVisitsTheSuccessiveOwnersOfItsKey(SeededRandom random) {
+    feed.publish(weighted(random, 4));
+    String policy = anyOf(random, List.of("ring", "rendezvous"));
+    LoadBalancer balancer = builder(random, policy).build();
+    String key = "user " + random.nextInt();
+    List<String> tried = new ArrayList<>();
+    EndpointCall<CompletableFuture<Integer>, IOException> refused =
+        endpoint -> {
+          tried.add(endpoint.id());
+          throw new IOException("refused");
+        };
+
+    if (random.nextBoolean()) {
+      Throwable unused = catchThrowable(() -> retry(5).call(() -> balancer.call(key, refused)));
+    } else {
+      var unused = retry(5).callAsync(() -> balancer.callAsync(key, refused));
+      simulation.runFor(Duration.ofSeconds(1));
+    }
+
+    assertThat(tried).hasSize(5).last().as("after all were tried").isEqualTo(tried.get(0));
+    for (String id : tried.subList(0, 4)) {
+      assertThat(balancer.pick(balancer.hash(key)).endpoint().id()).isEqualTo(id);
+      balancer.drain(id);
+    }
   }
 
   @Seeds(100)

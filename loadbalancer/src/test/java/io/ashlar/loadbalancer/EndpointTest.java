@@ -3,6 +3,9 @@ package io.ashlar.loadbalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -41,5 +44,21 @@ class EndpointTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> endpoint.withPriority(-1))
         .withMessageContaining("priority=-1");
+  }
+
+  @Test
+  void hostAndPortFormAUrl() {
+    assertThat(endpoint.host() + ":" + endpoint.port()).isEqualTo("stock-1.example:8080");
+    assertThat(Endpoint.of("a", "::1", 80).host()).isEqualTo("[::1]");
+    assertThat(Endpoint.of("a", "[::1]", 80).host()).isEqualTo("[::1]");
+  }
+
+  @Test
+  void hostOfAResolvedEndpointIsTheChosenAddress() throws UnknownHostException {
+    InetAddress chosen = InetAddress.getByAddress("stock.example", new byte[] {10, 0, 0, 7});
+
+    Endpoint resolved = new Endpoint("a", new InetSocketAddress(chosen, 80), 1, "", 0, Map.of());
+
+    assertThat(resolved.host()).isEqualTo("10.0.0.7");
   }
 }

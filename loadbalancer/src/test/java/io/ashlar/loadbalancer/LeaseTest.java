@@ -47,7 +47,7 @@ class LeaseTest {
         .hasMessage("connection reset");
 
     assertThat(member.inFlight()).isZero();
-    assertThat(member.failureShare()).isPositive();
+    assertThat(member.failureRate()).isPositive();
   }
 
   /** Red when an outcome is reported with the end of the work: a dead endpoint never ends any. */

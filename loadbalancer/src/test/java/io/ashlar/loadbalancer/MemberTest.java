@@ -111,7 +111,7 @@ class MemberTest {
     call("a", Outcome.FAILURE, 1);
 
     assertThat(millis(a)).isBetween(before - 2, before);
-    assertThat(a.failureShare()).isBetween(0.2, 0.3);
+    assertThat(a.failureRate()).isBetween(0.2, 0.3);
   }
 
   @Test
@@ -120,16 +120,16 @@ class MemberTest {
       call("a", Outcome.TIMEOUT, 1);
       call("b", Outcome.FAILURE, 1);
     }
-    assertThat(a.failureShare()).isGreaterThan(0.9);
+    assertThat(a.failureRate()).isGreaterThan(0.9);
 
     for (int i = 0; i < 20; i++) {
       call("a", Outcome.SUCCESS, 1);
     }
-    assertThat(a.failureShare()).isZero();
+    assertThat(a.failureRate()).isZero();
 
     time.advance(Duration.ofMinutes(3));
     balancer.lease().close(Outcome.NONE);
-    assertThat(b.failureShare()).isZero();
+    assertThat(b.failureRate()).isZero();
   }
 
   private void call(String id, Outcome outcome, long millis) {

@@ -44,6 +44,6 @@ enum CostFunction {
 
   /** Returns the share of successful calls, above 0. */
   static double succeeding(Member member) {
-    return Math.max(LEAST, 1 - member.failureShare());
+    return Math.max(LEAST, 1 - member.failureRate());
   }
 }

@@ -174,7 +174,7 @@ final class PrequalPolicy implements BalancingPolicy {
         if (best == NONE) {
           bound.observe(load);
         }
-        boolean fails = member.failureShare() > 0.5;
+        boolean fails = member.failureRate() > 0.5;
         if (load > hot || fails) {
           double calls = CostFunction.IN_FLIGHT.of(member, load + 1);
           if (fastest == Double.POSITIVE_INFINITY && calls < fewest) {

@@ -66,7 +66,7 @@ final class TwoChoicesPolicy implements BalancingPolicy {
     }
 
     private boolean mostlyFails(int place) {
-      return choice.member(place).failureShare() > 0.5;
+      return choice.member(place).failureRate() > 0.5;
     }
 
     @Override

@@ -66,7 +66,7 @@ class BalancingPolicyTest {
         }
         now[0] = arrival;
         Lease lease = balancer.lease();
-        int server = lease.endpoint().address().getPort();
+        int server = lease.endpoint().port();
         double begin = Math.max(arrival, idleFrom[server]);
         idleFrom[server] = begin + exponential(random, server < 2 ? 100 : 10);
         running.add(new Call(lease, arrival, idleFrom[server]));

@@ -93,7 +93,7 @@ final class PolicySimulation {
   }
 
   private void probe(Endpoint endpoint, Consumer<LoadReport> callback) {
-    LoadReport report = servers.get(endpoint.address().getPort()).report();
+    LoadReport report = servers.get(endpoint.port()).report();
     time.after(PROBE_NANOS, () -> callback.accept(report));
   }
 
@@ -170,7 +170,7 @@ final class PolicySimulation {
     long key = random.nextLong();
     try {
       Request request = new Request(balancer.lease(key));
-      int server = request.lease.endpoint().address().getPort();
+      int server = request.lease.endpoint().port();
       open.add(request);
       run.sent(server, time.getAsLong());
       servers.get(server).receive(request);

@@ -79,6 +79,6 @@ record StatusReport(ProxyContext context) {
         .value("calls", member.totals().succeeded() + member.totals().failed() + member.cancelled())
         .value("inFlight", member.inFlight())
         .value("millis", String.format(Locale.ROOT, "%.2f", member.latencyNanos() / 1e6))
-        .value("failures", String.format(Locale.ROOT, "%.3f", member.failureShare()));
+        .value("failures", String.format(Locale.ROOT, "%.3f", member.failureRate()));
   }
 }
