@@ -33,7 +33,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("ci")
 class EverydayTroubleTest {
   private static final LogOptions SMALL = new LogOptions(false, 512, 2);
-  private static final long CAPACITY = 20_000;
+
+  /** The space between the two copies in the control file, which no record can use. */
+  private static final long CONTROL_GAP = 4_096 - 28;
+
+  private static final long CAPACITY = CONTROL_GAP + 19_500;
 
   private final CrashFileSystem disk = CrashFileSystem.create();
   private final Path path = disk.getPath("/log");
@@ -124,7 +128,7 @@ class EverydayTroubleTest {
 
         log.release(log.roll());
 
-        assertThat(used()).isLessThan(3_000);
+        assertThat(used()).isLessThan(CONTROL_GAP + 2_500);
       }
     }
   }
