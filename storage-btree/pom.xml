@@ -30,6 +30,18 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- The examples keep records as values. -->
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-network-codec</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
       <version>${project.version}</version>

@@ -17,6 +17,18 @@
 
   <dependencies>
     <dependency>
+      <!-- StorageCodec.recordValues. -->
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-network-codec</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>
       <version>${project.version}</version>

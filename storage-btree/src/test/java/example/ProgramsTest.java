@@ -28,7 +28,7 @@ class ProgramsTest {
 
   @Test
   void bank() {
-    assertThat(output(() -> Bank.main(new String[] {directory.toString()}))).contains("70");
+    assertThat(output(() -> Bank.main(new String[] {directory.toString()}))).contains("70", "30");
   }
 
   @Test

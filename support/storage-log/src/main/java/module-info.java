@@ -3,8 +3,12 @@
  *
  * <p>The public API is {@link io.ashlar.storage.log}. The other packages contain code that Ashlar's
  * storage engines share, and are exported only to those engines.
+ *
+ * <p>The module {@code io.ashlar.network.codec} is optional, and used only by {@link
+ * io.ashlar.storage.log.StorageCodec#recordValues}.
  */
 module io.ashlar.storage.log {
+  requires static io.ashlar.network.codec;
   requires static org.jspecify;
 
   exports io.ashlar.storage.log;

@@ -102,13 +102,15 @@ class ReadmeExampleTest {
   void lsmStoreKeepsItsEntries() {
     // snippet: lsm
     try (LsmStore store = LsmStore.open(folder)) {
-      TypedStore<String, Integer> birds = store.typed(StorageCodec.strings(), StorageCodec.ints());
+      TypedStore<String, Integer> birds =
+          store.typed("birds", StorageCodec.strings(), StorageCodec.ints());
       birds.put("owl", 3);
       birds.forEach((bird, count) -> System.out.println(bird + ": " + count)); // in key order
     }
     // end
     try (LsmStore store = LsmStore.open(folder)) {
-      assertThat(store.typed(StorageCodec.strings(), StorageCodec.ints()).get("owl")).isEqualTo(3);
+      assertThat(store.typed("birds", StorageCodec.strings(), StorageCodec.ints()).get("owl"))
+          .isEqualTo(3);
     }
   }
 

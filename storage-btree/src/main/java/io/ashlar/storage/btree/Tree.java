@@ -55,6 +55,17 @@ public final class Tree<K, V> extends TreeReader<K, V> {
   }
 
   /**
+   * Deletes all entries whose keys begin with some components. Like {@link #deleteRange}, this
+   * counts as one small write.
+   *
+   * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
+   *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
+   */
+  public void deletePrefix(Object... leading) {
+    transaction.delete(prefixRange(leading));
+  }
+
+  /**
    * Returns the value of a key, and validates this read at commit time. If another transaction has
    * changed the value by then, the commit fails with a conflict, unless this transaction wrote
    * nothing. This is a non-blocking counterpart of {@code SELECT ... FOR UPDATE}. It is not needed

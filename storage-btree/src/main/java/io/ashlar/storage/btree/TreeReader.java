@@ -122,6 +122,41 @@ public sealed class TreeReader<K, V> permits Tree {
   }
 
   /**
+   * Counts the entries whose keys begin with some components, at the cost of {@link #countRange}.
+   *
+   * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
+   *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
+   * @return the exact number
+   */
+  public final long countPrefix(Object... leading) {
+    return state.count(prefixRange(leading));
+  }
+
+  /**
+   * Returns a cursor over the keys that begin with some components. Call one of its seek methods
+   * before reading from it, for example {@link Cursor#seekToLast} to scan backward.
+   *
+   * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
+   *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
+   * @return the cursor, which does not have to be closed
+   */
+  public final Cursor<K, V> cursorWithPrefix(Object... leading) {
+    return new Cursor<>(this, prefixRange(leading));
+  }
+
+  /**
+   * {@return the entries whose keys begin with some components, in ascending order} They are read
+   * as the iteration proceeds.
+   *
+   * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
+   *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
+   */
+  public final Iterable<Map.Entry<K, V>> entriesWithPrefix(Object... leading) {
+    KeyRange range = prefixRange(leading);
+    return () -> new Cursor<>(this, range).iterator();
+  }
+
+  /**
    * Describes the pages that hold the committed entries, for drawing a small tree.
    *
    * <p>This method is exempt from the compatibility promise, so any minor release may change it.
@@ -140,6 +175,11 @@ public sealed class TreeReader<K, V> permits Tree {
   final KeyRange range(@Nullable K from, @Nullable K to) {
     return new KeyRange(
         from == null ? prefix : stored(from), to == null ? Keys.end(prefix) : stored(to));
+  }
+
+  final KeyRange prefixRange(Object[] leading) {
+    byte[] first = Keys.concat(prefix, keys.encodePrefix(leading));
+    return new KeyRange(first, Keys.end(first));
   }
 
   final @Nullable V decode(byte @Nullable [] value) {

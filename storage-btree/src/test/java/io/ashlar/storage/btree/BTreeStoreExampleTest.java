@@ -5,6 +5,7 @@ import static io.ashlar.storage.log.StorageCodec.strings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.storage.log.StorageCodec;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -15,15 +16,22 @@ import org.junit.jupiter.api.io.TempDir;
 class BTreeStoreExampleTest {
   @TempDir Path directory;
 
+  record StockKey(String warehouse, String item) {}
+
+  record Stock(int count, String shelf) {}
+
   @Test
   void commitSurvivesARestart() {
+    StorageCodec<StockKey> keys = StorageCodec.recordKeys(StockKey.class);
+    StorageCodec<Stock> values = StorageCodec.recordValues(Stock.class);
+    StockKey apples = new StockKey("Oslo", "apple");
     try (BTreeStore store = BTreeStore.open(directory)) {
-      store.update(tx -> tx.tree("stock", strings(), ints()).put("apple", 3));
+      store.update(tx -> tx.tree("stock", keys, values).put(apples, new Stock(3, "A7")));
     }
 
     try (BTreeStore store = BTreeStore.open(directory);
         Snapshot snapshot = store.snapshot()) {
-      assertThat(snapshot.tree("stock", strings(), ints()).get("apple")).isEqualTo(3);
+      assertThat(snapshot.tree("stock", keys, values).get(apples)).isEqualTo(new Stock(3, "A7"));
     }
   }
 

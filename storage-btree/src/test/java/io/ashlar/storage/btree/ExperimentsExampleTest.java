@@ -4,6 +4,7 @@ import static io.ashlar.storage.log.StorageCodec.ints;
 import static io.ashlar.storage.log.StorageCodec.strings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileOperation;
@@ -129,6 +130,15 @@ class ExperimentsExampleTest {
   /** Pages this small make even twelve rows need several levels. */
   static final BTreeOptions TINY_PAGES = BTreeOptions.builder().pageBytes(256).build();
 
+  record CityEntry(String city, int id) {
+    @Override
+    public String toString() {
+      return city + "/" + id;
+    }
+  }
+
+  private static final StorageCodec<CityEntry> BY_CITY = StorageCodec.recordKeys(CityEntry.class);
+
   /** Stores each row under its id, and an index entry without a value under its city and id. */
   static void createUsers(BTreeStore store) {
     List<String> cities = List.of("Rome", "Oslo", "Bern", "Riga");
@@ -136,7 +146,7 @@ class ExperimentsExampleTest {
       for (int id = 1; id <= 12; id++) {
         String city = cities.get(id % 4);
         tx.tree("users", ints(), strings()).put(id, city + ", " + "x".repeat(40));
-        tx.tree("users by city", strings(), strings()).put("%s/%02d".formatted(city, id), "");
+        tx.tree("users by city", BY_CITY, strings()).put(new CityEntry(city, id), "");
       }
     });
   }
@@ -145,8 +155,8 @@ class ExperimentsExampleTest {
     return view.tree("users", ints(), strings());
   }
 
-  static TreeReader<String, String> cities(ReadView view) {
-    return view.tree("users by city", strings(), strings());
+  static TreeReader<CityEntry, String> cities(ReadView view) {
+    return view.tree("users by city", BY_CITY, strings());
   }
 
   @Test
@@ -156,11 +166,11 @@ class ExperimentsExampleTest {
 
       try (Snapshot view = small.snapshot()) {
         System.out.println(rows(view).shape(String::valueOf).toText());
-        System.out.println(cities(view).shape(key -> key).toText());
+        System.out.println(cities(view).shape(String::valueOf).toText());
         List<String> inOslo = new ArrayList<>();
-        for (Map.Entry<String, String> match : cities(view).entries("Oslo/00", "Oslo/99")) {
-          int id = Integer.parseInt(match.getKey().substring("Oslo/".length()));
-          inOslo.add(rows(view).get(id)); // Each match costs a lookup in the clustered index.
+        for (Map.Entry<CityEntry, String> match : cities(view).entriesWithPrefix("Oslo")) {
+          // Each match costs a lookup in the clustered index.
+          inOslo.add(rows(view).get(match.getKey().id()));
         }
         assertThat(inOslo).hasSize(3).allMatch(row -> row.startsWith("Oslo"));
       }

@@ -67,7 +67,7 @@ class ReadmeTest {
       ExperimentsExampleTest.createUsers(store);
       try (Snapshot view = store.snapshot()) {
         assertPicture("users_pkey", ExperimentsExampleTest.rows(view).shape(String::valueOf));
-        assertPicture("users_city_idx", ExperimentsExampleTest.cities(view).shape(key -> key));
+        assertPicture("users_city_idx", ExperimentsExampleTest.cities(view).shape(String::valueOf));
       }
     }
   }

@@ -200,7 +200,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * @throws IllegalArgumentException if the store has another comparator
    */
   public void deletePrefix(byte[] prefix) {
-    engine.reads.requirePrefixes();
+    engine.reads.requireBytewiseOrder("a prefix");
     deleteRange(prefix, ReadOptions.ofDefaults().prefix(prefix).upperBound());
   }
 
@@ -253,11 +253,12 @@ public final class LsmStore implements LsmView, AutoCloseable {
    */
   public void write(WriteBatch batch, WriteOptions options) {
     WriteSide writeSide = engine.writeSide();
-    requireMergeOperator(batch);
+    requireApplicable(batch);
     writeSide.write(batch, options);
   }
 
-  private void requireMergeOperator(WriteBatch batch) {
+  private void requireApplicable(WriteBatch batch) {
+    batch.requireViewsOf(this);
     if (batch.merges() && engine.options.mergeOperator == null) {
       throw new IllegalArgumentException("the store was opened without a merge operator");
     }
@@ -280,7 +281,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    */
   public boolean writeIfUnchanged(WriteBatch batch, Snapshot since, List<byte[]> keys) {
     long sequence = since.sequence(engine.reads);
-    requireMergeOperator(batch);
+    requireApplicable(batch);
     return engine
         .writeSide()
         .write(
@@ -331,16 +332,26 @@ public final class LsmStore implements LsmView, AutoCloseable {
   }
 
   /**
-   * Returns a view of the store with keys and values of other types.
+   * Returns a named view with typed keys and values. Views with different names have separate key
+   * spaces. The store does not remember the codecs, so always use the same ones for a name.
    *
-   * @param keys converts keys. The store sorts them by their bytes
+   * @param name 1 to 254 bytes in UTF-8. It is stored with each key, so prefer a short one
+   * @param keys converts keys. The unsigned order of its bytes is the order of the view
    * @param values converts values
    * @param <K> the type of the keys
    * @param <V> the type of the values
    * @return a view, which need not be closed
+   * @throws IllegalArgumentException if the store has a custom comparator, which would neither keep
+   *     the keys of a view together nor sort them as their codec does
    */
-  public <K, V> TypedStore<K, V> typed(StorageCodec<K> keys, StorageCodec<V> values) {
-    return new TypedStore<>(this, keys, values);
+  public <K, V> TypedStore<K, V> typed(String name, StorageCodec<K> keys, StorageCodec<V> values) {
+    engine.reads.requireBytewiseOrder("a typed view");
+    return new TypedStore<>(this, new KeySpace<>(name, keys, values));
+  }
+
+  /** Throws an exception unless a snapshot is open and belongs to this store. */
+  void requireOwn(Snapshot snapshot) {
+    snapshot.sequence(engine.reads);
   }
 
   // Reading

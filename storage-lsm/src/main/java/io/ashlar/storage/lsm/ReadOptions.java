@@ -99,7 +99,7 @@ public final class ReadOptions {
   /**
    * Returns the first key after all keys with a prefix, or null if there is none, as after 0xFFFF.
    */
-  private static byte @Nullable [] endOf(byte[] prefix) {
+  static byte @Nullable [] endOf(byte[] prefix) {
     int length = prefix.length;
     while (length > 0 && prefix[length - 1] == -1) {
       length--;

@@ -135,7 +135,7 @@ final class Reads {
   /** Implements {@link LsmView#iterator(ReadOptions)}. */
   LsmIterator iterator(ReadOptions options, long sequence) {
     if (options.hasPrefix()) {
-      requirePrefixes();
+      requireBytewiseOrder("a prefix");
     }
     ReadState state;
     long snapshot;
@@ -154,10 +154,10 @@ final class Reads {
   }
 
   /** Throws an exception unless keys with a common prefix are sorted next to each other. */
-  void requirePrefixes() {
+  void requireBytewiseOrder(String feature) {
     if (!order.equals(KeyComparator.bytewise())) {
       throw new IllegalArgumentException(
-          "a prefix needs the default comparator, the store has " + order.name());
+          feature + " needs the default comparator, the store has " + order.name());
     }
   }
 

@@ -51,10 +51,14 @@ public final class Snapshot implements LsmView, AutoCloseable {
 
   /** Returns the sequence number of the newest write that the snapshot sees. */
   long sequence() {
+    requireOpen();
+    return sequence;
+  }
+
+  void requireOpen() {
     if (closed.get()) {
       throw new IllegalStateException("the snapshot is closed");
     }
-    return sequence;
   }
 
   /**

@@ -8,30 +8,39 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of an {@link LsmStore} with keys and values of types other than byte arrays. Thread-safe.
- * All methods behave like those of the store.
+ * A named view of an {@link LsmStore}, with typed keys and values and a key space of its own. Its
+ * entries are sorted by the unsigned bytes of their encoded keys. A view exists while it has
+ * entries, and need not be closed. Thread-safe.
  *
  * <pre>{@code
- * TypedStore<String, Long> visits = store.typed(StorageCodec.strings(), StorageCodec.longs());
+ * TypedStore<String, Long> visits = store.typed("visits", strings(), longs());
  * visits.update("/index.html", count -> count == null ? 1 : count + 1);
  * }</pre>
+ *
+ * <p>Keys and values are never null. A range includes its lower bound and excludes its upper bound.
+ * A null bound leaves that side unbounded, and a range whose bounds are reversed is empty.
+ * Durability and errors are those of the store. A {@link WriteBatch} changes several views
+ * atomically, and {@link #at} reads several views as of one moment.
+ *
+ * <p><b>Raw keys.</b> The entries are ordinary entries of the store, whose keys begin with the byte
+ * 0xFF and the view's name: see {@link #rawKey}. The store's iterators and range deletions include
+ * them. If you also write raw keys, those must not begin with 0xFF, which no UTF-8 string does.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
 public final class TypedStore<K, V> {
-  private final LsmStore store;
-  private final StorageCodec<K> keys;
-  private final StorageCodec<V> values;
+  final LsmStore store;
+  final KeySpace<K, V> space;
 
-  TypedStore(LsmStore store, StorageCodec<K> keys, StorageCodec<V> values) {
+  TypedStore(LsmStore store, KeySpace<K, V> space) {
     this.store = store;
-    this.keys = keys;
-    this.values = values;
+    this.space = space;
   }
 
-  private @Nullable V decode(byte @Nullable [] value) {
-    return value == null ? null : values.decode(value);
+  /** {@return the name of this view} */
+  public String name() {
+    return space.name;
   }
 
   /**
@@ -41,7 +50,77 @@ public final class TypedStore<K, V> {
    * @return the value, or null if there is none
    */
   public @Nullable V get(K key) {
-    return decode(store.get(keys.encode(key)));
+    return space.valueOrNull(store.get(space.rawKey(key)));
+  }
+
+  /**
+   * {@return the value of a key, or a default}
+   *
+   * @param key the key
+   * @param absent the result if the key has no value
+   */
+  public V getOrDefault(K key, V absent) {
+    return Objects.requireNonNullElse(get(key), absent);
+  }
+
+  /**
+   * Returns a cursor over a range. Call one of its seek methods before reading from it.
+   *
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
+   * @return the cursor, which must be closed
+   */
+  public TypedCursor<K, V> cursor(@Nullable K from, @Nullable K to) {
+    return new TypedCursor<>(store, space, space.range(from, to));
+  }
+
+  /**
+   * Returns a cursor over the keys that begin with some components. Call one of its seek methods
+   * before reading from it, for example {@link TypedCursor#seekToLast} to scan backward.
+   *
+   * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
+   *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
+   * @return the cursor, which must be closed
+   */
+  public TypedCursor<K, V> cursorWithPrefix(Object... leading) {
+    return new TypedCursor<>(store, space, space.prefixRange(leading));
+  }
+
+  /**
+   * Calls an action for each entry of the view as it is now, in ascending order.
+   *
+   * @param action receives the key and the value
+   */
+  public void forEach(BiConsumer<? super K, ? super V> action) {
+    forEach(null, null, action);
+  }
+
+  /**
+   * Calls an action for each entry of a range as it is now, in ascending order.
+   *
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
+   * @param action receives the key and the value
+   */
+  public void forEach(@Nullable K from, @Nullable K to, BiConsumer<? super K, ? super V> action) {
+    try (TypedCursor<K, V> cursor = cursor(from, to)) {
+      for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {
+        action.accept(cursor.key(), cursor.value());
+      }
+    }
+  }
+
+  /**
+   * Returns this view as of a snapshot. The result also offers {@link TypedReader#entries entries}
+   * for a for-each loop.
+   *
+   * @param snapshot an open snapshot of this view's store
+   * @return a reader, which is valid until the snapshot is closed
+   * @throws IllegalArgumentException if the snapshot belongs to another store
+   */
+  public TypedReader<K, V> at(Snapshot snapshot) {
+    store.requireOwn(snapshot);
+    return new TypedReader<>(snapshot, space);
   }
 
   /**
@@ -51,7 +130,7 @@ public final class TypedStore<K, V> {
    * @param value the value
    */
   public void put(K key, V value) {
-    store.put(keys.encode(key), values.encode(value));
+    store.put(space.rawKey(key), space.rawValue(value));
   }
 
   /**
@@ -62,7 +141,7 @@ public final class TypedStore<K, V> {
    * @param timeToLive the positive duration after which the value expires
    */
   public void put(K key, V value, Duration timeToLive) {
-    store.put(keys.encode(key), values.encode(value), timeToLive);
+    store.put(space.rawKey(key), space.rawValue(value), timeToLive);
   }
 
   /**
@@ -73,11 +152,12 @@ public final class TypedStore<K, V> {
    * @return whether the value was set
    */
   public boolean putIfAbsent(K key, V value) {
-    return store.putIfAbsent(keys.encode(key), values.encode(value));
+    return store.putIfAbsent(space.rawKey(key), space.rawValue(value));
   }
 
   /**
-   * Atomically computes a new value for a key from its current value.
+   * Atomically computes a new value for a key from its current value. The new value does not
+   * expire, even if the old one would have.
    *
    * @param key the key
    * @param function receives the present value or null, and returns the new one, or null to delete
@@ -85,14 +165,12 @@ public final class TypedStore<K, V> {
    * @return the new value, or null if the key was deleted
    */
   public @Nullable V update(K key, Function<@Nullable V, @Nullable V> function) {
-    return decode(
+    return space.valueOrNull(
         store.update(
-            keys.encode(key),
+            space.rawKey(key),
             present -> {
-              V next = function.apply(decode(present));
-              return next == null
-                  ? null
-                  : Objects.requireNonNull(values.encode(next), "the codec returned null");
+              V next = function.apply(space.valueOrNull(present));
+              return next == null ? null : space.rawValue(next);
             }));
   }
 
@@ -102,34 +180,48 @@ public final class TypedStore<K, V> {
    * @param key the key
    */
   public void delete(K key) {
-    store.delete(keys.encode(key));
+    store.delete(space.rawKey(key));
   }
 
   /**
-   * Calls an action for each key and value, in the order of the keys' bytes.
+   * Removes all entries in a range, at a cost that does not depend on their number. {@code
+   * deleteRange(null, null)} drops the view.
    *
-   * @param action called for each entry of the store as it is now
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
    */
-  public void forEach(BiConsumer<? super K, ? super V> action) {
-    forEach(ReadOptions.ofDefaults(), action);
+  public void deleteRange(@Nullable K from, @Nullable K to) {
+    KeySpace.Range range = space.range(from, to);
+    store.deleteRange(range.from(), range.to());
   }
 
   /**
-   * Calls an action for each key and value in a range, in the order of the keys' bytes.
+   * Removes all entries whose keys begin with some components, at a cost that does not depend on
+   * their number.
    *
-   * @param from the first key, inclusive
-   * @param to the end of the range, exclusive
-   * @param action called for each entry of the range as it is now
+   * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
+   *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
    */
-  public void forEach(K from, K to, BiConsumer<? super K, ? super V> action) {
-    forEach(ReadOptions.ofDefaults().from(keys.encode(from)).to(keys.encode(to)), action);
+  public void deletePrefix(Object... leading) {
+    KeySpace.Range range = space.prefixRange(leading);
+    store.deleteRange(range.from(), range.to());
   }
 
-  private void forEach(ReadOptions options, BiConsumer<? super K, ? super V> action) {
-    try (LsmIterator iterator = store.iterator(options)) {
-      for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
-        action.accept(keys.decode(iterator.key()), values.decode(iterator.value()));
-      }
-    }
+  /**
+   * Returns the key under which the store keeps an entry of this view. Pass it to the methods that
+   * only the store has, such as {@link LsmStore#writeIfUnchanged} and {@link LsmStore#merge}. The
+   * store's merge operator is shared by all views, and receives raw keys and encoded values.
+   *
+   * @param key the key
+   * @return the byte 0xFF, the length of the view's name in one byte, the name in UTF-8, and the
+   *     encoded key
+   */
+  public byte[] rawKey(K key) {
+    return space.rawKey(key);
+  }
+
+  @Override
+  public String toString() {
+    return "TypedStore[" + space.name + ", " + store + "]";
   }
 }

@@ -6,11 +6,13 @@ import io.ashlar.storage.lsm.entry.Trailer;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A list of changes that the store applies atomically, in the order in which they were added. If
  * two changes affect the same key, the later one wins. Keys and values are copied when they are
- * added.
+ * added. The methods that take a {@link TypedStore} change that view, and one batch can change any
+ * number of views of the store to which it is written.
  *
  * <p>A batch is encoded as the record that the log will contain, so writing it requires no further
  * encoding. See {@link BatchFormat} for the format. A batch can be written several times, and
@@ -33,6 +35,9 @@ public final class WriteBatch {
   private int size = BatchFormat.HEADER_LENGTH;
   private int count;
   private boolean merges;
+
+  /** The store whose typed views the batch changes, or null if it has only raw keys. */
+  private @Nullable LsmStore viewOwner;
 
   /** Creates an empty batch. */
   public WriteBatch() {
@@ -61,6 +66,37 @@ public final class WriteBatch {
    */
   public WriteBatch put(byte[] key, byte[] value, Instant until) {
     return put(key, value, saturatedMillis(until));
+  }
+
+  /**
+   * Sets the value of a key in a typed view.
+   *
+   * @param view the view to change
+   * @param key the key
+   * @param value the value
+   * @param <K> the type of the view's keys
+   * @param <V> the type of the view's values
+   * @return this batch
+   */
+  public <K, V> WriteBatch put(TypedStore<K, V> view, K key, V value) {
+    KeySpace<K, V> space = spaceOf(view);
+    return put(space.rawKey(key), space.rawValue(value));
+  }
+
+  /**
+   * Sets the value of a key in a typed view, with an expiry time.
+   *
+   * @param view the view to change
+   * @param key the key
+   * @param value the value
+   * @param until when the value expires, by the store's clock, with a precision of milliseconds
+   * @param <K> the type of the view's keys
+   * @param <V> the type of the view's values
+   * @return this batch
+   */
+  public <K, V> WriteBatch put(TypedStore<K, V> view, K key, V value, Instant until) {
+    KeySpace<K, V> space = spaceOf(view);
+    return put(space.rawKey(key), space.rawValue(value), until);
   }
 
   private static long saturatedMillis(Instant time) {
@@ -92,6 +128,19 @@ public final class WriteBatch {
   }
 
   /**
+   * Removes a key of a typed view. Does nothing if the key does not exist.
+   *
+   * @param view the view to change
+   * @param key the key
+   * @param <K> the type of the view's keys
+   * @param <V> the type of the view's values
+   * @return this batch
+   */
+  public <K, V> WriteBatch delete(TypedStore<K, V> view, K key) {
+    return delete(spaceOf(view).rawKey(key));
+  }
+
+  /**
    * Removes all keys in a range, at a cost that does not depend on their number.
    *
    * @param from the first key to remove
@@ -102,6 +151,49 @@ public final class WriteBatch {
   public WriteBatch deleteRange(byte[] from, byte[] to) {
     checkKey(to);
     return add(Trailer.DELETE_RANGE, from, to);
+  }
+
+  /**
+   * Removes all keys in a range of a typed view, at a cost that does not depend on their number.
+   *
+   * @param view the view to change
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
+   * @param <K> the type of the view's keys
+   * @param <V> the type of the view's values
+   * @return this batch
+   */
+  public <K, V> WriteBatch deleteRange(TypedStore<K, V> view, @Nullable K from, @Nullable K to) {
+    KeySpace.Range range = spaceOf(view).range(from, to);
+    return deleteRange(range.from(), range.to());
+  }
+
+  /**
+   * Removes all keys of a typed view that begin with some components.
+   *
+   * @param view the view to change
+   * @param leading the values of the first components of a {@linkplain
+   *     io.ashlar.storage.log.StorageCodec#recordKeys record key}, at least one. They are matched
+   *     exactly, so "ann" does not match "anna"
+   * @return this batch
+   */
+  public WriteBatch deletePrefix(TypedStore<?, ?> view, Object... leading) {
+    KeySpace.Range range = spaceOf(view).prefixRange(leading);
+    return deleteRange(range.from(), range.to());
+  }
+
+  private <K, V> KeySpace<K, V> spaceOf(TypedStore<K, V> view) {
+    requireViewsOf(view.store);
+    viewOwner = view.store;
+    return view.space;
+  }
+
+  /** Throws an exception if the batch changes a view of another store. */
+  void requireViewsOf(LsmStore store) {
+    if (viewOwner != null && viewOwner != store) {
+      throw new IllegalArgumentException(
+          "the batch changes a view of " + viewOwner + ", so it cannot be used with " + store);
+    }
   }
 
   /**
@@ -138,6 +230,7 @@ public final class WriteBatch {
     size = BatchFormat.HEADER_LENGTH;
     count = 0;
     merges = false;
+    viewOwner = null;
   }
 
   /** Returns whether the batch requires a merge operator. */

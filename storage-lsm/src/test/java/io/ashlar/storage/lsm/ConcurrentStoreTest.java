@@ -102,7 +102,11 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
     byte[] filler = new byte[count % 25 == 0 ? 5_000 : 150];
     SeededRandom.of(count).nextBytes(filler);
     if (count % 3 == 0) {
-      int ticket = store.typed(NUMBERS, NUMBERS).update(0, last -> last == null ? 1 : last + 1);
+      int ticket =
+          NUMBERS.decode(
+              store.update(
+                  NUMBERS.encode(0),
+                  last -> NUMBERS.encode(last == null ? 1 : NUMBERS.decode(last) + 1)));
       assertThat(tickets.add(ticket)).as("ticket %s is new", ticket).isTrue();
     }
     while (true) {

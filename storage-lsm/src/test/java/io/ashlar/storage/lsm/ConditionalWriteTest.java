@@ -108,7 +108,7 @@ class ConditionalWriteTest {
   void updatesOfSeveralThreadsAreNotLost() {
     LsmStore threaded = LsmStore.open(disk.getPath("/threads"));
     TypedStore<String, Integer> counts =
-        threaded.typed(StorageCodec.strings(), StorageCodec.ints());
+        threaded.typed("t", StorageCodec.strings(), StorageCodec.ints());
     List<CompletableFuture<Void>> threads = new ArrayList<>();
     for (int thread = 0; thread < 4; thread++) {
       threads.add(
@@ -130,8 +130,11 @@ class ConditionalWriteTest {
 
   private List<Integer> firstBytes(LsmStore from) {
     List<Integer> keys = new ArrayList<>();
-    from.typed(StorageCodec.bytes(), StorageCodec.bytes())
-        .forEach((key, value) -> keys.add(key[0] & 0xFF));
+    try (LsmIterator iterator = from.iterator()) {
+      for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
+        keys.add(iterator.key()[0] & 0xFF);
+      }
+    }
     return keys;
   }
 
@@ -212,7 +215,8 @@ class ConditionalWriteTest {
   /** Red when the codec replaces the surrogate by a question mark, as {@code getBytes} does. */
   @Test
   void aStringWithAnUnpairedSurrogateDoesNotOverwriteAnotherKey() {
-    TypedStore<String, Integer> counts = store.typed(StorageCodec.strings(), StorageCodec.ints());
+    TypedStore<String, Integer> counts =
+        store.typed("t", StorageCodec.strings(), StorageCodec.ints());
     String bird = "owl" + Character.toString(0x1F989);
     counts.put("owl?", 1);
     counts.put(bird, 2);
@@ -239,26 +243,26 @@ class ConditionalWriteTest {
 
   @Test
   void estimatesTheSizeOfARangeWithoutReadingIt() {
-    TypedStore<Integer, String> entries = store.typed(StorageCodec.ints(), StorageCodec.strings());
+    TypedStore<Integer, String> entries =
+        store.typed("t", StorageCodec.ints(), StorageCodec.strings());
     for (int i = 0; i < 10_000; i++) {
       entries.put(i, "value " + i);
     }
     store.compact();
-    StorageCodec<Integer> key = StorageCodec.ints();
 
     RangeEstimate all = store.estimate(new byte[0], null);
-    RangeEstimate tenth = store.estimate(key.encode(3_000), key.encode(4_000));
+    RangeEstimate tenth = store.estimate(entries.rawKey(3_000), entries.rawKey(4_000));
 
     assertThat(all.entries()).isEqualTo(10_000);
     assertThat(all.bytes()).isEqualTo(store.stats().tableBytes());
     assertThat(tenth.entries()).isBetween(700L, 1_300L);
     assertThat(tenth.bytes()).isBetween(all.bytes() / 15, all.bytes() / 7);
-    assertThat(store.estimate(key.encode(20_000), null)).isEqualTo(new RangeEstimate(0, 0));
+    assertThat(store.estimate(entries.rawKey(20_000), null)).isEqualTo(new RangeEstimate(0, 0));
   }
 
   @Test
   void typedKeysHaveTheOrderOfTheirType() {
-    TypedStore<Long, Integer> numbers = store.typed(StorageCodec.longs(), StorageCodec.ints());
+    TypedStore<Long, Integer> numbers = store.typed("t", StorageCodec.longs(), StorageCodec.ints());
     for (long key : new long[] {5, -3, Long.MIN_VALUE, Long.MAX_VALUE, 0}) {
       numbers.put(key, -1, Duration.ofDays(1));
     }
@@ -275,10 +279,11 @@ class ConditionalWriteTest {
   /** Red when a codec reads the first half of a longer number: the count would be 0. */
   @Test
   void aNumberOfAnotherTypeIsRejectedAndNotMisread() {
-    store.typed(StorageCodec.strings(), StorageCodec.longs()).put("count", 7L);
+    store.typed("t", StorageCodec.strings(), StorageCodec.longs()).put("count", 7L);
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> store.typed(StorageCodec.strings(), StorageCodec.ints()).get("count"))
+        .isThrownBy(
+            () -> store.typed("t", StorageCodec.strings(), StorageCodec.ints()).get("count"))
         .withMessage("length=8, must be 4: not written by this codec");
   }
 }

@@ -3,7 +3,6 @@ package io.ashlar.storage.lsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.state.FilterMemory;
 import io.ashlar.storage.lsm.state.OpenTable;
@@ -511,9 +510,13 @@ class EverydayTroubleTest {
   }
 
   private static int entries(LsmStore store) {
-    int[] entries = {0};
-    store.typed(StorageCodec.bytes(), StorageCodec.bytes()).forEach((key, value) -> entries[0]++);
-    return entries[0];
+    int entries = 0;
+    try (LsmIterator iterator = store.iterator()) {
+      for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
+        entries++;
+      }
+    }
+    return entries;
   }
 
   /** Advances both clocks. The store looks for work before and after that. */

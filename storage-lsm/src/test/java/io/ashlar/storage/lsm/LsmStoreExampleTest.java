@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,24 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("jdk")
 class LsmStoreExampleTest {
   @TempDir Path directory;
+
+  record SightingKey(String park, LocalDate day) {}
+
+  record Sighting(String bird, int count) {}
+
+  @Test
+  void keepsRecordsUnderACompositeKey() {
+    StorageCodec<SightingKey> keys = StorageCodec.recordKeys(SightingKey.class);
+    StorageCodec<Sighting> values = StorageCodec.recordValues(Sighting.class);
+    SightingKey mayDay = new SightingKey("Hyde", LocalDate.of(2030, 5, 1));
+    try (LsmStore store = LsmStore.open(directory)) {
+      store.typed("seen", keys, values).put(mayDay, new Sighting("owl", 3));
+    }
+
+    try (LsmStore store = LsmStore.open(directory)) {
+      assertThat(store.typed("seen", keys, values).get(mayDay)).isEqualTo(new Sighting("owl", 3));
+    }
+  }
 
   @Test
   void storesAndReadsValues() {
@@ -51,7 +70,7 @@ class LsmStoreExampleTest {
     try (LsmStore store = LsmStore.open(directory)) {
       // snippet: range
       TypedStore<Double, String> cities =
-          store.typed(StorageCodec.doubles(), StorageCodec.strings());
+          store.typed("cities", StorageCodec.doubles(), StorageCodec.strings());
       cities.put(-33.9, "Sydney"); // by latitude
       cities.put(-1.3, "Nairobi");
       cities.put(1.4, "Singapore");

@@ -22,12 +22,22 @@ class ReadmeTest {
           import java.nio.file.Path;
 
           public class Birds {
+            record SightingKey(String park, String bird) {}
+
+            record Sightings(int count) {}
+
             public static void main(String[] arguments) {
               try (LsmStore store = LsmStore.open(Path.of("birds"))) {
-                TypedStore<String, Integer> seen = store.typed(StorageCodec.strings(), StorageCodec.ints());
-                seen.putIfAbsent("owl", 0);
-                seen.update("lark", count -> count == null ? 1 : count + 1);
-                seen.forEach((bird, count) -> System.out.println(bird + ": " + count));
+                TypedStore<SightingKey, Sightings> seen =
+                    store.typed(
+                        "seen",
+                        StorageCodec.recordKeys(SightingKey.class),
+                        StorageCodec.recordValues(Sightings.class));
+                seen.putIfAbsent(new SightingKey("Hyde", "owl"), new Sightings(0));
+                seen.update(
+                    new SightingKey("Hyde", "lark"),
+                    old -> new Sightings(old == null ? 1 : old.count() + 1));
+                seen.forEach((key, sightings) -> System.out.println(key + ": " + sightings));
               }
             }
           }
@@ -45,8 +55,11 @@ class ReadmeTest {
   void theFirstExampleRunsWhenItIsPastedIntoAFile(@TempDir Path directory) throws IOException {
     Files.writeString(directory.resolve("Birds.java"), BIRDS);
 
-    assertThat(run(directory)).isEqualTo("lark: 1\nowl: 0\n");
-    assertThat(run(directory)).isEqualTo("lark: 2\nowl: 0\n");
+    assertThat(run(directory).lines())
+        .containsExactly(
+            "SightingKey[park=Hyde, bird=lark]: Sightings[count=1]",
+            "SightingKey[park=Hyde, bird=owl]: Sightings[count=0]");
+    assertThat(run(directory)).contains("bird=lark]: Sightings[count=2]");
   }
 
   private static String run(Path directory) throws IOException {

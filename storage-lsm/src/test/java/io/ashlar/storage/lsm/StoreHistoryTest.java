@@ -230,12 +230,11 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     NavigableMap<String, String> next = new TreeMap<>(state());
     String key = key();
     String value = value();
-    TypedStore<String, String> typed = store.typed(TEXT, TEXT);
     Runnable action;
     switch (random().nextInt(7)) {
       case 0 -> {
         next.remove(key);
-        action = () -> typed.delete(key);
+        action = () -> store.delete(bytes(key));
       }
       case 1 -> {
         if (isDescending) {
@@ -250,22 +249,23 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
       }
       case 3 -> {
         next.merge(key, value, String::concat);
-        action = () -> typed.update(key, old -> old == null ? value : old + value);
+        action =
+            () -> store.update(bytes(key), old -> bytes(old == null ? value : text(old) + value));
       }
       case 4 -> {
         next.put(key, value);
-        action = () -> typed.put(key, value, Duration.ofDays(1));
+        action = () -> store.put(bytes(key), bytes(value), Duration.ofDays(1));
       }
       case 5 -> {
         if (next.putIfAbsent(key, value) != null) {
-          assertThat(typed.putIfAbsent(key, value)).isFalse();
+          assertThat(store.putIfAbsent(bytes(key), bytes(value))).isFalse();
           return;
         }
-        action = () -> assertThat(typed.putIfAbsent(key, value)).isTrue();
+        action = () -> assertThat(store.putIfAbsent(bytes(key), bytes(value))).isTrue();
       }
       default -> {
         next.put(key, value);
-        action = () -> typed.put(key, value);
+        action = () -> store.put(bytes(key), bytes(value));
       }
     }
     write(next, guarantee(durability), action);

@@ -219,13 +219,13 @@ class UserCodeTest {
   @Test
   void updateDoesNotDeleteAKeyWhenTheCodecReturnsNull() {
     try (LsmStore store = LsmStore.open(directory, small().build())) {
-      store.put(number(1), number(1));
       TypedStore<byte[], byte[]> typed =
-          store.typed(StorageCodec.bytes(), StorageCodec.of(value -> null, bytes -> bytes));
+          store.typed("t", StorageCodec.bytes(), StorageCodec.of(value -> null, bytes -> bytes));
+      store.put(typed.rawKey(number(1)), number(1));
 
       assertThatThrownBy(() -> typed.update(number(1), value -> value))
-          .hasMessage("the codec returned null");
-      assertThat(store.get(number(1))).isEqualTo(number(1));
+          .hasMessage("a codec of view t has returned null");
+      assertThat(typed.get(number(1))).isEqualTo(number(1));
     }
   }
 

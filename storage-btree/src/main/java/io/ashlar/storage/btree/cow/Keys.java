@@ -36,10 +36,17 @@ public final class Keys {
     return Arrays.copyOfRange(key, 1, 1 + (key[0] & 0xFF));
   }
 
-  /** Returns the bound above a tree's keys. No name ends in 0xFF, which UTF-8 does not use. */
+  /**
+   * Returns the bound above all keys with a prefix, which must include a tree's name. The bound
+   * always exists, because UTF-8 does not use the byte 0xFF.
+   */
   public static byte[] end(byte[] prefix) {
-    byte[] end = prefix.clone();
-    end[end.length - 1]++;
+    int length = prefix.length;
+    while (prefix[length - 1] == (byte) 0xFF) {
+      length--;
+    }
+    byte[] end = Arrays.copyOf(prefix, length);
+    end[length - 1]++;
     return end;
   }
 

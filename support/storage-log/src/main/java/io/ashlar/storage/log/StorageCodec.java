@@ -6,9 +6,17 @@ import java.nio.ByteBuffer;
 import java.util.function.Function;
 
 /**
- * Converts keys or values of a store to bytes and back. The codecs of this interface preserve the
- * order of their type: a store with the default comparator sorts the bytes as it would sort the
- * objects.
+ * Converts keys or values of a store to bytes and back. The codecs of this interface are
+ * thread-safe. All except {@link #recordValues} preserve the order of their type: a store with the
+ * default comparator sorts the bytes as it would sort the objects.
+ *
+ * <pre>{@code
+ * record MessageKey(String inbox, Instant sentAt, long id) {}
+ * record Message(String sender, String text) {}
+ *
+ * static final StorageCodec<MessageKey> KEYS = StorageCodec.recordKeys(MessageKey.class);
+ * static final StorageCodec<Message> VALUES = StorageCodec.recordValues(Message.class);
+ * }</pre>
  *
  * @param <T> the type of the keys or values
  */
@@ -28,6 +36,74 @@ public interface StorageCodec<T> {
    * @return an equal object
    */
   T decode(byte[] bytes);
+
+  /**
+   * Returns the bytes with which a key begins if, and only if, it has the given leading components.
+   * The stores call this method for their prefix operations.
+   *
+   * @param leading the values of the first components of a {@linkplain #recordKeys record key}, in
+   *     the order of their declaration: at least one, and at most all
+   * @return the common prefix of those keys
+   * @throws IllegalArgumentException if the number or the types of the values do not match the
+   *     record
+   * @throws UnsupportedOperationException if the keys of this codec have no components
+   */
+  default byte[] encodePrefix(Object... leading) {
+    throw new UnsupportedOperationException(
+        "only keys with components have prefixes; use StorageCodec.recordKeys, or a range");
+  }
+
+  /**
+   * Creates a codec for composite keys, which sort by the record's first component, then by its
+   * second, and so on. Creating it uses reflection, so keep it in a constant.
+   *
+   * <p>A component can be a {@code boolean}, {@code int}, {@code long} or {@code double}, one of
+   * their boxes, a {@code String}, {@code byte[]}, {@code UUID}, {@code Instant} or {@code
+   * LocalDate}. It must not be null. Strings sort by code point, and arrays and UUIDs as unsigned
+   * bytes, which differs from {@link String#compareTo} and {@link java.util.UUID#compareTo}. The
+   * other types sort in their natural order.
+   *
+   * <p>The bytes contain the types of the components, but not their names. You can rename
+   * components, but <b>must not reorder them</b>, add or remove one, or change a type, once keys
+   * are stored. Decoding throws an {@link IllegalArgumentException} if the types do not match.
+   *
+   * @param type the record. In a named module, its package must be open
+   * @param <R> the type of the keys
+   * @return the codec
+   * @throws IllegalArgumentException if a component has another type. The message names it
+   */
+  static <R extends Record> StorageCodec<R> recordKeys(Class<R> type) {
+    return new RecordKeyCodec<>(type);
+  }
+
+  /**
+   * Creates a codec that stores values as JSON. Creating it uses reflection, so keep it in a
+   * constant. <b>Do not use it for keys</b>, because its bytes are not ordered.
+   *
+   * <p>Fields are matched by name, so stored values remain readable after you reorder or remove
+   * fields, or add one that has the annotation {@code io.ashlar.network.codec.Default}. Decoding
+   * throws a {@code CodecException} that names the field if a value cannot be converted.
+   *
+   * <p>This method needs two dependencies that are not transitive: {@code
+   * io.ashlar:ashlar-network-codec}, and {@code jackson-databind} of Jackson 2 or 3.
+   *
+   * @param type a record, or any other type that {@code JsonCodec} supports, such as a sealed
+   *     interface of records. In a named module, its package must be open
+   * @param <T> the type of the values
+   * @return the codec
+   * @throws IllegalArgumentException if the type of a field is not supported. The message names it
+   * @throws IllegalStateException if a dependency is missing
+   */
+  static <T> StorageCodec<T> recordValues(Class<T> type) {
+    try {
+      return new RecordValueCodec<>(type);
+    } catch (NoClassDefFoundError e) {
+      throw new IllegalStateException(
+          "recordValues needs the dependency io.ashlar:ashlar-network-codec, and on the module path"
+              + " also \"requires io.ashlar.network.codec;\"",
+          e);
+    }
+  }
 
   /**
    * Creates a codec from two functions.

@@ -5,7 +5,7 @@ import java.util.Set;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
-    super("io.ashlar.storage.log");
+    super("io.ashlar.storage.log", "io.ashlar.network.codec");
   }
 
   /** Both packages throw the public exceptions of the root package. */

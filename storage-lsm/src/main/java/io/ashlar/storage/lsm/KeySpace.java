@@ -1,0 +1,84 @@
+package io.ashlar.storage.lsm;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ashlar.storage.log.StorageCodec;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps the keys and values of a typed view to those of its store. A raw key is the byte 0xFF, the
+ * length of the view's name, the name, and the encoded key. UTF-8 does not use 0xFF, so raw keys
+ * that are strings never fall into a view.
+ */
+final class KeySpace<K, V> {
+  /** The raw keys from {@code from} up to, but not including, {@code to}. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Range(byte[] from, byte[] to) {}
+
+  private static final byte MARKER = (byte) 0xFF;
+  private static final int MAX_NAME_BYTES = 254;
+
+  final String name;
+  private final byte[] prefix;
+  private final StorageCodec<K> keys;
+  private final StorageCodec<V> values;
+
+  KeySpace(String name, StorageCodec<K> keys, StorageCodec<V> values) {
+    byte[] bytes = StorageCodec.strings().encode(name);
+    if (bytes.length == 0 || bytes.length > MAX_NAME_BYTES) {
+      throw new IllegalArgumentException(
+          "view name '" + name + "' must have 1 to " + MAX_NAME_BYTES + " bytes");
+    }
+    this.name = name;
+    this.prefix = concat(new byte[] {MARKER, (byte) bytes.length}, bytes);
+    this.keys = requireNonNull(keys, "keys");
+    this.values = requireNonNull(values, "values");
+  }
+
+  byte[] rawKey(K key) {
+    return concat(prefix, fromCodec(keys.encode(requireNonNull(key, "key"))));
+  }
+
+  byte[] rawValue(V value) {
+    return fromCodec(values.encode(requireNonNull(value, "value")));
+  }
+
+  K key(byte[] rawKey) {
+    return fromCodec(keys.decode(Arrays.copyOfRange(rawKey, prefix.length, rawKey.length)));
+  }
+
+  V value(byte[] rawValue) {
+    return fromCodec(values.decode(rawValue));
+  }
+
+  @Nullable V valueOrNull(byte @Nullable [] rawValue) {
+    return rawValue == null ? null : value(rawValue);
+  }
+
+  Range range(@Nullable K from, @Nullable K to) {
+    return new Range(from == null ? prefix : rawKey(from), to == null ? end(prefix) : rawKey(to));
+  }
+
+  Range prefixRange(Object[] leading) {
+    byte[] first = concat(prefix, keys.encodePrefix(leading));
+    return new Range(first, end(first));
+  }
+
+  /** The end always exists, because a name has no byte 0xFF. */
+  private static byte[] end(byte[] prefix) {
+    return requireNonNull(ReadOptions.endOf(prefix));
+  }
+
+  private static byte[] concat(byte[] left, byte[] right) {
+    return ByteBuffer.allocate(left.length + right.length).put(left).put(right).array();
+  }
+
+  private <T> T fromCodec(@Nullable T result) {
+    if (result == null) {
+      throw new NullPointerException("a codec of view " + name + " has returned null");
+    }
+    return result;
+  }
+}

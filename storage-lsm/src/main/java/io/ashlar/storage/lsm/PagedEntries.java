@@ -1,0 +1,70 @@
+package io.ashlar.storage.lsm;
+
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Iterates over a range of a typed view in a snapshot. A for-each loop can end at any time without
+ * notice, so this class never keeps an {@link LsmIterator} open between two calls. It reads a page
+ * of entries at a time, and the snapshot makes the pages consistent with each other.
+ */
+final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
+  /** Enough entries to amortize the seek, and few enough for a loop that ends early. */
+  private static final int PAGE_ENTRIES = 64;
+
+  private static final int PAGE_BYTES = 256 << 10;
+
+  private final Snapshot snapshot;
+  private final KeySpace<K, V> space;
+  private final ReadOptions bounds;
+  private final Queue<Map.Entry<byte[], byte[]>> page = new ArrayDeque<>();
+
+  /** Where the next page begins, or null after the last page. */
+  private byte @Nullable [] nextKey;
+
+  PagedEntries(Snapshot snapshot, KeySpace<K, V> space, KeySpace.Range range) {
+    this.snapshot = snapshot;
+    this.space = space;
+    bounds = ReadOptions.ofDefaults().to(range.to());
+    nextKey = range.from();
+  }
+
+  @Override
+  public boolean hasNext() {
+    snapshot.requireOpen(); // Otherwise only ranges of several pages would reveal this mistake.
+    if (page.isEmpty() && nextKey != null) {
+      readPage(nextKey);
+    }
+    return !page.isEmpty();
+  }
+
+  private void readPage(byte[] from) {
+    try (LsmIterator iterator = snapshot.iterator(bounds)) {
+      long bytes = 0;
+      iterator.seek(from);
+      while (iterator.isValid() && page.size() < PAGE_ENTRIES && bytes < PAGE_BYTES) {
+        byte[] value = iterator.value();
+        page.add(Map.entry(iterator.key(), value));
+        bytes += value.length;
+        iterator.next();
+      }
+      nextKey = iterator.isValid() ? iterator.key() : null;
+    } catch (RuntimeException | Error e) {
+      page.clear(); // The next call reads the same page again.
+      throw e;
+    }
+  }
+
+  @Override
+  public Map.Entry<K, V> next() {
+    if (!hasNext()) {
+      throw new NoSuchElementException("the range has no further entry");
+    }
+    Map.Entry<byte[], byte[]> raw = page.remove();
+    return Map.entry(space.key(raw.getKey()), space.value(raw.getValue()));
+  }
+}

@@ -1,0 +1,104 @@
+package io.ashlar.storage.lsm;
+
+import io.ashlar.storage.log.StorageCodec;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of a {@link TypedStore} in a {@link Snapshot}. After the snapshot is closed, the
+ * reader and its iterables throw an {@link IllegalStateException}. Thread-safe, except for its
+ * cursors and iterators.
+ *
+ * <pre>{@code
+ * try (Snapshot snapshot = store.snapshot()) {
+ *   for (var entry : messages.at(snapshot).entriesWithPrefix("ann")) {
+ *     show(entry.getValue());
+ *   }
+ * }
+ * }</pre>
+ *
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
+ */
+public final class TypedReader<K, V> {
+  private final Snapshot snapshot;
+  private final KeySpace<K, V> space;
+
+  TypedReader(Snapshot snapshot, KeySpace<K, V> space) {
+    this.snapshot = snapshot;
+    this.space = space;
+  }
+
+  /**
+   * Returns the value of a key.
+   *
+   * @param key the key
+   * @return the value, or null if there is none
+   */
+  public @Nullable V get(K key) {
+    return space.valueOrNull(snapshot.get(space.rawKey(key)));
+  }
+
+  /**
+   * {@return the value of a key, or a default}
+   *
+   * @param key the key
+   * @param absent the result if the key has no value
+   */
+  public V getOrDefault(K key, V absent) {
+    return Objects.requireNonNullElse(get(key), absent);
+  }
+
+  /**
+   * Returns a cursor over a range. Call one of its seek methods before reading from it.
+   *
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
+   * @return the cursor, which must be closed
+   */
+  public TypedCursor<K, V> cursor(@Nullable K from, @Nullable K to) {
+    return new TypedCursor<>(snapshot, space, space.range(from, to));
+  }
+
+  /**
+   * Returns a cursor over the keys that begin with some components. Call one of its seek methods
+   * before reading from it, for example {@link TypedCursor#seekToLast} to scan backward.
+   *
+   * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
+   *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
+   * @return the cursor, which must be closed
+   */
+  public TypedCursor<K, V> cursorWithPrefix(Object... leading) {
+    return new TypedCursor<>(snapshot, space, space.prefixRange(leading));
+  }
+
+  /**
+   * {@return the entries of a range in ascending order} They are read as the iteration proceeds. A
+   * loop may end early, because there is nothing to close but the snapshot.
+   *
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
+   */
+  public Iterable<Map.Entry<K, V>> entries(@Nullable K from, @Nullable K to) {
+    KeySpace.Range range = space.range(from, to);
+    return () -> new PagedEntries<>(snapshot, space, range);
+  }
+
+  /**
+   * {@return the entries whose keys begin with some components, in ascending order} They are read
+   * as the iteration proceeds.
+   *
+   * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
+   *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
+   */
+  public Iterable<Map.Entry<K, V>> entriesWithPrefix(Object... leading) {
+    KeySpace.Range range = space.prefixRange(leading);
+    return () -> new PagedEntries<>(snapshot, space, range);
+  }
+
+  @Override
+  public String toString() {
+    return "TypedReader[" + space.name + ", " + snapshot + "]";
+  }
+}
