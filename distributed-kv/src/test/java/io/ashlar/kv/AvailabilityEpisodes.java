@@ -89,7 +89,8 @@ final class AvailabilityEpisodes {
             restarts
                 ? List.of(0L, 1L << 20, Stage.SCARCE_BYTES)
                 : List.of(Stage.SCARCE_BYTES, 5L << 20));
-    stage.setFreeSpace(members, freeBytes);
+    List<String> all = List.copyOf(stage.nodes.servers().keySet());
+    stage.setFreeSpace(all, freeBytes);
     if (hadReserve) {
       assertThat(
               Files.exists(
@@ -126,7 +127,7 @@ final class AvailabilityEpisodes {
     stage.await(stage.nodes.begin(CLIENT, at -> at.all().deleteAsync("two", first)));
     assertThat(stage.blocking(CLIENT, at -> at.all().get("two")).values())
         .containsExactly("second");
-    stage.setFreeSpace(members, Long.MAX_VALUE);
+    stage.setFreeSpace(all, Long.MAX_VALUE);
     stage.write(CLIENT, keys, Change.PUT);
   }
 

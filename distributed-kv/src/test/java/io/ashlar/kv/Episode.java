@@ -1,5 +1,8 @@
 package io.ashlar.kv;
 
+import static io.ashlar.kv.Background.EXPIRING_VALUES;
+import static io.ashlar.kv.Background.MOVE;
+
 import io.ashlar.kv.Ledger.Change;
 import io.ashlar.kv.Stage.Outage;
 import io.ashlar.kv.topology.Model;
@@ -8,6 +11,7 @@ import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.NodeDisk;
 import io.ashlar.testkit.simulation.SimulationCheck;
+import io.ashlar.testkit.random.SeededRandom;
 import java.nio.file.FileSystem;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Short simulations, each of which steers a new cluster into one kind of situation that random
- * faults rarely produce. The seed determines the episode, the cluster, the keys, the victims and
- * the timing. The {@link Ledger} checks all episodes in the same way.
+ * faults rarely produce. The seed determines the episode, the cluster, the keys, the victims, the
+ * timing and the {@link Background}s. The {@link Ledger} checks all episodes in the same way.
  */
 @SuppressWarnings("ImmutableEnumChecker") // method references without state
 enum Episode {
@@ -27,25 +31,25 @@ enum Episode {
   ONE_OUTAGE(AvailabilityEpisodes::oneOutage),
   CRASH_OF_ALL_NODES(DurabilityEpisodes::crashOfAllNodes),
   WRONG_CLOCK(ClockEpisodes::wrongClock),
-  BACKUP(AdministrationEpisodes::backup),
+  BACKUP(AdministrationEpisodes::backup, MOVE, EXPIRING_VALUES),
   OLD_DIRECTORY(DurabilityEpisodes::oldDirectory),
   FULL_DISKS(AvailabilityEpisodes::fullDisks),
   LARGE_READS(AvailabilityEpisodes::largeReads),
   UNRESPONSIVE_PEER(AvailabilityEpisodes::unresponsivePeer),
-  CONCURRENT_CALLS(OrderingEpisodes::concurrentCalls),
-  SIMULTANEOUS_WRITES(OrderingEpisodes::simultaneousWrites),
+  CONCURRENT_CALLS(OrderingEpisodes::concurrentCalls, MOVE),
+  SIMULTANEOUS_WRITES(OrderingEpisodes::simultaneousWrites, MOVE),
   LOST_ACKNOWLEDGEMENT(DurabilityEpisodes::lostAcknowledgement),
   LOST_RESPONSES(OrderingEpisodes::lostResponses),
-  DELAYED_WRITE(OrderingEpisodes::delayedWrite),
+  DELAYED_WRITE(OrderingEpisodes::delayedWrite, MOVE),
   FAILING_DISKS(DurabilityEpisodes::failingDisks),
   LARGE_REPAIR(DurabilityEpisodes::largeRepair),
   DROP(AdministrationEpisodes::drop),
-  OUTDATED_ADMINISTRATOR(AdministrationEpisodes::outdatedAdministrator),
-  MEMBERSHIP_CHANGES(MoveEpisodes::membershipChanges),
-  WRITES_DURING_A_MOVE(MoveEpisodes::writesDuringAMove),
-  MISSED_SWITCH(MoveEpisodes::missedSwitch),
-  LOSS_DURING_A_COPY(MoveEpisodes::lossDuringACopy),
-  FEW_CLOCKS(ClockEpisodes::fewClocks),
+  OUTDATED_ADMINISTRATOR(AdministrationEpisodes::outdatedAdministrator, MOVE, EXPIRING_VALUES),
+  MEMBERSHIP_CHANGES(MoveEpisodes::membershipChanges, MOVE),
+  WRITES_DURING_A_MOVE(MoveEpisodes::writesDuringAMove, MOVE),
+  MISSED_SWITCH(MoveEpisodes::missedSwitch, MOVE),
+  LOSS_DURING_A_COPY(MoveEpisodes::lossDuringACopy, MOVE),
+  FEW_CLOCKS(ClockEpisodes::fewClocks, MOVE),
   CLOCK_AHEAD(ClockEpisodes::clockAhead),
   EXHAUSTED_SPACE(AvailabilityEpisodes::exhaustedSpace),
   CLOSE(DurabilityEpisodes::close);
@@ -70,9 +74,12 @@ enum Episode {
       };
 
   private final Consumer<Stage> script;
+  private final List<Background> excluded;
 
-  Episode(Consumer<Stage> script) {
+  /** Creates an episode that cannot have some backgrounds, usually because it has its own. */
+  Episode(Consumer<Stage> script, Background... excluded) {
     this.script = script;
+    this.excluded = List.of(excluded);
   }
 
   /** Returns what the episodes must have reached after a few rounds. */
@@ -103,6 +110,7 @@ enum Episode {
                 "zones"));
     Stream.of(values()).forEach(episode -> situations.add("episode " + episode));
     Stream.of(BucketStorage.values()).forEach(storage -> situations.add(storage.name()));
+    Stream.of(Background.values()).forEach(background -> situations.add(background.name()));
     Stream.of(Outage.values()).forEach(outage -> situations.add(outage.name()));
     Stream.of("change", "join", "leave", "replace")
         .forEach(method -> situations.add(method + "()"));
@@ -113,19 +121,28 @@ enum Episode {
     return situations;
   }
 
+  /** Returns the seed that runs this episode in a round. */
+  long seedIn(int round) {
+    return (long) round * values().length + ordinal();
+  }
+
   /** Returns a check in which consecutive seeds run the episodes in turn. */
   static SimulationCheck check() {
     return check(stage -> {
       Episode episode = values()[Math.floorMod(stage.simulation.seed(), values().length)];
       stage.simulation.reached("episode " + episode);
+      SeededRandom random = stage.simulation.random("backgrounds");
+      Stream.of(Background.values())
+          .filter(background -> random.nextBoolean() && !episode.excluded.contains(background))
+          .forEach(stage.backgrounds::add);
       try {
         episode.script.accept(stage);
         stage.finish();
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError(
-            "%s with %d of %d nodes, %d partitions, %s: %s"
+            "%s with %d of %d nodes, %d partitions, %s, %s: %s"
                 .formatted(
-                    episode, stage.replicas, stage.founders, stage.partitions, stage.storage, e),
+                    episode, stage.replicas, stage.founders, stage.partitions, stage.storage, stage.backgrounds, e),
             e);
       }
     });

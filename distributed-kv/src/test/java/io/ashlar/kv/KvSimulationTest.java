@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("ci")
 class KvSimulationTest {
   static final long FIRST = SeededRandom.of(0).fork("kv").seed();
+  static final int CI_ROUNDS = 6;
 
   /** A shorter sweep injects too few faults to fill every cell of the coverage matrix. */
   private static final int MIN_SEEDS_FOR_FULL_COVERAGE = 300;
@@ -33,7 +34,7 @@ class KvSimulationTest {
   @Test
   void guaranteesHoldInEachEpisode() {
     int episodes = Episode.values().length;
-    SweepPlan rounds = seeds(0, Tier.select(1, 3, 500));
+    SweepPlan rounds = seeds(0, Tier.select(1, CI_ROUNDS, 500));
     Map<String, Integer> reached = new TreeMap<>();
 
     // A sweep reports only at its end, so each round is one of its own.
@@ -73,8 +74,8 @@ class KvSimulationTest {
 
   @Test
   void guaranteesHoldUnderFaultsAndMoves() {
-    // When selected by name, this runs one seed, which must reach every situation by itself.
-    SweepPlan plan = seeds(FIRST + Tier.select(2, 0, 0), Tier.select(1, 3, 10_000));
+    // Outside the soak tier, this runs one seed, which must reach every situation by itself.
+    SweepPlan plan = seeds(FIRST + 2, Tier.select(1, 1, 10_000));
     Map<String, Integer> reached = sweep(SimulatedCluster.check(), plan);
 
     System.out.println(coverageMatrix(reached));
@@ -96,7 +97,7 @@ class KvSimulationTest {
 
   @Test
   void guaranteesHoldWhileDisksFillUp() {
-    SweepPlan plan = seeds(FIRST + 3_000, Tier.select(1, 2, 500));
+    SweepPlan plan = seeds(FIRST + 3_000, Tier.select(1, 1, 500));
 
     Map<String, Integer> reached = sweep(SimulatedCluster.checkOnFullDisks(), plan);
 
@@ -125,7 +126,7 @@ class KvSimulationTest {
             "all disks hung",
             "all disks full",
             "all nodes suspended"));
-    SweepPlan plan = seeds(FIRST + 4_000, Tier.select(1, 12, 5_000));
+    SweepPlan plan = seeds(FIRST + 4_000, Tier.select(1, 3, 5_000));
 
     Map<String, Integer> reached = sweep(SimulatedCluster.checkWithAdministrator(), plan);
 

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A majority has each acknowledged write, and each value that a linearizable read returned.
+ *       During a {@link Background#MOVE}, so has a majority of the future replicas.
  *   <li>A node that begins to serve has every write that was acknowledged before its start.
  *   <li>A new replica has every write that was acknowledged before its move.
  * </ul>
@@ -217,6 +218,11 @@ final class Ledger {
     dueChecks.add(() ->
         requireMajority(
             key, replicaSetOf(topology, key).current(), "", node -> valuesAt(node, key)));
+    if (nodes.slowReceiver != null) {
+      List<Integer> targets = replicaSetOf(topology, key).target();
+      dueChecks.add(
+          () -> requireMajority(key, targets, " after the move", node -> valuesAt(node, key)));
+    }
   }
 
   private CompletableFuture<Void> write(
@@ -467,9 +473,14 @@ final class Ledger {
       List<Key> keys = entries.keySet().stream().filter(key -> key.model == model).toList();
       keys.forEach(key -> requirePossible("a scan", key, found.getOrDefault(key.name, List.of())));
       if (keys.stream().allMatch(key -> entries.get(key).possible.isEmpty())) {
-        assertThat(model == Model.SIBLINGS ? at.all().size() : bucketOf(at, model).size())
+        long size = model == Model.SIBLINGS ? at.all().size() : bucketOf(at, model).size();
+        long expiring =
+            keys.stream()
+                .filter(key -> found.containsKey(key.name) && now() >= entries.get(key).expiryNanos)
+                .count();
+        assertThat(size)
             .as("the size of %s", model)
-            .isEqualTo(found.size());
+            .isBetween(found.size() - expiring, (long) found.size());
       }
       values += found.values().stream().mapToLong(List::size).sum();
     }

@@ -6,17 +6,17 @@ import java.util.function.IntConsumer;
 
 /**
  * Mistakes that replicated stores have made, as patches of the production code, and the check that
- * finds each: a script, or the random simulation with the seed that is tried first.
+ * finds each: an episode or a script.
  */
 @SuppressWarnings("ImmutableEnumChecker") // records of immutable values
 enum Mutant {
   REPAIR_OVERWRITES_NEWER_DATA(
-      simulated(0, "linearizable"),
+      episodic(Episode.CONCURRENT_CALLS, "linearizable"),
       "version/Merge",
       "return stored.counter() > incomingFloor ? stored : incoming;",
       "return incoming == null ? stored : incoming;"),
   STAMPS_A_WRITE_TWICE(
-      simulated(341, Workload.REVIVAL),
+      episodic(Episode.CONCURRENT_CALLS, "one tag of its own"),
       "coordinator/WriteOperation",
       "      succeed(null);\n    } else {",
       // After its quorum, the write overtakes any newer one.
@@ -42,10 +42,7 @@ enum Mutant {
       "return floor > shard.purged() ? floor : 0;",
       "return 0;"),
   ACCEPTS_A_WRITE_BELOW_THE_FLOOR(
-      scripted(
-          BucketStorage.MEMORY,
-          Scripts::delayedWriteBelowThePurgeFloorIsRejected,
-          "below the floor"),
+      episodic(Episode.DELAYED_WRITE, "lacks"),
       "replica/CallServer",
       "if (isDelayed(shard, stored, cell)) {",
       "if (false) {"),
@@ -55,24 +52,17 @@ enum Mutant {
       "Murmur3.hash64(keyHash + cell.digest())",
       "keyHash + cell.digest()"),
   MISSES_A_WRITE_BETWEEN_COPY_AND_SWITCH(
-      scripted(
-          BucketStorage.MEMORY,
-          Scripts::writeBetweenCopyAndSwitchReachesTheNewReplica,
-          "new replicas lacks"),
+      episodic(Episode.WRITES_DURING_A_MOVE, "the future replicas"),
       "topology/ReplicaSet",
       "Integer.bitCount(replicas & targetMask) >= requiredTargets",
       "true"),
   OLD_REPLICAS_FORM_A_QUORUM_AFTER_THE_SWITCH(
-      scripted(
-          BucketStorage.MEMORY, Scripts::oldReplicasFormNoQuorumAfterTheSwitch, "outdated epoch"),
+      scripted(BucketStorage.MEMORY, Scripts::oldReplicasFormNoQuorumAfterTheSwitch, "outdated epoch"),
       "replica/CallServer",
       "epoch == local.topology.epoch()",
       "true"),
   READS_WITHOUT_THE_TARGETS_OF_A_MOVE(
-      scripted(
-          BucketStorage.MEMORY,
-          Scripts::majorityThatMissedTheSwitchServesNoRead,
-          "the former epoch"),
+      episodic(Episode.MISSED_SWITCH, "a read through"),
       "coordinator/QuorumOperation",
       "case QUERY, UPDATE ->",
       "case QUERY -> Integer.bitCount(set & replicas.currentMask()) >= replicas.required(quorum); case UPDATE ->"),
@@ -87,31 +77,37 @@ enum Mutant {
       "all.stream().map(",
       "all.stream().filter(held -> held.replicas.target().contains(self)).map("),
   READS_WITHOUT_A_WRITE_BACK(
-      scripted(BucketStorage.MEMORY, Scripts::readAfterAReadSeesNoOlderValue, "the second read"),
+      episodic(Episode.PARTIAL_WRITE, "replicas lacks"),
       "coordinator/ReadOperation",
       "!replicas.isQuorum(holders, 0)",
       "false"),
+  SKIPS_THE_WRITE_BACK_TO_FUTURE_REPLICAS(
+      episodic(Episode.PARTIAL_WRITE, "after the move"),
+      "coordinator/ReadOperation",
+      "!replicas.isQuorum(holders, 0)",
+      "Integer.bitCount(holders) < replicas.required(0)"),
+  COUNTS_ITSELF_AS_COMPLETE_AFTER_A_LOSS(
+      episodic(Episode.LOSS_BESIDE_A_LAGGING_REPLICA, "after its catch-up"),
+      "replica/CatchUp",
+      "held.isCurrent && local.isComplete(held.bucket)",
+      "held.isCurrent"),
   COUNTS_A_LOST_INCARNATION(
-      scripted(
-          BucketStorage.MEMORY,
-          Scripts::acknowledgementOfALostIncarnationStopsCounting,
-          "is missing"),
+      episodic(Episode.LOST_ACKNOWLEDGEMENT, "replicas lacks"),
       "topology/TopologyBuilder",
       "hasNewEpoch || hasNewLayout ? 1 : 0",
       "hasNewLayout ? 1 : 0"),
   TRUSTS_A_NODE_WITHOUT_ITS_DATA(
-      scripted(
-          BucketStorage.MEMORY, Scripts::replicaWithoutItsDataJoinsNoQuorum, "the state of n0"),
+      episodic(Episode.LOSS_BESIDE_A_LAGGING_REPLICA, "after its catch-up"),
       "replica/LocalShards",
       "store.completeSince(bucket.storage()) >= registered.served()",
       "true"),
   ACKNOWLEDGES_BEFORE_THE_SYNC(
-      scripted(BucketStorage.SYNC, Scripts::syncedWritesSurviveAClusterWidePowerLoss, "blackout"),
+      episodic(Episode.CRASH_OF_ALL_NODES, "after a power loss"),
       "storage/DiskStore",
       "needsSync |= isSynced;",
       ""),
   KEEPS_THE_SIBLINGS_THAT_WERE_READ(
-      simulated(0, "was replaced"), "replica/CallServer", "known.merge(0, context, 0)", "known"),
+      episodic(Episode.CONCURRENT_CALLS, "was replaced"), "replica/CallServer", "known.merge(0, context, 0)", "known"),
   CHECKS_THE_EPOCH_ONLY_WHEN_A_PULL_STARTS(
       new Check(
           variant ->
@@ -127,7 +123,7 @@ enum Mutant {
           + "private void start(HeldShard held, HeldShard.Source source) {\n"
           + "if (source.due != null && source.due.epoch() != local.topology.epoch()) source.due = null;"),
   EXPIRES_BY_ITS_OWN_CLOCK(
-      simulated(2, ColdKeys.INVARIANT),
+      episodic(Episode.WRONG_CLOCK, "lacks"),
       "replica/TombstonePurger",
       "time().get().confirmedMillis()",
       "clock().millis()");
@@ -152,15 +148,15 @@ enum Mutant {
     return new Check(attempt -> Scripts.run(storage, script), 1, symptom);
   }
 
-  private static Check simulated(int killer, String symptom) {
+  /** Returns the very seeds of an episode that {@link KvSimulationTest} runs in the CI tier. */
+  private static Check episodic(Episode episode, String symptom) {
     IntConsumer attempt =
-        number -> {
-          Throwable failure =
-              SimulatedCluster.check().run(KvSimulationTest.FIRST + killer + number).failure();
+        round -> {
+          Throwable failure = Episode.check().run(episode.seedIn(round)).failure();
           if (failure != null) {
-            throw new AssertionError("seed " + (killer + number) + ": " + failure, failure);
+            throw new AssertionError("round " + round + ": " + failure, failure);
           }
         };
-    return new Check(attempt, Integer.getInteger("ashlar.kv.search", 300), symptom);
+    return new Check(attempt, KvSimulationTest.CI_ROUNDS, symptom);
   }
 }

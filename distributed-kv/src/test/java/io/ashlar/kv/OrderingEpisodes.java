@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class OrderingEpisodes {
   private OrderingEpisodes() {}
 
-  /** A write reaches only the replica that coordinates it, and a client reads that replica. */
+  /** A write reaches too few replicas to be acknowledged, and a client reads those replicas. */
   static void partialWrite(Stage stage) {
     stage.form();
     for (int round = 0; round < 5; round++) {
@@ -39,13 +39,21 @@ final class OrderingEpisodes {
       }
       List<String> replicas = stage.shuffled(stage.ledger.replicasOf(key));
       String writer = replicas.get(0);
-      List<String> others = Stage.without(stage.nodes.members(), List.of(writer));
-      others.forEach(other -> stage.delay(writer, other, 20));
+      // During a move, a majority of the current replicas is not enough to acknowledge a write.
+      boolean reachesMajority =
+          stage.nodes.slowReceiver != null && key.model() != Model.SIBLINGS && round % 2 == 0;
+      List<String> reached = replicas.subList(0, reachesMajority ? replicas.size() / 2 + 1 : 1);
+      List<String> others = Stage.without(List.copyOf(stage.nodes.servers().keySet()), reached);
+      others.forEach(other -> stage.delay(writer, other, 30));
       CompletableFuture<?> write = stage.ledger.beginWrite(writer, key, change);
       stage.runUntil(
-          "one replica has the write", () -> stage.ledger.hasUnacknowledged(writer, key));
-      stage.cut(List.of(writer), others);
-      stage.cut(List.of(CLIENT), replicas.subList(1, 1 + stage.minority()));
+          "some replicas have the write",
+          () ->
+              write.isDone()
+                  || reached.stream().allMatch(name -> stage.ledger.hasUnacknowledged(name, key)));
+      stage.cut(reached, others);
+      stage.cut(
+          List.of(CLIENT), replicas.subList(replicas.size() - stage.minority(), replicas.size()));
       if (stage.random.nextInt(3) == 0) {
         stage.setFreeSpace(stage.nodes.members(), Stage.SCARCE_BYTES);
       }

@@ -51,41 +51,6 @@ class ScriptedFaultsTest {
   }
 
   @Test
-  void delayedWriteBelowThePurgeFloorIsRejected() {
-    Scripts.run(BucketStorage.MEMORY, Scripts::delayedWriteBelowThePurgeFloorIsRejected);
-  }
-
-  @Test
-  void readAfterAReadSeesNoOlderValue() {
-    Scripts.run(BucketStorage.MEMORY, Scripts::readAfterAReadSeesNoOlderValue);
-  }
-
-  @Test
-  void acknowledgementOfALostIncarnationStopsCounting() {
-    Scripts.run(BucketStorage.MEMORY, Scripts::acknowledgementOfALostIncarnationStopsCounting);
-  }
-
-  @Test
-  void replicaWithoutItsDataJoinsNoQuorum() {
-    Scripts.run(BucketStorage.MEMORY, Scripts::replicaWithoutItsDataJoinsNoQuorum);
-  }
-
-  @Test
-  void writeBetweenCopyAndSwitchReachesTheNewReplica() {
-    Scripts.run(BucketStorage.MEMORY, Scripts::writeBetweenCopyAndSwitchReachesTheNewReplica);
-  }
-
-  @Test
-  void majorityThatMissedTheSwitchServesNoRead() {
-    Scripts.run(BucketStorage.MEMORY, Scripts::majorityThatMissedTheSwitchServesNoRead);
-  }
-
-  @Test
-  void majorityThatMissedTheSwitchTagsNoWrite() {
-    Scripts.run(BucketStorage.MEMORY, Scripts::majorityThatMissedTheSwitchTagsNoWrite);
-  }
-
-  @Test
   void oldReplicasFormNoQuorumAfterTheSwitch() {
     Scripts.run(BucketStorage.MEMORY, Scripts::oldReplicasFormNoQuorumAfterTheSwitch);
   }
@@ -99,12 +64,6 @@ class ScriptedFaultsTest {
   @Tag("ci")
   void cancelledMoveDeletesNothing() {
     Scripts.run(BucketStorage.OS_BUFFERED, Scripts::cancelledMoveDeletesNothing);
-  }
-
-  @Test
-  @Tag("ci")
-  void syncedWritesSurviveAClusterWidePowerLoss() {
-    Scripts.run(BucketStorage.SYNC, Scripts::syncedWritesSurviveAClusterWidePowerLoss);
   }
 
   @Test

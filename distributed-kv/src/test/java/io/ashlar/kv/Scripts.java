@@ -156,102 +156,8 @@ final class Scripts {
     assertThat(call("n1", at -> at.all().getAsync("k")).values()).containsExactly("new");
   }
 
-  /** The write has its tag, and its messages arrive after the key was deleted and purged. */
-  void delayedWriteBelowThePurgeFloorIsRejected() {
-    nodes.options = builder -> builder.timeout(Duration.ofHours(1));
-    nodes.add(SimulatedNodes.CLIENT, nodes.founders);
-    runFor(1_000);
-    get(SimulatedNodes.CLIENT, "k");
-    nodes.founders.forEach(
-        name -> simulation.network().conditions(name, SimulatedNodes.CLIENT, delay(100)));
-    CompletableFuture<?> late =
-        nodes.begin(SimulatedNodes.CLIENT, at -> at.linear().putAsync("k", "late"));
-    runFor(50);
-    simulation.network().partitionOneWay(List.of(SimulatedNodes.CLIENT), nodes.founders);
-    runFor(100);
-    simulation.node(SimulatedNodes.CLIENT).pause();
-    put("n0", "k", "one");
-    put("n0", "k", "two");
-    call("n0", at -> at.linear().deleteAsync("k"));
-    nodes.await("the purge", () -> nodes.tombstones() == 0);
-
-    simulation.network().heal();
-    simulation.node(SimulatedNodes.CLIENT).resume();
-    nodes.await("the write has ended", late::isDone);
-
-    assertThat(late).as("a write below the floor").isCompletedExceptionally();
-    assertThat(get("n0", "k")).isNull();
-  }
-
   static LinkConditions delay(int millis) {
     return LinkConditions.ofDefaults().withLatency(Latency.constant(Duration.ofMillis(millis)));
-  }
-
-  /** The first read sees a write in progress on one replica. The second one asks the two others. */
-  void readAfterAReadSeesNoOlderValue() {
-    // The client connects first, because waiting for its silent seed would use up a read's timeout.
-    nodes.add(SimulatedNodes.CLIENT, nodes.founders);
-    simulation.network().partition(List.of(SimulatedNodes.CLIENT), List.of("n2"));
-    runFor(2_000);
-    put("n0", "k", "old");
-    runFor(100);
-    Stream.of("n1", "n2").forEach(name -> simulation.network().conditions(name, "n0", delay(20)));
-    nodes.begin("n0", at -> at.linear().putAsync("k", "new"));
-    runFor(12);
-    Stream.of("n1", "n2")
-        .forEach(name -> simulation.network().conditions("n0", name, delay(2_000)));
-    runFor(20);
-    simulation.network().conditions("n1", "n0", delay(1));
-    runFor(100);
-    simulation.network().conditions(SimulatedNodes.CLIENT, "n1", delay(100));
-
-    assertThat(get(SimulatedNodes.CLIENT, "k")).isEqualTo("new");
-    assertThat(get("n1", "k")).as("the second read").isEqualTo("new");
-  }
-
-  /**
-   * One replica acknowledges, loses its data and recovers, before the write reaches a second one.
-   */
-  void acknowledgementOfALostIncarnationStopsCounting() {
-    nodes.options = builder -> builder.timeout(Duration.ofMinutes(1));
-    nodes.add(SimulatedNodes.CLIENT, nodes.founders);
-    runFor(1_000);
-    simulation.network().partition(List.of(SimulatedNodes.CLIENT), List.of("n2"));
-    simulation.network().conditions("n1", SimulatedNodes.CLIENT, delay(20));
-    CompletableFuture<?> write =
-        nodes.begin(SimulatedNodes.CLIENT, at -> at.linear().putAsync("k", "v"));
-    runFor(15);
-    Disturbance held = simulation.network().pause(SimulatedNodes.CLIENT, "n1");
-    runFor(20);
-
-    simulation.node("n0").crash(CrashKind.PROCESS_KILL);
-    simulation.network().partition(List.of(SimulatedNodes.CLIENT), List.of("n0"));
-    start("n0");
-    nodes.await("n0 serves", () -> nodes.state("n0") == NodeState.SERVING);
-    held.end();
-    runFor(60);
-    boolean isAcknowledged = write.isDone() && !write.isCompletedExceptionally();
-    simulation.network().partition(List.of("n1"), List.of("n0", "n2"));
-
-    String read = get("n0", "k");
-    assertThat(isAcknowledged && read == null).as("an acknowledged write is missing").isFalse();
-  }
-
-  /** A write reaches two old replicas after the new one has copied its partition. */
-  void writeBetweenCopyAndSwitchReachesTheNewReplica() {
-    nodes.add(SimulatedNodes.CLIENT, nodes.founders);
-    putAll("n0", 0, 2_000, "v".repeat(1_000));
-    slowDownRepairs();
-    beginReplacement();
-    simulation.network().partition(List.of(SimulatedNodes.CLIENT), List.of("n1", "n3"));
-
-    CompletableFuture<?> write =
-        nodes.call(SimulatedNodes.CLIENT, at -> at.linear().putAsync("k", "v"));
-
-    assertThat(nodes.topology().isMoving()).isTrue();
-    assertThat(write)
-        .as("a write that a majority of the new replicas lacks")
-        .isCompletedExceptionally();
   }
 
   /** A client that has missed a move still reaches two of the old replicas. */
@@ -274,45 +180,6 @@ final class Scripts {
     assertThat(nodes.call("n0", at -> at.last().getAsync("k")))
         .as("a write of an outdated epoch")
         .isCompletedWithValue(null);
-  }
-
-  /** The former replicas must not conclude that a key is absent. */
-  void majorityThatMissedTheSwitchServesNoRead() {
-    cutOffTwoFormerReplicasAtTheSwitch();
-    put("n3", "k", "new");
-
-    assertThat(nodes.call("n2", at -> at.linear().getAsync("k")))
-        .as("a read in the former epoch")
-        .isCompletedExceptionally();
-  }
-
-  /** A tag from their counters would lose against the earlier write. */
-  void majorityThatMissedTheSwitchTagsNoWrite() {
-    cutOffTwoFormerReplicasAtTheSwitch();
-    put("n3", "k", "earlier");
-
-    CompletableFuture<?> write = nodes.begin("n2", at -> at.linear().putAsync("k", "later"));
-    runFor(50);
-    simulation.network().heal();
-    nodes.await("the write has ended", write::isDone);
-
-    assertThat(write).isCompleted();
-    assertThat(get("n3", "k")).isEqualTo("later");
-  }
-
-  /** Leaves n2 and one other founder in the epoch of the move, while the rest has ended it. */
-  private void cutOffTwoFormerReplicasAtTheSwitch() {
-    beginReplacement();
-    Predicate<String> hasSwitched =
-        name -> !nodes.incarnation(name).store().runtime.topology().isMoving();
-    while (Stream.of("n0", "n1", "n3").noneMatch(hasSwitched)) {
-      simulation.runFor(Duration.ofNanos(20_000));
-    }
-    String ahead = hasSwitched.test("n1") ? "n1" : "n0";
-    List<String> behind = List.of(ahead.equals("n1") ? "n0" : "n1", "n2");
-    simulation.network().partition(behind, List.of(ahead, "n3"));
-    runFor(50);
-    assertThat(behind).as("nodes that have missed the switch").noneMatch(hasSwitched);
   }
 
   /** The new replica copies slowly, and an old one that stays has missed all writes. */
@@ -344,39 +211,6 @@ final class Scripts {
     assertThat(nodes.server("n2").stats.repairedCells.sum())
         .as("cells that n2 had to copy again")
         .isEqualTo(copied);
-  }
-
-  /**
-   * A node in memory restarts while the only other replica with the last write is slow to reach.
-   */
-  void replicaWithoutItsDataJoinsNoQuorum() {
-    simulation.network().partitionOneWay(List.of("n0"), List.of("n2"));
-    put("n0", "k", "v");
-    simulation.network().partition(List.of("n1"), List.of("n0", "n2"));
-    simulation.network().heal();
-    simulation.network().partition(List.of("n1"), List.of("n0"));
-    simulation.network().conditions("n1", "n2", delay(900));
-    simulation.node("n0").crash(CrashKind.PROCESS_KILL);
-    start("n0");
-
-    runFor(20_000);
-
-    assertThat(nodes.state("n0"))
-        .as("the state of n0, which reaches one replica")
-        .isEqualTo(NodeState.CATCHING_UP);
-  }
-
-  /** All nodes lose power immediately after a write. */
-  void syncedWritesSurviveAClusterWidePowerLoss() {
-    // Each disk may keep unsynced bytes by chance, and one of the three would save the value.
-    for (int round = 0; round < 40; round++) {
-      put("n0", "k", "v" + round);
-      nodes.founders.forEach(name -> simulation.node(name).crash(CrashKind.POWER_LOSS));
-      nodes.founders.forEach(this::start);
-      nodes.awaitHealthy();
-
-      assertThat(get("n0", "k")).as("the value after blackout %d", round).isEqualTo("v" + round);
-    }
   }
 
   /** Two keys of one leaf exchange their cells, which leaves a sum of cells unchanged. */

@@ -154,6 +154,9 @@ final class SimulatedNodes implements NodeProgram {
 
   boolean hasDirectories = true;
 
+  /** The node that keeps {@link Background#MOVE} open. It does not count among the members. */
+  @Nullable String slowReceiver;
+
   /** Whether the client seems to connect over loopback, which makes it an administrator. */
   boolean isClientLocal;
 
@@ -524,7 +527,15 @@ final class SimulatedNodes implements NodeProgram {
   }
 
   List<String> members() {
-    return topology().members().stream().map(Member::name).toList();
+    return topology().members().stream()
+        .map(Member::name)
+        .filter(name -> !name.equals(slowReceiver))
+        .toList();
+  }
+
+  /** Returns whether partitions move, apart from a move in the background. */
+  boolean isMoving() {
+    return slowReceiver == null && topology().isMoving();
   }
 
   NodeState state(String name) {
@@ -574,13 +585,13 @@ final class SimulatedNodes implements NodeProgram {
   }
 
   void awaitHealthy() {
-    await("all members serve", () -> areHealthy() && !topology().isMoving());
+    await("all members serve", () -> areHealthy() && !isMoving());
   }
 
   /** Returns whether each shard is on exactly its replicas, with the same root. */
   boolean haveConverged() {
     Topology topology = topology();
-    if (!areHealthy() || topology.isMoving()) {
+    if (!areHealthy() || isMoving()) {
       return false;
     }
     Map<ByteBuffer, List<Long>> roots = new HashMap<>();

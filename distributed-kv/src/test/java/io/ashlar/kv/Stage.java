@@ -19,8 +19,10 @@ import io.ashlar.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -51,6 +53,7 @@ final class Stage {
   /** Too little for any value, except one that a read must write back. */
   static final long SCARCE_BYTES = 3 << 20;
 
+  private static final int LAG_MILLIS = 8;
   private static final int BATCH = 200;
 
   final Simulation simulation;
@@ -69,6 +72,12 @@ final class Stage {
   boolean hasWeights;
   Consumer<KvNodeBuilder> nodeOptions = builder -> {};
   Consumer<KvClientBuilder> clientOptions = builder -> {};
+
+  /** What goes on throughout the episode. */
+  final Set<Background> backgrounds = EnumSet.noneOf(Background.class);
+
+  /** The node of {@link Background#LAGGING_REPLICA}. */
+  @Nullable String laggard;
 
   SimulatedNodes nodes;
   Ledger ledger;
@@ -110,6 +119,9 @@ final class Stage {
 
   /** Starts the nodes and the client, and waits until the three buckets exist. */
   void form() {
+    if (backgrounds.contains(Background.MOVE)) {
+      founders = replicas; // The receiver then gains every partition.
+    }
     hasDirectories |= storage != BucketStorage.MEMORY;
     nodes = new SimulatedNodes(simulation, founders, storage);
     nodes.partitions = partitions;
@@ -134,6 +146,10 @@ final class Stage {
     simulation.reached(hasWeights ? "weights" : "no weights");
     simulation.reached(zones.isEmpty() ? "no zones" : "zones");
     simulation.reached(hasDirectories ? storage.name() : "no directories");
+    for (Background background : backgrounds) {
+      background.begin(this);
+      simulation.reached(background.name());
+    }
   }
 
   private void configure(KvStoreBuilder<?> builder) {
@@ -209,10 +225,13 @@ final class Stage {
         .allMatch(member -> nodes.server(member.name()).topology().version() == newest.version());
   }
 
+  /** Waits until all tombstones are purged, unless a move in the background prevents that. */
   void purge() {
     converge();
-    nodes.await(
-        "all tombstones are purged", () -> nodes.haveConverged() && nodes.tombstones() == 0);
+    if (nodes.slowReceiver == null) {
+      nodes.await(
+          "all tombstones are purged", () -> nodes.haveConverged() && nodes.tombstones() == 0);
+    }
   }
 
   // Faults
@@ -227,7 +246,7 @@ final class Stage {
   }
 
   void delay(String from, String to, int millis) {
-    simulation.network().conditions(from, to, Scripts.delay(millis));
+    simulation.network().conditions(from, to, Scripts.delay(millis + (to.equals(laggard) ? LAG_MILLIS : 0)));
   }
 
   /** Gives each direction of each link one of some delays. */
@@ -303,7 +322,11 @@ final class Stage {
   }
 
   private boolean hearsAllMembers(String process) {
-    return blocking(process, at -> at.store().runtime.status().isHealthy())
+    ClusterStatus status = blocking(process, at -> at.store().runtime.status());
+    return (nodes.slowReceiver == null
+            ? status.isHealthy()
+            : status.isMoving()
+                && status.nodes().stream().allMatch(node -> node.state() == NodeState.SERVING))
         && nodes.members().stream()
             .map(linksOf(process)::find)
             .allMatch(peer -> peer != null && !peer.isSuspected());
@@ -405,6 +428,13 @@ final class Stage {
     nodes.resumeDisks();
     nodes.freeSpace.clear();
     converge();
+    String receiver = nodes.slowReceiver;
+    if (receiver != null) {
+      assertThat(nodes.topology().isMoving()).as("whether the move is still open").isTrue();
+      nodes.slowReceiver = null;
+      restart(receiver, CrashKind.PROCESS_KILL); // with the usual repair rate
+      converge();
+    }
     reconnect();
     converge();
     checkAllKeys();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * stay long enough to be lost, and whose tombstones long enough to be purged.
  */
 final class Workload {
-  static final String REVIVAL =
+  private static final String REVIVAL =
       "a caller reads a value, deletes it, reads nothing, and reads the value again";
 
   private static final int CALLERS = 3;
