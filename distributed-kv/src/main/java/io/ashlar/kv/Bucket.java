@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * A replicated map with one value for each key.
  *
  * <p>By default each key is linearizable: a read returns the last write that has succeeded, or one
- * in progress. {@link Consistency} describes that and the alternative. There is no compare-and-set,
- * so two callers that read, change and write a key can overwrite each other. A {@link
- * SiblingBucket} keeps both results.
+ * in progress. {@link Consistency} describes that and the alternative. Two callers that read,
+ * change and write a key can overwrite each other. A {@link ConditionalBucket} prevents that, and a
+ * {@link SiblingBucket} keeps both results.
  *
  * <p>Keys are compared by their encoded bytes, not by {@code equals}. A key must not contain a set
  * or a map, whose order can vary.
@@ -38,8 +38,9 @@ public interface Bucket<K, V> {
    * prices.withQuorums(1, 2).get("tea"); // fast, but perhaps an old value, if the last write wins
    * }</pre>
    *
-   * <p>A linearizable bucket rejects quorums below a majority. In other buckets, a write
-   * acknowledged by fewer than a majority can be lost when a node loses its data or leaves.
+   * <p>A linearizable bucket rejects quorums below a majority, and a conditional one any. In other
+   * buckets, a write acknowledged by fewer than a majority can be lost when a node loses its data
+   * or leaves.
    *
    * @param read how many replicas a read compares, from 1 to the number of replicas
    * @param write how many replicas must acknowledge a write, from 1 to the number of replicas

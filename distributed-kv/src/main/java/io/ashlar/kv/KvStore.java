@@ -2,6 +2,7 @@ package io.ashlar.kv;
 
 import io.ashlar.kv.bucket.Backup;
 import io.ashlar.kv.bucket.BucketAccess;
+import io.ashlar.kv.bucket.PaxosBucket;
 import io.ashlar.kv.bucket.QuorumBucket;
 import io.ashlar.kv.bucket.QuorumSiblingBucket;
 import io.ashlar.kv.node.KvRuntime;
@@ -158,6 +159,61 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
     }
     return new QuorumSiblingBucket<>(
         open(name, Model.SIBLINGS, keys, values, options), options.readQuorum, options.writeQuorum);
+  }
+
+  /**
+   * {@return a bucket with the default options that supports conditional writes} This method is a
+   * preview, as {@link ConditionalBucket} is.
+   *
+   * @param name the name of the bucket, which is created if it is new
+   * @param keys the class of the keys
+   * @param values the class of the values
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
+   */
+  public final <K, V> ConditionalBucket<K, V> conditionalBucket(
+      String name, Class<K> keys, Class<V> values) {
+    return conditionalBucket(name, keys, values, BucketOptions.ofDefaults());
+  }
+
+  /**
+   * {@return a bucket that supports conditional writes} This method is a preview, as {@link
+   * ConditionalBucket} is.
+   *
+   * @param name the name of the bucket, which is created if it is new
+   * @param keys the class of the keys
+   * @param values the class of the values
+   * @param options the options, which must not set a consistency model or a quorum
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
+   */
+  public final <K, V> ConditionalBucket<K, V> conditionalBucket(
+      String name, Class<K> keys, Class<V> values, BucketOptions options) {
+    return conditionalBucket(name, DataType.of(keys), DataType.of(values), options);
+  }
+
+  /**
+   * {@return a bucket with generic types or other codecs that supports conditional writes} This
+   * method is a preview, as {@link ConditionalBucket} is.
+   *
+   * @param name the name of the bucket, which is created if it is new
+   * @param keys the type of the keys
+   * @param values the type of the values
+   * @param options the options, which must not set a consistency model or a quorum
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
+   */
+  public final <K, V> ConditionalBucket<K, V> conditionalBucket(
+      String name, DataType<K> keys, DataType<V> values, BucketOptions options) {
+    if (options.consistency != null) {
+      throw new IllegalArgumentException(
+          "the conditional bucket " + name + " is always linearizable: set no Consistency");
+    }
+    return new PaxosBucket<>(
+        open(name, Model.CONDITIONAL, keys, values, options), options.timeToLive);
   }
 
   private <K, V> BucketAccess<K, V> open(

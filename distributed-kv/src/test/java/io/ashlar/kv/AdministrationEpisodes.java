@@ -43,7 +43,10 @@ final class AdministrationEpisodes {
     boolean isCrowded = stage.random.nextInt(3) == 0;
     stage.ledger.valueBytes = isCrowded ? 1_200 : 25_000;
     List<Model> models =
-        stage.inTurn(List.of(List.of(Model.values()), List.of(Model.LINEARIZABLE, Model.SIBLINGS)));
+        stage.inTurn(
+            List.of(
+                List.of(Model.values()),
+                List.of(Model.LINEARIZABLE, Model.SIBLINGS, Model.CONDITIONAL)));
     List<Key> keys = new ArrayList<>(stage.ledger.newKeys(stage.any(models), isCrowded ? 500 : 40));
     models.forEach(model -> keys.addAll(stage.ledger.newKeys(model, 3)));
     stage.write(CLIENT, stage.shuffled(keys).subList(0, keys.size() / 2), Change.PUT);

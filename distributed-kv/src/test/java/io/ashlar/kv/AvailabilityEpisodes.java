@@ -45,8 +45,9 @@ final class AvailabilityEpisodes {
       boolean isVictimUsable = outage == Outage.DISK_HUNG || outage == Outage.DISK_FULL;
       List<String> processes =
           Stage.without(stage.processes(), isVictimUsable ? List.of() : List.of(victim));
-      // A sibling write cannot ask a second replica, so it needs the fault to be noticed first.
-      List<Key> plain = keys.stream().filter(key -> key.model() != Model.SIBLINGS).toList();
+      // A sibling write or a conditional one goes to one replica, so the fault must be noticed
+      // first.
+      List<Key> plain = keys.stream().filter(key -> !asksOneReplica(key)).toList();
       for (String process : processes) {
         keys.forEach(key -> stage.read(process, List.of(key)));
         stage.change(process, plain);
@@ -65,6 +66,10 @@ final class AvailabilityEpisodes {
       stage.converge();
       stage.reconnect();
     }
+  }
+
+  private static boolean asksOneReplica(Key key) {
+    return key.model() == Model.SIBLINGS || key.model() == Model.CONDITIONAL;
   }
 
   /** The disks of all nodes are full, also across a restart and beside a lagging replica. */
@@ -112,9 +117,9 @@ final class AvailabilityEpisodes {
     for (String process : stage.shuffled(stage.processes()).subList(0, 2)) {
       assertThat(
               stage.attempt(
-                  stage.ledger.newKeys(3),
+                  stage.ledger.newKeys(4),
                   key -> stage.ledger.beginWrite(process, key, Change.PUT)))
-          .hasSize(3)
+          .hasSize(4)
           .allSatisfy(failure ->
               assertThat(failure)
                   .isInstanceOf(OverloadedException.class)
@@ -122,7 +127,7 @@ final class AvailabilityEpisodes {
       stage.read(process, keys);
       stage.scan(process);
       stage.write(process, stage.shuffled(keys).subList(0, 6), Change.DELETE);
-      stage.write(process, stage.ledger.newKeys(3), Change.DELETE);
+      stage.write(process, stage.ledger.newKeys(4), Change.DELETE);
     }
     stage.await(stage.nodes.begin(CLIENT, at -> at.all().deleteAsync("two", first)));
     assertThat(stage.blocking(CLIENT, at -> at.all().get("two")).values())
@@ -176,7 +181,7 @@ final class AvailabilityEpisodes {
     stage.nodeOptions = node -> node.memoryBytes(BUDGET);
     stage.form();
     stage.ledger.valueBytes = LARGE_VALUE;
-    List<Key> keys = stage.fill(3);
+    List<Key> keys = stage.fill(4);
     requireBoundedMemory(stage);
     for (String reader : stage.shuffled(stage.nodes.members()).subList(0, 2)) {
       Key key = stage.any(keys);
@@ -223,12 +228,7 @@ final class AvailabilityEpisodes {
     Page<String, ?> page =
         stage.blocking(
             CLIENT,
-            at ->
-                switch (model) {
-                  case LINEARIZABLE -> at.linear().scan("");
-                  case LAST_WRITE_WINS -> at.last().scan("");
-                  case SIBLINGS -> at.all().scan("");
-                });
+            at -> model == Model.SIBLINGS ? at.all().scan("") : at.bucketOf(model).scan(""));
     assertThat(page.entries().size()).as("large values in one page").isLessThan(8);
     stage.scan(stage.any(stage.processes()));
   }
@@ -271,7 +271,7 @@ final class AvailabilityEpisodes {
             : Outage.CUT_OFF;
     requireBoundedMemory(stage);
     Runnable end = stage.begin(outage, members.get(0));
-    stage.run(key.model() == Model.SIBLINGS ? Stage.DETECTION_MILLIS : 0);
+    stage.run(asksOneReplica(key) ? Stage.DETECTION_MILLIS : 0);
     for (int i = 0; i < 60; i++) {
       stage.write(writer, List.of(key), Change.PUT);
     }

@@ -22,6 +22,10 @@ record BlockingBucket(
   }
 
   static BlockingBucket open(KvStore store, String name, Model model, BucketOptions options) {
+    if (model == Model.CONDITIONAL) {
+      return new BlockingBucket(
+          store.conditionalBucket(name, Integer.class, String.class, options), null);
+    }
     return model == Model.SIBLINGS
         ? new BlockingBucket(null, store.siblingBucket(name, Integer.class, String.class, options))
         : new BlockingBucket(
@@ -34,13 +38,18 @@ record BlockingBucket(
   }
 
   BlockingBucket withQuorums(int read, int write) {
+    if (plain instanceof ConditionalBucket) {
+      return this; // It has no other quorums.
+    }
     return plain != null
         ? new BlockingBucket(plain.withQuorums(read, write), null)
         : new BlockingBucket(null, siblings.withQuorums(read, write));
   }
 
   void put(int key, String value) {
-    if (plain != null) {
+    if (plain instanceof ConditionalBucket<Integer, String> conditional) {
+      assertThat(conditional.putIfAbsent(key, value)).as("whether a new key was absent").isTrue();
+    } else if (plain != null) {
       plain.put(key, value);
     } else {
       siblings.merge(key, present -> value);
@@ -56,7 +65,9 @@ record BlockingBucket(
   }
 
   void delete(int key) {
-    if (plain != null) {
+    if (plain instanceof ConditionalBucket<Integer, String> conditional) {
+      conditional.update(key, value -> null);
+    } else if (plain != null) {
       plain.delete(key);
     } else {
       siblings.delete(key, siblings.get(key).context());

@@ -163,12 +163,7 @@ final class ClockEpisodes {
         SHORT_LIFE);
     for (String process : stage.processes()) {
       for (Key key : expiring) {
-        assertThat(
-                stage.<String>blocking(
-                    process,
-                    at ->
-                        (key.model() == Model.LINEARIZABLE ? at.linear() : at.last())
-                            .get(key.name())))
+        assertThat(stage.<String>blocking(process, at -> at.bucketOf(key.model()).get(key.name())))
             .as("a value after its time to live")
             .isNull();
         stage.simulation.reached("a value has expired");

@@ -174,7 +174,9 @@ final class ColdKeys {
   }
 
   private Bucket<Integer, String> bucket(Incarnation at) {
-    if (bucket == null) {
+    if (bucket == null && configuration.coldModel() == Model.CONDITIONAL) {
+      bucket = at.store().conditionalBucket(BUCKET, Integer.class, String.class, options());
+    } else if (bucket == null) {
       bucket =
           at.store()
               .bucket(

@@ -8,10 +8,10 @@ import io.ashlar.kv.Stage.Outage;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.NodeDisk;
 import io.ashlar.testkit.simulation.SimulationCheck;
-import io.ashlar.testkit.random.SeededRandom;
 import java.nio.file.FileSystem;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ enum Episode {
   LOST_ACKNOWLEDGEMENT(DurabilityEpisodes::lostAcknowledgement),
   LOST_RESPONSES(OrderingEpisodes::lostResponses),
   DELAYED_WRITE(OrderingEpisodes::delayedWrite, MOVE),
-  FAILING_DISKS(DurabilityEpisodes::failingDisks),
+  FAILING_DISKS(DurabilityEpisodes::failingDisks, MOVE),
   LARGE_REPAIR(DurabilityEpisodes::largeRepair),
   DROP(AdministrationEpisodes::drop),
   OUTDATED_ADMINISTRATOR(AdministrationEpisodes::outdatedAdministrator, MOVE, EXPIRING_VALUES),
@@ -52,7 +52,10 @@ enum Episode {
   FEW_CLOCKS(ClockEpisodes::fewClocks, MOVE),
   CLOCK_AHEAD(ClockEpisodes::clockAhead),
   EXHAUSTED_SPACE(AvailabilityEpisodes::exhaustedSpace),
-  CLOSE(DurabilityEpisodes::close);
+  CLOSE(DurabilityEpisodes::close),
+  CONTENTION(ConditionalEpisodes::contention),
+  RIVAL_PROPOSERS(ConditionalEpisodes::rivalProposers, MOVE),
+  UNDECIDED_WRITES(ConditionalEpisodes::undecidedWrites, MOVE);
 
   /** A power loss keeps nothing that was not synced, so that one attempt finds a missing fsync. */
   private static final NodeDisk STRICT_DISK =
@@ -111,6 +114,9 @@ enum Episode {
     Stream.of(values()).forEach(episode -> situations.add("episode " + episode));
     Stream.of(BucketStorage.values()).forEach(storage -> situations.add(storage.name()));
     Stream.of(Background.values()).forEach(background -> situations.add(background.name()));
+    Stream.of("putIfAbsent", "compareAndSet", "compareAndDelete")
+        .forEach(call -> situations.addAll(List.of(call, call + " has failed")));
+    situations.add("update");
     Stream.of(Outage.values()).forEach(outage -> situations.add(outage.name()));
     Stream.of("change", "join", "leave", "replace")
         .forEach(method -> situations.add(method + "()"));
@@ -142,7 +148,13 @@ enum Episode {
         throw new AssertionError(
             "%s with %d of %d nodes, %d partitions, %s, %s: %s"
                 .formatted(
-                    episode, stage.replicas, stage.founders, stage.partitions, stage.storage, stage.backgrounds, e),
+                    episode,
+                    stage.replicas,
+                    stage.founders,
+                    stage.partitions,
+                    stage.storage,
+                    stage.backgrounds,
+                    e),
             e);
       }
     });

@@ -137,6 +137,33 @@ class KvExampleTest {
     }
   }
 
+  @Test
+  void conditionalWritesReserveANameAndConsumeACodeOnce() {
+    try (KvNode node = start("ada", members("ada"))) {
+      // snippet: conditional
+      ConditionalBucket<String, String> owners =
+          node.conditionalBucket("owners", String.class, String.class);
+      boolean isReserved = owners.putIfAbsent("@eve", "user 17"); // true
+      boolean isTaken = !owners.putIfAbsent("@eve", "user 18"); // true
+      owners.compareAndSet("@eve", "user 17", "user 19");
+
+      ConditionalBucket<String, Integer> codes =
+          node.conditionalBucket("codes", String.class, Integer.class);
+      codes.put("eve", 402_117, Duration.ofMinutes(5));
+      boolean isLoggedIn = codes.compareAndDelete("eve", 402_117); // true for one caller only
+
+      ConditionalBucket<String, Long> visits =
+          node.conditionalBucket("visits", String.class, Long.class);
+      long count = visits.update("/home", old -> old == null ? 1 : old + 1);
+      // end
+
+      assertThat(isReserved && isTaken && isLoggedIn).isTrue();
+      assertThat(owners.get("@eve")).isEqualTo("user 19");
+      assertThat(codes.compareAndDelete("eve", 402_117)).isFalse();
+      assertThat(count).isOne();
+    }
+  }
+
   private static String members(String... names) {
     return Stream.of(names)
         .map(name -> name + "=localhost:" + FreePorts.next())

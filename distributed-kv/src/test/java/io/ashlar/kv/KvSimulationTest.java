@@ -75,7 +75,7 @@ class KvSimulationTest {
   @Test
   void guaranteesHoldUnderFaultsAndMoves() {
     // Outside the soak tier, this runs one seed, which must reach every situation by itself.
-    SweepPlan plan = seeds(FIRST + 2, Tier.select(1, 1, 10_000));
+    SweepPlan plan = seeds(FIRST, Tier.select(1, 1, 10_000));
     Map<String, Integer> reached = sweep(SimulatedCluster.check(), plan);
 
     System.out.println(coverageMatrix(reached));

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes calls on the three buckets of {@link SimulatedNodes}, and knows what each key may hold. A
- * key has one writer at a time, except that siblings can be added concurrently.
+ * Makes calls on the buckets of {@link SimulatedNodes}, and knows what each key may hold. A key has
+ * one writer at a time, except that siblings can be added concurrently.
  *
  * <p>It checks each result, and does not wait for a read to expose a loss. After every event, these
  * invariants hold on the replicas themselves:
@@ -51,6 +51,7 @@ final class Ledger {
         case LINEARIZABLE -> "linear";
         case LAST_WRITE_WINS -> "last";
         case SIBLINGS -> "all";
+        case CONDITIONAL -> "conditional";
       };
     }
   }
@@ -135,10 +136,6 @@ final class Ledger {
     return simulation.elapsed().toNanos();
   }
 
-  private static Bucket<String, String> bucketOf(Incarnation at, Model model) {
-    return model == Model.LINEARIZABLE ? at.linear() : at.last();
-  }
-
   /** A value is its number, its size, and padding. Only the first two appear in the ledger. */
   private static String nameOf(String value) {
     int end = value.indexOf(':');
@@ -169,7 +166,7 @@ final class Ledger {
             process,
             at -> {
               if (key.model != Model.SIBLINGS) {
-                return write(bucketOf(at, key.model), key, value, duration);
+                return write(at.bucketOf(key.model), key, value, duration);
               } else if (change == Change.ADD) {
                 return write(
                     at, key, value, new Versions<>(List.of(), at.all().emptyContext(key.name)));
@@ -189,11 +186,13 @@ final class Ledger {
     entry.possible.add(name);
     entry.expiryNanos = Math.min(entry.expiryNanos, expiry);
     CompletableFuture<Void> call =
-        value == null
-            ? bucket.deleteAsync(key.name)
-            : duration == null
-                ? bucket.putAsync(key.name, value)
-                : bucket.putAsync(key.name, value, duration);
+        key.model == Model.CONDITIONAL && duration == null && random.nextBoolean()
+            ? update((ConditionalBucket<String, String>) bucket, key, value)
+            : value == null
+                ? bucket.deleteAsync(key.name)
+                : duration == null
+                    ? bucket.putAsync(key.name, value)
+                    : bucket.putAsync(key.name, value, duration);
     return call.whenComplete((done, failure) -> {
       if (failure == null) {
         entry.expiryNanos = entry.possible.size() > 1 ? entry.expiryNanos : expiry;
@@ -203,6 +202,18 @@ final class Ledger {
             () -> assertThat(failure).as("the outcome of a write that was read").isNull());
       }
     });
+  }
+
+  private CompletableFuture<Void> update(
+      ConditionalBucket<String, String> bucket, Key key, @Nullable String value) {
+    return bucket
+        .updateAsync(
+            key.name,
+            found -> {
+              requirePossible("an update", key, Stream.ofNullable(found).toList());
+              return value;
+            })
+        .thenAccept(result -> assertThat(result).isEqualTo(value));
   }
 
   private void settle(Key key, String name) {
@@ -269,20 +280,26 @@ final class Ledger {
                 at ->
                     key.model == Model.SIBLINGS
                         ? at.all().getAsync(key.name).thenApply(Versions::values)
-                        : bucketOf(at, key.model)
+                        : at.bucketOf(key.model)
                             .getAsync(key.name)
                             .thenApply(value -> Stream.ofNullable(value).toList()))
-            .thenAccept(values -> {
-              requirePossible("a read through " + process, key, values);
-              String name = values.isEmpty() ? NOTHING : nameOf(values.get(0));
-              Entry entry = entries.get(key);
-              if (key.model == Model.LINEARIZABLE
-                  && !entry.certain.contains(name)
-                  && now() < entry.expiryNanos) {
-                simulation.reached("a read has returned a write in progress");
-                settle(key, name);
-              }
-            }));
+            .thenAccept(values -> observe("a read through " + process, key, values)));
+  }
+
+  /** Checks the result of a read. If it is linearizable, it decides a write in progress. */
+  void observe(String source, Key key, List<String> values) {
+    requirePossible(source, key, values);
+    String name = values.isEmpty() ? NOTHING : nameOf(values.get(0));
+    Entry entry = entries.get(key);
+    if (key.model.isLinearizable() && !entry.certain.contains(name) && now() < entry.expiryNanos) {
+      simulation.reached("a read has returned a write in progress");
+      settle(key, name);
+    }
+  }
+
+  /** Rules out the writes with an unknown outcome, because a later ballot has been decided. */
+  void forgetUndecided(Key key) {
+    entries.get(key).possible.clear();
   }
 
   private CompletableFuture<@Nullable Throwable> outcomeOf(String kind, CompletableFuture<?> call) {
@@ -467,13 +484,13 @@ final class Ledger {
               ? at.all()
                   .scan()
                   .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().values()))
-              : bucketOf(at, model)
+              : at.bucketOf(model)
                   .scan()
                   .collect(Collectors.toMap(Map.Entry::getKey, entry -> List.of(entry.getValue())));
       List<Key> keys = entries.keySet().stream().filter(key -> key.model == model).toList();
       keys.forEach(key -> requirePossible("a scan", key, found.getOrDefault(key.name, List.of())));
       if (keys.stream().allMatch(key -> entries.get(key).possible.isEmpty())) {
-        long size = model == Model.SIBLINGS ? at.all().size() : bucketOf(at, model).size();
+        long size = model == Model.SIBLINGS ? at.all().size() : at.bucketOf(model).size();
         long expiring =
             keys.stream()
                 .filter(key -> found.containsKey(key.name) && now() >= entries.get(key).expiryNanos)

@@ -137,6 +137,8 @@ class MembershipChangeProcessTest {
     client = cluster.connect();
     awaitStatus(ClusterStatus::isHealthy);
     Bucket<String, String> bucket = client.bucket("data", String.class, String.class);
+    Bucket<String, String> conditional =
+        client.conditionalBucket("swaps", String.class, String.class);
     List<String> keys =
         IntStream.range(0, COLD_KEYS + DELETED_KEYS).mapToObj(key -> "cold " + key).toList();
     Map<String, String> expected = new HashMap<>();
@@ -151,10 +153,12 @@ class MembershipChangeProcessTest {
         .until(() -> !bucket.explain(keys.get(keys.size() - 1)).toString().contains("tombstone"));
 
     for (int round = 0; round < Integer.getInteger("ashlar.kv.rounds", rounds); round++) {
-      try (RecordedLoad load = new RecordedLoad(bucket, "hot " + round + ".", random)) {
+      try (RecordedLoad load = new RecordedLoad(bucket, "hot " + round + ".", random);
+          RecordedLoad swaps = new RecordedLoad(conditional, "swapped " + round + ".", random)) {
         String story = moveWith(faults.get(round % faults.size()));
         System.out.printf(
-            "round %d: %s; linearizable with %s%n", round + 1, story, load.assertLinearizable());
+            "round %d: %s; linearizable with %s, and in a conditional bucket with %s%n",
+            round + 1, story, load.assertLinearizable(), swaps.assertLinearizable());
       }
       Map<String, String> found = new HashMap<>();
       retry(() -> found.putAll(bucket.getAll(keys)));

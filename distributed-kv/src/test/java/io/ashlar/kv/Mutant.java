@@ -57,7 +57,8 @@ enum Mutant {
       "Integer.bitCount(replicas & targetMask) >= requiredTargets",
       "true"),
   OLD_REPLICAS_FORM_A_QUORUM_AFTER_THE_SWITCH(
-      scripted(BucketStorage.MEMORY, Scripts::oldReplicasFormNoQuorumAfterTheSwitch, "outdated epoch"),
+      scripted(
+          BucketStorage.MEMORY, Scripts::oldReplicasFormNoQuorumAfterTheSwitch, "outdated epoch"),
       "replica/CallServer",
       "epoch == local.topology.epoch()",
       "true"),
@@ -107,7 +108,10 @@ enum Mutant {
       "needsSync |= isSynced;",
       ""),
   KEEPS_THE_SIBLINGS_THAT_WERE_READ(
-      episodic(Episode.CONCURRENT_CALLS, "was replaced"), "replica/CallServer", "known.merge(0, context, 0)", "known"),
+      episodic(Episode.CONCURRENT_CALLS, "was replaced"),
+      "replica/CallServer",
+      "known.merge(0, context, 0)",
+      "known"),
   CHECKS_THE_EPOCH_ONLY_WHEN_A_PULL_STARTS(
       new Check(
           variant ->
@@ -122,6 +126,31 @@ enum Mutant {
       "return true; }\n"
           + "private void start(HeldShard held, HeldShard.Source source) {\n"
           + "if (source.due != null && source.due.epoch() != local.topology.epoch()) source.due = null;"),
+  ACCEPTS_BELOW_A_PROMISE(
+      episodic(Episode.RIVAL_PROPOSERS, "linearizable"),
+      "replica/CallServer",
+      "isPreempted(shard, stored, cell)",
+      "false"),
+  APPLIES_A_PREEMPTED_WRITE_AGAIN(
+      episodic(Episode.RIVAL_PROPOSERS, "linearizable"),
+      "coordinator/Proposal",
+      "newest.compareTags(first) > 0 ||",
+      ""),
+  READS_A_VALUE_BELOW_A_PROMISE(
+      episodic(Episode.UNDECIDED_WRITES, "lacks"),
+      "coordinator/ReadOperation",
+      "cell != null && cell.hasPromise()",
+      "false"),
+  SCANS_AN_UNDECIDED_VALUE(
+      episodic(Episode.UNDECIDED_WRITES, "lacks"),
+      "bucket/Scanner",
+      "page.undecided()",
+      "java.util.List.<byte[]>of()"),
+  STARTS_A_RIVAL_WHILE_CONNECTING(
+      episodic(Episode.CONTENTION, "UnknownOutcome"),
+      "coordinator/QuorumOperation",
+      "coordinator.isConnecting()",
+      "false"),
   EXPIRES_BY_ITS_OWN_CLOCK(
       episodic(Episode.WRONG_CLOCK, "lacks"),
       "replica/TombstonePurger",

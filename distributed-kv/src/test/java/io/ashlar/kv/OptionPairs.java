@@ -24,7 +24,7 @@ final class OptionPairs {
   /** So many consecutive seeds have every pair of the cluster's options. */
   static final int SEEDS = 16;
 
-  private static final int BUCKETS = 10;
+  private static final int BUCKETS = 12;
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(3);
 
   /** The options of a cluster, each of which has its default or another value. */
@@ -73,6 +73,7 @@ final class OptionPairs {
 
     boolean isValid(boolean hasDirectories) {
       return !(expires && model == Model.SIBLINGS)
+          && (model != Model.CONDITIONAL || (read == Quorum.MAJORITY && write == Quorum.MAJORITY))
           && (hasDirectories || storage == BucketStorage.MEMORY);
     }
 
@@ -175,7 +176,9 @@ final class OptionPairs {
     stage.drawDelays(List.of(1, 3, 8));
     Map<String, Choice> buckets = new TreeMap<>();
     for (int i = 0; i < BUCKETS; i++) {
-      Choice choice = stage.any(choicesOf(seed));
+      Model model = Model.values()[i % Model.values().length];
+      Choice choice =
+          stage.any(choicesOf(seed).stream().filter(each -> each.model == model).toList());
       buckets.put("bucket " + i, choice);
       use("bucket " + i, choice);
       pairsOf(seed, choice).forEach(stage.simulation::reached);

@@ -30,7 +30,10 @@ final class OrderingEpisodes {
     stage.form();
     for (int round = 0; round < 5; round++) {
       Key key =
-          stage.ledger.newKey(round < 4 ? Model.LINEARIZABLE : stage.any(List.of(Model.values())));
+          stage.ledger.newKey(
+              round < 4
+                  ? Model.LINEARIZABLE
+                  : stage.any(List.of(Model.LINEARIZABLE, Model.LAST_WRITE_WINS, Model.SIBLINGS)));
       Change change = stage.any(List.of(Change.PUT, Change.PUT, Change.DELETE));
       stage.ledger.valueBytes = stage.any(List.of(5, 1_000));
       if (change == Change.DELETE || key.model() == Model.SIBLINGS || stage.random.nextBoolean()) {

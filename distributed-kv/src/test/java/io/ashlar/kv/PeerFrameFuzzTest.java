@@ -9,6 +9,7 @@ import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.protocol.Swap;
 import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Model;
@@ -142,7 +143,7 @@ public class PeerFrameFuzzTest {
         byte[] key = KeyLayout.of(bucket.id(), topology.partitions(), name);
         long newest =
             switch (bucket.model()) {
-              case LINEARIZABLE -> topology.counterBase() + 1 + step;
+              case LINEARIZABLE, CONDITIONAL -> topology.counterBase() + 1 + step;
               case LAST_WRITE_WINS -> HybridLogicalClock.timestamp(attackerMillis.getAsLong(), 0);
               case SIBLINGS -> 1 + step / 10;
             };
@@ -199,6 +200,10 @@ public class PeerFrameFuzzTest {
                 ? Cell.siblings(counter, siblings)
                 : Cell.value(new byte[1], Cell.NEVER).stamp(counter, 1, 0);
         samples.add(batch(Lane.MEMORY, topology, MessageType.STORE, key, cell.toByteArray()));
+      }
+      for (Cell next : List.of(Cell.value(new byte[1], Cell.NEVER), Cell.tombstone())) {
+        byte[] swap = new Swap(0, Swap.fingerprint(Cell.tombstone()), next).encode();
+        samples.add(batch(Lane.COORDINATOR, topology, MessageType.PROPOSE, key, swap));
       }
       Request define =
           new Request.Define("new", bucket.model(), null, 0, bucket.key(), bucket.key());

@@ -9,7 +9,9 @@ import io.ashlar.testkit.history.Reply;
 import io.ashlar.testkit.random.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -17,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Threads that read, write and delete a few hot keys, and record what they see. */
 final class RecordedLoad implements AutoCloseable {
@@ -30,6 +33,7 @@ final class RecordedLoad implements AutoCloseable {
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final AtomicInteger rejected = new AtomicInteger();
   private final AtomicInteger uncertain = new AtomicInteger();
+  private final Map<String, String> lastRead = new ConcurrentHashMap<>();
   private final Bucket<String, String> bucket;
   private final String keyPrefix;
 
@@ -45,6 +49,10 @@ final class RecordedLoad implements AutoCloseable {
   private void call(SeededRandom random) {
     String key = keyPrefix + random.nextInt(KEYS);
     String value = Long.toHexString(random.nextLong());
+    if (bucket instanceof ConditionalBucket<String, String> conditional && random.nextBoolean()) {
+      callConditionally(conditional, key, value, random);
+      return;
+    }
     switch (random.nextInt(5)) {
       case 0 ->
           record(
@@ -64,8 +72,44 @@ final class RecordedLoad implements AutoCloseable {
     }
   }
 
+  private void callConditionally(
+      ConditionalBucket<String, String> conditional,
+      String key,
+      String value,
+      SeededRandom random) {
+    String seen = lastRead.getOrDefault(key, "none");
+    switch (random.nextInt(4)) {
+      case 0 ->
+          record(
+              new KeyValueModel.CompareAndSet(key, "", value),
+              () -> Reply.doneIf(conditional.putIfAbsent(key, value)));
+      case 1 ->
+          record(
+              new KeyValueModel.CompareAndSet(key, seen, value),
+              () -> Reply.doneIf(conditional.compareAndSet(key, seen, value)));
+      case 2 ->
+          record(
+              new KeyValueModel.CompareAndSet(key, seen, ""),
+              () -> Reply.doneIf(conditional.compareAndDelete(key, seen)));
+      default ->
+          record(
+              new KeyValueModel.Append(key, value),
+              () -> {
+                lastRead.put(
+                    key, conditional.update(key, old -> Objects.toString(old, "") + value));
+                return Reply.done();
+              });
+    }
+  }
+
   private void read(String key) {
-    record(new KeyValueModel.Get(key), () -> Reply.value(Objects.toString(bucket.get(key), "")));
+    record(new KeyValueModel.Get(key), () -> Reply.value(Objects.toString(get(key), "")));
+  }
+
+  private @Nullable String get(String key) {
+    String value = bucket.get(key);
+    lastRead.put(key, Objects.toString(value, "none"));
+    return value;
   }
 
   private void record(KeyValueModel.Input input, Supplier<Reply<String>> action) {

@@ -9,7 +9,6 @@ import io.ashlar.kv.storage.MemoryStore;
 import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.testkit.simulation.CrashKind;
-import io.ashlar.testkit.simulation.Disturbance;
 import io.ashlar.testkit.simulation.Latency;
 import io.ashlar.testkit.simulation.LinkConditions;
 import io.ashlar.testkit.simulation.Simulation;
@@ -18,9 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +59,7 @@ final class Scripts {
     scripts.put("n0", "warm", "up");
     scripts.nodes.call("n0", at -> at.last().getAsync("warm"));
     scripts.nodes.call("n0", at -> at.all().getAsync("warm"));
+    scripts.nodes.call("n0", at -> at.conditional().getAsync("warm"));
     scripts.nodes.await("all agree", scripts.nodes::haveConverged);
     return scripts;
   }

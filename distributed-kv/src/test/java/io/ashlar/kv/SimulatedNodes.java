@@ -6,6 +6,7 @@ import io.ashlar.kv.node.Machine;
 import io.ashlar.kv.node.Server;
 import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.topology.Member;
+import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Connection;
@@ -70,7 +71,13 @@ final class SimulatedNodes implements NodeProgram {
       KvStore store,
       Bucket<String, String> linear,
       Bucket<String, String> last,
-      SiblingBucket<String, String> all) {}
+      SiblingBucket<String, String> all,
+      ConditionalBucket<String, String> conditional) {
+    /** Returns the bucket of a model that has no siblings. */
+    Bucket<String, String> bucketOf(Model model) {
+      return model == Model.LINEARIZABLE ? linear : model == Model.CONDITIONAL ? conditional : last;
+    }
+  }
 
   /** Ends a blocking call whose process has crashed. */
   static final class ProcessDied extends RuntimeException {
@@ -149,7 +156,7 @@ final class SimulatedNodes implements NodeProgram {
   /** The partition count with which the cluster forms. */
   int partitions = 4;
 
-  /** The options of the three buckets that each process opens. */
+  /** The options of the buckets that each process opens. */
   BucketOptions bucketOptions = BucketOptions.ofDefaults();
 
   boolean hasDirectories = true;
@@ -269,7 +276,8 @@ final class SimulatedNodes implements NodeProgram {
                 String.class,
                 String.class,
                 usual.withConsistency(Consistency.LAST_WRITE_WINS)),
-            store.siblingBucket("all", String.class, String.class, usual)));
+            store.siblingBucket("all", String.class, String.class, usual),
+            store.conditionalBucket("conditional", String.class, String.class, usual)));
   }
 
   private KvNodeBuilder nodeBuilder(SimulatedNode node, String[] members) {

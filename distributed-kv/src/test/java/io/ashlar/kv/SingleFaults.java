@@ -95,6 +95,7 @@ final class SingleFaults {
                     at.all()
                         .getAsync(key)
                         .thenCompose(old -> at.all().putAsync(key, value, old.context()))
+                        .thenCompose(done -> at.conditional().updateAsync(key, old -> value))
                         .thenCompose(done -> at.linear().putAsync(key, value))
                         .thenCompose(done -> at.linear().getAsync(key)));
         assertThat(read)

@@ -117,7 +117,7 @@ final class Stage {
     return this;
   }
 
-  /** Starts the nodes and the client, and waits until the three buckets exist. */
+  /** Starts the nodes and the client, and waits until the buckets exist. */
   void form() {
     if (backgrounds.contains(Background.MOVE)) {
       founders = replicas; // The receiver then gains every partition.
@@ -139,7 +139,8 @@ final class Stage {
             "n0",
             at ->
                 CompletableFuture.allOf(
-                    at.linear().getAsync(""), at.last().getAsync(""), at.all().getAsync("")))
+                        at.linear().getAsync(""), at.last().getAsync(""), at.all().getAsync(""))
+                    .thenCompose(done -> at.conditional().getAsync("")))
         .join();
     run(300);
     simulation.reached(replicas + " replicas");
@@ -246,7 +247,9 @@ final class Stage {
   }
 
   void delay(String from, String to, int millis) {
-    simulation.network().conditions(from, to, Scripts.delay(millis + (to.equals(laggard) ? LAG_MILLIS : 0)));
+    simulation
+        .network()
+        .conditions(from, to, Scripts.delay(millis + (to.equals(laggard) ? LAG_MILLIS : 0)));
   }
 
   /** Gives each direction of each link one of some delays. */

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ final class Workload {
   private static final int HOT_KEYS = 2;
   private static final int KEYS = 14;
 
+  /** Keeps the keys of the conditional bucket apart in the history. */
+  static final String CONDITIONAL = "conditional ";
+
   /** A call never ends if its process dies. */
   private static final long PATIENCE_SECONDS = 7;
 
@@ -48,9 +52,13 @@ final class Workload {
   /** Reads of some time ago, for slow writers. */
   private final Map<String, Versions<String>> oldReads = new HashMap<>();
 
+  /** A recent value of each conditional key, so that about half of the conditions hold. */
+  private final Map<String, String> guesses = new HashMap<>();
+
   private @Nullable String violation;
   private boolean isCalling = true;
   private boolean expectsFullDisks;
+  private boolean isConditionalOnly;
   private int maxPauseMillis = 250;
   private String padding = "";
   private int written;
@@ -74,6 +82,10 @@ final class Workload {
     padding = " ".repeat(paddingBytes);
     start();
     start();
+  }
+
+  void useOnlyTheConditionalBucket() {
+    isConditionalOnly = true;
   }
 
   void expectFullDisks() {
@@ -125,6 +137,9 @@ final class Workload {
   }
 
   private CompletableFuture<?> anyCall(Incarnation at, String key) {
+    if (isConditionalOnly || random.nextInt(4) == 0) {
+      return anyConditionalCall(at.conditional(), CONDITIONAL + key);
+    }
     return switch (random.nextInt(16)) {
       case 0, 1, 2, 3 -> write(at, key, "v" + ++written + padding);
       case 4 -> write(at, key, null);
@@ -150,7 +165,8 @@ final class Workload {
 
   private boolean isExpected(Throwable failure) {
     return (failure instanceof KvException && failure.getClass() != KvException.class)
-        || (expectsFullDisks && failure instanceof OverloadedException);
+        || (failure instanceof OverloadedException
+            && (expectsFullDisks || failure.getMessage().contains("came first")));
   }
 
   private static Throwable causeOf(Throwable failure) {
@@ -210,6 +226,94 @@ final class Workload {
                             violation = REVIVAL + ": " + key + "=" + first;
                           }
                         })));
+  }
+
+  // Conditional
+
+  /** An update appends, so the history would show if it were applied twice. */
+  private CompletableFuture<?> anyConditionalCall(
+      ConditionalBucket<String, String> bucket, String key) {
+    String value = "c" + ++written + padding + ";";
+    String guess = guesses.getOrDefault(key, "none");
+    return switch (random.nextInt(12)) {
+      case 0 ->
+          recorded(
+              "conditional put",
+              new KeyValueModel.Put(key, value),
+              () -> bucket.putAsync(key, value).thenApply(done -> guessed(key, value, true)));
+      case 1 ->
+          recorded(
+              "conditional delete",
+              new KeyValueModel.Delete(key),
+              () -> bucket.deleteAsync(key).thenApply(done -> Reply.done()));
+      case 2 ->
+          recorded(
+              "putIfAbsent",
+              new KeyValueModel.CompareAndSet(key, "", value),
+              () ->
+                  bucket
+                      .putIfAbsentAsync(key, value)
+                      .thenApply(isDone -> guessed(key, value, isDone)));
+      case 3, 4 ->
+          recorded(
+              "compareAndSet",
+              new KeyValueModel.CompareAndSet(key, guess, value),
+              () ->
+                  bucket
+                      .compareAndSetAsync(key, guess, value)
+                      .thenApply(isDone -> guessed(key, value, isDone)));
+      case 5 ->
+          recorded(
+              "compareAndDelete",
+              new KeyValueModel.CompareAndSet(key, guess, ""),
+              () -> bucket.compareAndDeleteAsync(key, guess).thenApply(Reply::doneIf));
+      case 6, 7 ->
+          recorded(
+              "update",
+              new KeyValueModel.Append(key, value),
+              () ->
+                  bucket
+                      .updateAsync(key, old -> Objects.toString(old, "") + value)
+                      .thenApply(result -> guessed(key, result, true)));
+      default -> readConditional(bucket, key);
+    };
+  }
+
+  private CompletableFuture<?> readConditional(
+      ConditionalBucket<String, String> bucket, String key) {
+    return recorded(
+        "conditional read",
+        new KeyValueModel.Get(key),
+        () ->
+            bucket
+                .getAsync(key)
+                .thenApply(value -> {
+                  guessed(key, value, value != null);
+                  return Reply.value(Objects.toString(value, ""));
+                }));
+  }
+
+  private Reply<String> guessed(String key, String value, boolean isPresent) {
+    if (isPresent) {
+      guesses.put(key, value);
+    }
+    return Reply.doneIf(isPresent);
+  }
+
+  private CompletableFuture<?> recorded(
+      String kind, KeyValueModel.Input input, Supplier<CompletableFuture<Reply<String>>> action) {
+    var call = history.invoke(history.newProcess(), input);
+    return counted(kind, action.get())
+        .whenComplete((reply, failure) -> {
+          if (failure == null) {
+            simulation.reached(kind + (reply.equals(Reply.rejected()) ? " has failed" : ""));
+            call.ok(reply);
+          } else if (hadNoEffect(failure)) {
+            call.fail();
+          } else {
+            call.unknown();
+          }
+        });
   }
 
   // Last write wins
@@ -280,7 +384,10 @@ final class Workload {
                         .mapToObj(i -> "k" + i)
                         .flatMap(key ->
                             Stream.of(
-                                read(at, key), readTimestamped(at, key), readSiblings(at, key)))
+                                read(at, key),
+                                readTimestamped(at, key),
+                                readSiblings(at, key),
+                                readConditional(at.conditional(), CONDITIONAL + key)))
                         .toArray(CompletableFuture<?>[]::new)));
     assertThat(violation).isNull();
     assertThat(reads).isCompleted();

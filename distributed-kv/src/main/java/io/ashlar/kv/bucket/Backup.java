@@ -2,6 +2,7 @@ package io.ashlar.kv.bucket;
 
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.coordinator.Binding;
+import io.ashlar.kv.coordinator.ConditionalWrite;
 import io.ashlar.kv.coordinator.KeyContext;
 import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.coordinator.SiblingWrite;
@@ -249,6 +250,9 @@ public final class Backup {
     if (binding.request.model() == Model.SIBLINGS) {
       KeyContext nothing = KeyContext.of(binding.request.name(), key, null, SiblingSet.EMPTY);
       return new SiblingWrite(runtime.coordinator(), binding, key, nothing, value, 0);
+    } else if (binding.request.model() == Model.CONDITIONAL) {
+      return new ConditionalWrite(
+          runtime.coordinator(), binding, key, Cell.value(value, expiresAt), 0);
     }
     return new WriteOperation(runtime.coordinator(), binding, key, Cell.value(value, expiresAt), 0);
   }

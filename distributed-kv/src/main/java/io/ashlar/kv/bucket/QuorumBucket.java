@@ -3,6 +3,7 @@ package io.ashlar.kv.bucket;
 import io.ashlar.kv.Bucket;
 import io.ashlar.kv.Explanation;
 import io.ashlar.kv.Page;
+import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.coordinator.ReadOperation;
 import io.ashlar.kv.coordinator.WriteOperation;
 import io.ashlar.kv.version.Cell;
@@ -19,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
-public final class QuorumBucket<K, V> implements Bucket<K, V> {
-  private final BucketAccess<K, V> access;
+public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBucket {
+  final BucketAccess<K, V> access;
   private final int readQuorum;
   private final int writeQuorum;
-  private final @Nullable Duration timeToLive;
+  final @Nullable Duration timeToLive;
 
   /** Creates a bucket. A quorum of 0 is a majority. */
   public QuorumBucket(
@@ -118,26 +119,36 @@ public final class QuorumBucket<K, V> implements Bucket<K, V> {
     return duration;
   }
 
-  private WriteOperation putting(K key, V value, @Nullable Duration duration) {
-    if (duration == null || duration.toSeconds() >= Long.MAX_VALUE / 2_000) {
-      return writing(key, Cell.value(access.value(value), Cell.NEVER));
-    }
-    return writing(key, Cell.value(access.value(value), 0)).expiringAfter(duration.toMillis());
+  private Operation<@Nullable Void> putting(K key, V value, @Nullable Duration duration) {
+    long millis = millisOf(duration);
+    return writing(access.key(key), cellOf(value, millis), millis);
   }
 
-  private WriteOperation writing(K key, Cell cell) {
-    return new WriteOperation(
-        access.runtime.coordinator(), access.binding, access.key(key), cell, writeQuorum);
+  /** Returns a time to live, or 0 if it is unlimited. */
+  static long millisOf(@Nullable Duration duration) {
+    return duration == null || duration.toSeconds() >= Long.MAX_VALUE / 2_000
+        ? 0
+        : duration.toMillis();
+  }
+
+  /** Returns a cell without a tag, with room for an expiry if it needs one. */
+  final Cell cellOf(V value, long timeToLiveMillis) {
+    return Cell.value(access.value(value), timeToLiveMillis == 0 ? Cell.NEVER : 0);
+  }
+
+  Operation<@Nullable Void> writing(byte[] key, Cell cell, long timeToLiveMillis) {
+    return new WriteOperation(access.runtime.coordinator(), access.binding, key, cell, writeQuorum)
+        .expiringAfter(timeToLiveMillis);
   }
 
   @Override
   public void delete(K key) {
-    access.runtime.call(writing(key, Cell.tombstone()));
+    access.runtime.call(writing(access.key(key), Cell.tombstone(), 0));
   }
 
   @Override
   public CompletableFuture<@Nullable Void> deleteAsync(K key) {
-    return access.<@Nullable Void>begin(() -> writing(key, Cell.tombstone()));
+    return access.<@Nullable Void>begin(() -> writing(access.key(key), Cell.tombstone(), 0));
   }
 
   @Override

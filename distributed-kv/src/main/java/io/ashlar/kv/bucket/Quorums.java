@@ -18,6 +18,9 @@ public final class Quorums {
     if (quorum < 1 || quorum > actual) {
       throw new IllegalArgumentException(
           name + "=" + quorum + ", must be from 1 to " + actual + ", the replicas");
+    } else if (model == Model.CONDITIONAL) {
+      throw new IllegalArgumentException(
+          name + "=" + quorum + ", but a conditional bucket always uses majorities: set no quorum");
     } else if (model == Model.LINEARIZABLE && 2 * quorum <= actual) {
       throw new IllegalArgumentException(
           "%s=%d of %d replicas need not intersect the majorities of other calls, so the bucket would not be linearizable: use at least %d, or Consistency.LAST_WRITE_WINS"

@@ -3,6 +3,7 @@ package io.ashlar.kv.bucket;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.coordinator.Binding;
 import io.ashlar.kv.coordinator.CountOperation;
+import io.ashlar.kv.coordinator.ReadOperation;
 import io.ashlar.kv.coordinator.ScanOperation;
 import io.ashlar.kv.node.KvRuntime;
 import io.ashlar.kv.protocol.Entries;
@@ -82,8 +83,17 @@ final class Scanner {
   }
 
   private ScanOperation.Result read(int partition, byte @Nullable [] after, int quorum) {
-    return runtime.call(
-        new ScanOperation(runtime.coordinator(), binding, partition, after, quorum));
+    ScanOperation.Result page =
+        runtime.call(new ScanOperation(runtime.coordinator(), binding, partition, after, quorum));
+    try (CallWindow window = new CallWindow(runtime)) {
+      for (byte[] key : page.undecided()) {
+        window.add(
+            () -> new ReadOperation(runtime.coordinator(), binding, KeyLayout.encoded(key), 0),
+            read ->
+                page.cells().compute(key, (unused, old) -> read.isLive() ? read.whole() : null));
+      }
+    }
+    return page;
   }
 
   /** Counts the values. Only partitions whose replicas differ, or have expired values, are read. */

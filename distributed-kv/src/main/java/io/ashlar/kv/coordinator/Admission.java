@@ -45,6 +45,11 @@ public final class Admission {
         name, RETRY_AFTER, name + " has " + state + ". The call had no effect: retry later");
   }
 
+  /** Frees memory that {@link #tryGrow} has reserved outside of any call. */
+  void shrink(long bytes) {
+    budget.release(bytes);
+  }
+
   void release(long bytes) {
     budget.release(bytes);
     calls.release();

@@ -8,6 +8,7 @@ import io.ashlar.kv.link.Links;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.ClusterTime;
 import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.topology.ReplicaSet;
@@ -36,6 +37,7 @@ public final class Coordinator {
   private static final int SLOT_BITS = 20;
   private static final long SLOT_MASK = (1 << SLOT_BITS) - 1;
   private static final int NANOS_PER_MILLI = 1_000_000;
+  private static final long CONNECT_NANOS = 1_000L * NANOS_PER_MILLI;
 
   /** The surroundings of a coordinator. */
   public interface Environment {
@@ -78,6 +80,7 @@ public final class Coordinator {
   private final HybridLogicalClock clock;
   private final ClusterClock clusterClock;
   private final Message response = new Message();
+  private final Proposer proposer = new Proposer(this);
 
   /** The calls in progress. A message names its call by the slot and a round number. */
   private final List<@Nullable Operation<?>> slots = new ArrayList<>();
@@ -95,6 +98,7 @@ public final class Coordinator {
 
   private final BitSet serving = new BitSet();
   private long writer;
+  private long firstTopologyNanos;
 
   /** The only time that the hybrid clock sees, because it would keep one wrong reading for good. */
   private Instant checkedInstant = Instant.EPOCH;
@@ -130,6 +134,11 @@ public final class Coordinator {
   /** Returns whether no quorum has formed yet, and calls still wait for one. For any thread. */
   public boolean isStarting() {
     return isStarting && settings.ticker().getAsLong() - settings.startupEndNanos() < 0;
+  }
+
+  /** Returns whether this process has learned of the members too recently to have dialed them. */
+  boolean isConnecting() {
+    return now - firstTopologyNanos < CONNECT_NANOS;
   }
 
   void endStartup() {
@@ -216,6 +225,10 @@ public final class Coordinator {
 
   void ended(Operation<?> operation, @Nullable Throwable failure) {
     release((int) (operation.number & SLOT_MASK));
+    if (operation instanceof Proposal proposal) {
+      proposer.ended(proposal, failure);
+      return;
+    }
     stats.add(operation.kind(), failure);
     if (!operation.isTimedByCaller) {
       stats.time(operation.kind(), now - operation.startNanos);
@@ -223,12 +236,14 @@ public final class Coordinator {
     environment.deliver(operation);
   }
 
-  /** Handles a batch of responses. */
-  public void receive(Neighbor from, ByteInput batch) {
+  /** Handles a batch of responses and forwarded calls. */
+  public void receive(Neighbor from, long epoch, ByteInput batch) {
     while (response.read(batch)) {
       int slot = (int) (response.call & SLOT_MASK);
       Operation<?> operation = slot < slots.size() ? slots.get(slot) : null;
-      if (operation != null && operation.number == response.call && operation.hasBegun()) {
+      if (response.type == MessageType.PROPOSE) {
+        proposer.handle(from, epoch, response);
+      } else if (operation != null && operation.number == response.call && operation.hasBegun()) {
         operation.onResponse(from, response);
       }
     }
@@ -237,7 +252,9 @@ public final class Coordinator {
   /** Continues with a newer topology. In a new epoch, each call collects its quorum again. */
   public void adopt(Topology next) {
     boolean hasNewEpoch = next.epoch() != topology.epoch();
+    firstTopologyNanos = topology.exists() ? firstTopologyNanos : now;
     topology = next;
+    proposer.adopt(next);
     time = null;
     counters.adopt(next);
     Member self = next.member(name);

@@ -7,7 +7,6 @@ import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
-import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.topology.ReplicaSet;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.kv.version.Cell;
@@ -140,11 +139,15 @@ public final class InspectOperation extends Operation<Explanation> {
               (actor, counter) -> nameOf(bound, actor) + "=" + Topology.formatCounter(counter));
     }
     String counter =
-        bound.bucket().model() == Model.LINEARIZABLE
+        bound.bucket().model().isLinearizable()
             ? "version " + Topology.formatCounter(cell.counter())
             : HybridLogicalClock.toString(cell.counter());
     String writer = nameOf(bound, cell.writer());
-    return counter + " by " + writer + (cell.isTombstone() ? ", a tombstone" : "");
+    return counter
+        + " by "
+        + writer
+        + (cell.isTombstone() ? ", a tombstone" : "")
+        + (cell.hasPromise() ? ", with an undecided write" : "");
   }
 
   private static String nameOf(Binding.Bound bound, long writer) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Operation<T extends @Nullable Object> implements Runnable {
   /** About the memory of a call apart from its key and value. */
-  private static final int OVERHEAD = 400;
+  static final int OVERHEAD = 400;
 
   public final CompletableFuture<T> future = new CompletableFuture<>();
   public final Binding binding;
@@ -34,7 +34,7 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   /** Identifies the present round in messages. Its low bits are a slot of the coordinator. */
   long number;
 
-  private long reservedBytes;
+  long reservedBytes;
   private boolean isDone;
   private @Nullable T result;
   private @Nullable Throwable failure;

@@ -11,6 +11,7 @@ import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
 import io.ashlar.kv.protocol.Rejection;
+import io.ashlar.kv.protocol.Swap;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.topology.ReplicaSet;
 import io.ashlar.network.bytes.ByteOutput;
@@ -46,7 +47,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     /** Asks all replicas. */
     UPDATE,
 
-    /** Asks one current replica, and never twice without a rejection in between. */
+    /** Asks one current replica, and sends no write twice without a rejection in between. */
     ONCE
   }
 
@@ -83,8 +84,8 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   /** How many requests may have changed a replica. */
   int effects;
 
-  private @Nullable Rejection rejection;
-  private String rejecter = "";
+  @Nullable Rejection rejection;
+  String rejecter = "";
 
   QuorumOperation(Coordinator coordinator, Binding binding) {
     super(coordinator, binding);
@@ -145,7 +146,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
 
   /** Returns a requested quorum, raised to a majority in a linearizable bucket. */
   final int atLeastMajority(int requested) {
-    return bound.bucket().model() == Model.LINEARIZABLE && requested <= replicas.required(0)
+    return bound.bucket().model().isLinearizable() && requested <= replicas.required(0)
         ? 0
         : requested;
   }
@@ -206,12 +207,31 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
       return;
     } else if (round == Round.UPDATE) {
       ask(reachable);
+    } else if (isForwarding()) {
+      int live = (coordinator.isConnecting() ? -1 : serving) & replicas.currentMask() & ~rejected;
+      ask(serving & Integer.lowestOneBit((live & ~suspected) == 0 ? live : live & ~suspected));
     } else {
       ask(serving & local & ~suspected);
       ask(serving & addressed & ~suspected);
       ask(serving & ~suspected);
       ask(serving);
     }
+  }
+
+  /**
+   * Returns whether the call is with the {@link Proposer} of its key, which is the first live
+   * replica. A process that is still connecting waits for that one, so as not to start a rival.
+   */
+  private boolean isForwarding() {
+    return round == Round.ONCE && bound.bucket().model() == Model.CONDITIONAL;
+  }
+
+  /** Sends a call to its proposer, which is to give up early enough to report that. */
+  final void propose(Neighbor proposer, Swap swap) {
+    byte[] body = swap.encode();
+    long nanos = Math.max(0, deadlineNanos - coordinator.now) / 4 * 3;
+    ByteOutput batch = coordinator.links.to(proposer, Lane.COORDINATOR, key.length + body.length);
+    Message.write(batch, MessageType.PROPOSE, number, key, nanos, body);
   }
 
   private void ask(int candidates) {
@@ -245,7 +265,8 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     return round == Round.QUERY && (replicas.currentMask() & 1 << position) == 0;
   }
 
-  private boolean hasEffect() {
+  /** Returns whether the requests of this round can make a write visible. */
+  boolean hasEffect() {
     return round != Round.QUERY && kind() == OperationKind.WRITE;
   }
 
@@ -290,22 +311,31 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     Rejection reason = response.rejection();
     if (rejection == null || rejection.isTransient || !reason.isTransient) {
       rejection = reason;
-      rejecter = from.name;
+      boolean isRelayed = isForwarding() && response.culprit() != 0;
+      rejecter = isRelayed ? bound.topology().nameOf(response.culprit()) : from.name;
     }
-    if (hasEffect() && (round == Round.ONCE || reason != Rejection.CATCHING_UP)) {
+    if (hasEffect()
+        && reason != Rejection.UNDECIDED
+        && (round == Round.ONCE || reason != Rejection.CATCHING_UP)) {
       effects--;
+    }
+    if (isForwarding() && !reason.isTransient && reason != Rejection.NO_QUORUM) {
+      abort("");
+      return;
     }
     if (reason.isTransient) {
       paused |= 1 << position;
     } else {
       rejected |= 1 << position;
     }
-    if (reason == Rejection.BELOW_FLOOR) {
-      onBelowFloor(response.counter());
+    if (reason == Rejection.BELOW_FLOOR || reason == Rejection.PREEMPTED) {
+      onOutdated(response.counter());
     } else if (reason == Rejection.DISK_FULL) {
       onDiskFull();
     }
-    if (round == Round.ONCE
+    if (isDone()) {
+      return;
+    } else if (round == Round.ONCE
         && open == 0
         && !replicas.current().equals(bound.table().get(KeyLayout.partition(key)).current())) {
       resume(); // The partition has moved while the request was open.
@@ -314,8 +344,8 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     }
   }
 
-  /** A replica has sealed its shard up to a counter, which the cell does not exceed. */
-  void onBelowFloor(long floor) {}
+  /** A replica has rejected a tag as too old, and would accept one above a counter. */
+  void onOutdated(long counter) {}
 
   /** A replica has no room for the cell on its disk. */
   void onDiskFull() {}
@@ -334,7 +364,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     int position = positionOf(neighbor);
     if (position >= 0 && (open & 1 << position) != 0) {
       open &= ~(1 << position);
-      if (round == Round.ONCE) {
+      if (round == Round.ONCE && hasEffect()) {
         abort(" before the connection with " + neighbor.name + " ended");
       }
     }
@@ -353,6 +383,8 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
         roundNanos = now;
         open = 0;
       }
+    } else if (!hasEffect() && lastAsked != null && lastAsked.isSuspected()) {
+      open = 0; // A read can turn to the next proposer.
     }
     pump();
   }

@@ -5,6 +5,7 @@ import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.Message.Priority;
 import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.protocol.Swap;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.Merge;
@@ -18,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * while only a minority has it, the next read could miss it. So the read first writes it back,
  * unless a quorum has it already (H. Attiya, A. Bar-Noy and D. Dolev, <i>Sharing Memory Robustly in
  * Message-Passing Systems</i>, JACM 1995).
+ *
+ * <p>In a conditional bucket, that write-back repeats the accept round of a {@link Proposal}. If a
+ * replica has promised a greater ballot, the value may still be discarded, so the read goes to the
+ * key's {@link Proposer}.
  */
 public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
   /**
@@ -28,7 +33,12 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
    * @param isLive whether there is a value that has not expired
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Result(@Nullable Cell cell, byte[] value, boolean isLive) {}
+  public record Result(@Nullable Cell cell, byte[] value, boolean isLive) {
+    /** Returns a copy of the cell with its value, or a tombstone if there is no live one. */
+    public Cell whole() {
+      return isLive && cell != null ? cell.withValue(value) : Cell.tombstone();
+    }
+  }
 
   private static final byte[] NO_VALUE = {};
 
@@ -109,6 +119,8 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
   void send(Neighbor replica) {
     if (round == Round.UPDATE) {
       store(replica, number);
+    } else if (round == Round.ONCE) {
+      propose(replica, Swap.READ);
     } else {
       Message.fetch(to(replica, 0), number, key, wantsAllCells || !hasRequestedCell);
       hasRequestedCell = true;
@@ -131,6 +143,10 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
       return;
     }
     Cell cell = response.hasBody() ? response.cell() : null;
+    if (round == Round.ONCE) {
+      keep(reserveUpTo(response.cell().length) ? cell : null);
+      return;
+    }
     digests[position] = digestOf(cell);
     binding.cellBytes = cell == null ? binding.cellBytes : cell.length;
     if (digests[position] != mergedDigest) {
@@ -164,8 +180,11 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
   @Override
   void onQuorum() {
     Cell cell = merged;
-    if (round == Round.UPDATE) {
+    if (round != Round.QUERY) {
       finish(cell);
+      return;
+    } else if (cell != null && cell.hasPromise()) {
+      startRound(Round.ONCE, 0, 0);
       return;
     }
     int holders = 0;
@@ -177,7 +196,7 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
       resume();
     } else if (cell == null || cell.counter() <= floor) {
       finish(cell); // All replicas have everything up to the purge floor.
-    } else if (bound.bucket().model() == Model.LINEARIZABLE && !replicas.isQuorum(holders, 0)) {
+    } else if (bound.bucket().model().isLinearizable() && !replicas.isQuorum(holders, 0)) {
       if (canSend(cell)) {
         coordinator.stats.addRepair();
         startRound(Round.UPDATE, 0, holders);
@@ -210,10 +229,15 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
     }
   }
 
-  /** The replica takes this cell from anti-entropy only, or the key was deleted meanwhile. */
+  /** The replica takes this cell from anti-entropy only, or the key has changed meanwhile. */
   @Override
-  void onBelowFloor(long sealed) {
-    isStale = true;
+  void onOutdated(long counter) {
+    if (round == Round.UPDATE && bound.bucket().model() == Model.CONDITIONAL) {
+      isStale = false;
+      startRound(Round.ONCE, 0, 0);
+    } else {
+      isStale = true;
+    }
   }
 
   /**

@@ -6,12 +6,14 @@ import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.Merge;
 import io.ashlar.network.bytes.ByteInput;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,12 +27,17 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
    * A page.
    *
    * @param cells the live values by stored key
+   * @param undecided the stored keys that a read must settle, because their cells are in doubt
    * @param isLast whether the partition has no further keys
    * @param last the stored key up to which the page is complete, unless it is the last one
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Result(
-      SortedMap<byte[], Cell> cells, boolean isLast, byte[] last, int partitions) {}
+      SortedMap<byte[], Cell> cells,
+      List<byte[]> undecided,
+      boolean isLast,
+      byte[] last,
+      int partitions) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(ScanOperation.class);
 
@@ -116,8 +123,30 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
       }
     }
     warnOfUnreadableCells();
+    List<byte[]> undecided =
+        bound.bucket().model() == Model.CONDITIONAL ? undecidedAmong(cells) : List.of();
     cells.values().removeIf(cell -> !coordinator.isLive(cell));
-    succeed(new Result(cells, end.isEmpty(), end.orElse(key), bound.topology().partitions()));
+    succeed(
+        new Result(
+            cells, undecided, end.isEmpty(), end.orElse(key), bound.topology().partitions()));
+  }
+
+  /** During a move, the future replicas must have a cell too, and a scan cannot see them. */
+  private List<byte[]> undecidedAmong(SortedMap<byte[], Cell> cells) {
+    Map<byte[], Integer> holders = new TreeMap<>(Arrays::compareUnsigned);
+    for (Part part : parts) {
+      for (Entries.Entry entry : part.entries) {
+        Cell newest = cells.get(entry.key());
+        if (newest != null
+            && !newest.hasPromise()
+            && newest.compareTags(Fields.present(entry.cell())) == 0) {
+          holders.merge(entry.key(), 1, Integer::sum);
+        }
+      }
+    }
+    return cells.keySet().stream()
+        .filter(stored -> replicas.isMoving() || holders.getOrDefault(stored, 0) < parts.size())
+        .toList();
   }
 
   private void warnOfUnreadableCells() {

@@ -124,7 +124,7 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   }
 
   @Override
-  void onBelowFloor(long floor) {
+  void onOutdated(long floor) {
     if (!isLinearizable()) {
       coordinator.skipTimestampsUpTo(floor);
     }

@@ -452,7 +452,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       return;
     }
     if (lane == Lane.COORDINATOR) {
-      coordinator.receive(from, batch);
+      coordinator.receive(from, epoch, batch);
     } else if (lane == Lane.CONTROL) {
       while (!forkedStrangers.contains(from.name) && control.read(batch)) {
         onControl(from);

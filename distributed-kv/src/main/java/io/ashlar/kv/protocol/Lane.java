@@ -10,7 +10,7 @@ public enum Lane {
   /** Heartbeats, topologies and requests to change them. */
   CONTROL,
 
-  /** Responses to calls. */
+  /** Responses to calls, and calls that are forwarded to a proposer. */
   COORDINATOR,
 
   /** The replica of buckets in memory, in the event loop. */

@@ -85,7 +85,7 @@ public final class Message {
     return Fields.readEnum(body(), REJECTIONS);
   }
 
-  /** Returns the size of the write that a {@code PROBE} announces, or 0. */
+  /** Returns the size of the write that a {@code PROBE} or {@code PREPARE} announces, or 0. */
   public long growthBytes() {
     return number;
   }
@@ -115,7 +115,22 @@ public final class Message {
     return number;
   }
 
-  /** Returns the purge floor in the response to a {@code FETCH}. */
+  /** Returns how long the sender of a {@code PROPOSE} will wait. */
+  public long timeLeftNanos() {
+    return number;
+  }
+
+  /** Returns whether the response to a {@code PROPOSE} reports a write. */
+  public boolean isApplied() {
+    return number != 0;
+  }
+
+  /** Returns the id of the member that has caused the rejection of a {@code PROPOSE}, or 0. */
+  public int culprit() {
+    return (int) number;
+  }
+
+  /** Returns the purge floor in the response to a {@code FETCH} or {@code PREPARE}. */
   public long purgeFloor() {
     return number;
   }

@@ -45,7 +45,13 @@ public enum MessageType {
   TOPOLOGY,
 
   /** Asks for a change of the topology. */
-  REQUEST;
+  REQUEST,
+
+  /** Asks a replica to promise a ballot, and for its cell. */
+  PREPARE,
+
+  /** Asks a node to carry out a {@link Swap}. It goes to the coordinator's lane. */
+  PROPOSE;
 
   /** Returns whether this is a response. */
   public boolean isResponse() {
@@ -54,6 +60,6 @@ public enum MessageType {
 
   /** Returns whether this is a request of a coordinator to a replica. */
   public boolean isCall() {
-    return !isResponse() && compareTo(COUNT) <= 0;
+    return (!isResponse() && compareTo(COUNT) <= 0) || this == PREPARE;
   }
 }

@@ -23,7 +23,11 @@ public enum Rejection {
   SEALED_SIBLING(true, "has yet to copy an older sibling of this key from the other replicas"),
   DISK_FULL(
       false,
-      "has a full disk: delete values, drop a bucket, free or add disk space, or add nodes. Writes then resume without a restart");
+      "has a full disk: delete values, drop a bucket, free or add disk space, or add nodes. Writes then resume without a restart"),
+  PREEMPTED(true, "has seen a competing write of this key"),
+  NO_QUORUM(false, "reaches too few replicas"),
+  /** A proposer has sent the write to the replicas, and it may take effect. */
+  UNDECIDED(false, "was interrupted while it proposed the write");
 
   /** Whether the same request can succeed a moment later. */
   public final boolean isTransient;

@@ -75,6 +75,9 @@ final class CallServer {
     // A replica that has lost its seal, or never had one, could not recognize a delayed write.
     if (request.type == MessageType.STORE && (isCaughtUp || held.knowsSeal)) {
       store(held, keyOf(request), request.cell(), watermarkOf(request));
+    } else if (request.type == MessageType.PREPARE
+        && (isCaughtUp || (held.knowsSeal && local.isServing()))) {
+      prepare(held, keyOf(request), request.cell(), request.growthBytes());
     } else if (request.type == MessageType.PROBE && local.isServing()) {
       probe(held.shard, request.growthBytes());
     } else if (!isCaughtUp) {
@@ -170,13 +173,19 @@ final class CallServer {
    *     it would only make the replicas differ
    */
   private void store(HeldShard held, byte[] key, Cell cell, Watermark watermark) {
-    if (cell.hasSiblings() != (held.bucket.model() == Model.SIBLINGS) || !cell.isReadable()) {
+    if (cell.hasSiblings() != (held.bucket.model() == Model.SIBLINGS)
+        || !cell.isReadable()
+        || cell.hasPromise()) {
       throw new CodecException("a cell does not fit the bucket " + held.bucket.name());
     }
     Shard shard = held.shard;
     Cell stored = cellToReplace(shard, key);
     if (isFromClient() && !isPlausible(held, cell.counter())) {
       reject(Rejection.COUNTER_AHEAD);
+      return;
+    }
+    if (held.bucket.model() == Model.CONDITIONAL && isPreempted(shard, stored, cell)) {
+      Message.reject(response(0), call, shard.high(), Rejection.PREEMPTED);
       return;
     }
     if (isDelayed(shard, stored, cell)) {
@@ -207,10 +216,45 @@ final class CallServer {
     }
   }
 
+  /**
+   * Promises to accept nothing below a ballot, and responds with the cell. A promise for a value
+   * needs no free space, so that the value can still be deleted when the store is full.
+   */
+  private void prepare(HeldShard held, byte[] key, Cell ballot, long growthBytes) {
+    if (held.bucket.model() != Model.CONDITIONAL || isFromClient()) {
+      throw new CodecException("only nodes prepare, and only in a conditional bucket");
+    }
+    Shard shard = held.shard;
+    Cell stored = shard.get(key);
+    Cell promised = Cell.promising(stored, ballot);
+    if (ballot.counter() <= shard.sealed() || isPreempted(shard, stored, ballot)) {
+      Message.reject(response(0), call, shard.high(), Rejection.PREEMPTED);
+    } else if ((growthBytes > 0 && !local.store.fits(growthBytes, Watermark.NEW_VALUE))
+        || (stored == null && !local.fits(held, null, promised, Watermark.ADMITTED))) {
+      reject(local.full());
+    } else if (admits(promised.length)) {
+      if (stored == null || stored.ballot().compareTags(ballot) < 0) {
+        shard.replace(key, stored, promised);
+      }
+      Message.write(
+          response(promised.length), MessageType.OK, call, null, shard.purged(), promised);
+    }
+  }
+
+  /**
+   * Returns whether a key may have seen a greater ballot. The seal stands in for the ballots that
+   * were purged with their tombstones.
+   */
+  private static boolean isPreempted(Shard shard, @Nullable Cell stored, Cell ballot) {
+    return stored == null
+        ? ballot.counter() <= shard.sealed()
+        : stored.ballot().compareTags(ballot) > 0;
+  }
+
   /** Returns whether an untrusted counter is close enough to what this replica knows. */
   private boolean isPlausible(HeldShard held, long counter) {
     if (held.bucket.model() != Model.LAST_WRITE_WINS) {
-      long base = held.bucket.model() == Model.LINEARIZABLE ? local.topology.counterBase() : 0;
+      long base = held.bucket.model().isLinearizable() ? local.topology.counterBase() : 0;
       return counter - Math.max(held.shard.high(), base) <= MAX_COUNTER_LEAD;
     }
     return counter <= held.shard.high()

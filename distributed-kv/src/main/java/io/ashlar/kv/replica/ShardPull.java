@@ -187,7 +187,7 @@ final class ShardPull {
 
   private boolean wants(byte[] key, Cell tag) {
     Cell stored = shard.get(key);
-    if (tag.hasSiblings()) {
+    if (tag.hasSiblings() || tag.hasPromise() || (stored != null && stored.hasPromise())) {
       return true;
     } else if (stored != null && tag.compareTags(stored) == 0) {
       return !stored.isTombstone(); // Only the whole cell can decide a tie.

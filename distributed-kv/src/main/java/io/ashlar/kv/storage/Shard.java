@@ -83,7 +83,7 @@ public abstract class Shard {
     if (next != null) {
       change += MerkleTree.hash(keyHash, next);
       count(key, next, 1);
-      high = Math.max(high, next.counter());
+      high = Math.max(high, next.ballot().counter());
       noteWork(leaf, next);
     }
     tree.add(leaf, change);
@@ -99,7 +99,7 @@ public abstract class Shard {
 
   private void noteWork(int leaf, Cell cell) {
     if (cell.isTombstone()) {
-      firstTombstone = lower(firstTombstone, leaf, cell.counter());
+      firstTombstone = lower(firstTombstone, leaf, cell.ballot().counter());
     } else if (cell.expiresAt() != Cell.NEVER) {
       firstExpiry = lower(firstExpiry, leaf, cell.expiresAt());
     }
@@ -196,7 +196,7 @@ public abstract class Shard {
 
   /**
    * Turns the expired values of a leaf into tombstones, and removes the tombstones up to the purge
-   * floor.
+   * floor. A tombstone with a promise stays until the floor has passed the promise too.
    *
    * @return how many entries were read and left as they were
    */
@@ -208,12 +208,13 @@ public abstract class Shard {
         leaf,
         prefix,
         (key, cell) -> {
-          if (cell.isTombstone() ? cell.counter() <= purged : !cell.isLive(nowMillis)) {
+          long counter = cell.ballot().counter();
+          if (cell.isTombstone() ? counter <= purged : !cell.isLive(nowMillis)) {
             due.add(key);
           } else {
             kept[0]++;
             first[0] = Math.min(first[0], cell.expiresAt());
-            first[1] = Math.min(first[1], cell.isTombstone() ? cell.counter() : Long.MAX_VALUE);
+            first[1] = Math.min(first[1], cell.isTombstone() ? counter : Long.MAX_VALUE);
           }
           return true;
         });
@@ -225,7 +226,7 @@ public abstract class Shard {
     }
     for (byte[] key : due) {
       Cell cell = Objects.requireNonNull(get(key));
-      replace(key, cell, cell.counter() <= purged ? null : cell.expired());
+      replace(key, cell, cell.ballot().counter() <= purged ? null : cell.expired());
     }
     return kept[0];
   }

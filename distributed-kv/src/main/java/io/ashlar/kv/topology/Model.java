@@ -4,5 +4,11 @@ package io.ashlar.kv.topology;
 public enum Model {
   LINEARIZABLE,
   LAST_WRITE_WINS,
-  SIBLINGS
+  SIBLINGS,
+  CONDITIONAL;
+
+  /** Returns whether tags are logical counters, and calls need majorities. */
+  public boolean isLinearizable() {
+    return this == LINEARIZABLE || this == CONDITIONAL;
+  }
 }

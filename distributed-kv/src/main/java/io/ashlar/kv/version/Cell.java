@@ -9,22 +9,28 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that a replica stores for one key: a view of bytes that it does not own.
  *
  * <pre>
  * offset    size  field; numbers are big-endian
- *      0       1  flags: 1 tombstone, 2 expires, 4 siblings
+ *      0       1  flags: 1 tombstone, 2 expires, 4 siblings, 8 promise
  *      1       8  counter: a logical number, or a hybrid timestamp if the last write wins
  *      9       8  writer: its member id in 16 bits, and its incarnation; 0 for siblings
  *     17  0 or 8  milliseconds since 1970 at which the value expires
- * 17, 25          payload: the version of the value's type in one byte, then the value;
+ *        0 or 16  counter and writer of the promise
+ *                 payload: the version of the value's type in one byte, then the value;
  *                 or a {@link SiblingSet}
  * </pre>
  *
  * <p>Counter and writer are the <i>tag</i> of a write. A coordinator gives each write a tag of its
  * own. Replicas do not rely on that, because the coordinator may be a faulty client.
+ *
+ * <p>In a conditional bucket, the tag is the ballot under which the value was accepted. A
+ * <i>promise</i> is a greater ballot, below which the replica accepts nothing more. It is stored
+ * only until that ballot is accepted. The promise for an absent key is a tombstone with the tag 0.
  */
 public final class Cell {
   /** The expiry of a value without a time to live. */
@@ -44,6 +50,8 @@ public final class Cell {
   private static final int TOMBSTONE = 1;
   private static final int EXPIRES = 2;
   private static final int SIBLINGS = 4;
+  private static final int PROMISE = 8;
+  private static final int TAG_SIZE = 16;
   private static final int COUNTER = 1;
   private static final int WRITER = 9;
 
@@ -71,10 +79,10 @@ public final class Cell {
   public static Cell checked(byte[] array, int offset, int length) {
     Cell cell = new Cell(array, offset, length);
     if (length < HEADER_SIZE
-        || (array[offset] & ~(TOMBSTONE | EXPIRES | SIBLINGS)) != 0
+        || (array[offset] & ~(TOMBSTONE | EXPIRES | SIBLINGS | PROMISE)) != 0
         || length < cell.headerSize() + (cell.isTombstone() ? 0 : 1)
-        || ((array[offset] & EXPIRES) != 0 && array[offset] != EXPIRES)
-        || (array[offset] == TOMBSTONE && length != HEADER_SIZE)
+        || ((array[offset] & EXPIRES) != 0 && (array[offset] & ~PROMISE) != EXPIRES)
+        || ((array[offset] & ~PROMISE) == TOMBSTONE && length != cell.headerSize())
         || cell.counter() < 0
         || cell.counter() > MAX_COUNTER) {
       throw new CodecException("a cell of " + length + " bytes is malformed");
@@ -121,9 +129,42 @@ public final class Cell {
     return this;
   }
 
-  /** Returns the tombstone that replaces this value when it has expired. It has the same tag. */
+  /** Returns the tombstone that replaces this value when it has expired, with tag and promise. */
   public Cell expired() {
-    return tombstone().stamp(counter(), writer(), 0);
+    Cell tombstone = tombstone().stamp(counter(), writer(), 0);
+    return hasPromise() ? promising(tombstone, ballot()) : tombstone;
+  }
+
+  /** Returns a copy of a cell, or of an absent one, that promises the tag of {@code ballot}. */
+  public static Cell promising(@Nullable Cell cell, Cell ballot) {
+    Cell base = cell == null ? tombstone() : cell;
+    ByteBuffer bytes = ByteBuffer.allocate(base.length + (base.hasPromise() ? 0 : TAG_SIZE));
+    bytes.put(base.array, base.offset, base.promiseStart());
+    bytes.putLong(ballot.counter()).putLong(ballot.writer());
+    bytes.put(base.array, base.payloadOffset(), base.length - base.headerSize());
+    return of(bytes.put(0, (byte) (base.flags() | PROMISE)).array());
+  }
+
+  /** Returns a copy without a promise that has the tag of {@code ballot}. */
+  public Cell acceptedAt(Cell ballot) {
+    ByteBuffer bytes = ByteBuffer.allocate(length - (hasPromise() ? TAG_SIZE : 0));
+    bytes.put(array, offset, promiseStart()).put(array, payloadOffset(), length - headerSize());
+    bytes.putLong(COUNTER, ballot.counter()).putLong(WRITER, ballot.writer());
+    return of(bytes.put(0, (byte) (flags() & ~PROMISE)).array());
+  }
+
+  public boolean hasPromise() {
+    return (flags() & PROMISE) != 0;
+  }
+
+  /** Returns a cell whose tag is the greatest ballot that this one has promised or accepted. */
+  public Cell ballot() {
+    if (!hasPromise()) {
+      return this;
+    }
+    Cell ballot = tombstone();
+    System.arraycopy(array, offset + promiseStart(), ballot.array, COUNTER, TAG_SIZE);
+    return ballot;
   }
 
   public int flags() {
@@ -167,6 +208,10 @@ public final class Cell {
   }
 
   private int headerSize() {
+    return promiseStart() + (hasPromise() ? TAG_SIZE : 0);
+  }
+
+  private int promiseStart() {
     return HEADER_SIZE + ((flags() & EXPIRES) == 0 ? 0 : Long.BYTES);
   }
 

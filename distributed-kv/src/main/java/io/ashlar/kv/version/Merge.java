@@ -1,5 +1,6 @@
 package io.ashlar.kv.version;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,9 @@ public final class Merge {
       @Nullable Cell stored, long storedFloor, @Nullable Cell incoming, long incomingFloor) {
     if ((stored != null && stored.hasSiblings()) || (incoming != null && incoming.hasSiblings())) {
       return ofSiblings(stored, storedFloor, incoming, incomingFloor);
+    } else if ((stored != null && stored.hasPromise())
+        || (incoming != null && incoming.hasPromise())) {
+      return ofPromises(stored, storedFloor, incoming, incomingFloor);
     } else if (incoming != null && (stored == null || incoming.compareTags(stored) > 0)) {
       return incoming.counter() > storedFloor ? incoming : stored;
     } else if (stored != null && (incoming == null || incoming.compareTags(stored) < 0)) {
@@ -63,6 +67,26 @@ public final class Merge {
   /** Returns whether a merge has produced anything but the stored cell. */
   public static boolean changes(@Nullable Cell stored, @Nullable Cell merged) {
     return stored != merged;
+  }
+
+  /** Merges the accepted values as usual, and keeps the greater promise until it is redundant. */
+  private static @Nullable Cell ofPromises(
+      @Nullable Cell stored, long storedFloor, @Nullable Cell incoming, long incomingFloor) {
+    Cell merged = of(accepted(stored), storedFloor, accepted(incoming), incomingFloor);
+    for (Cell side : Arrays.asList(stored, incoming)) {
+      if (side != null
+          && side.hasPromise()
+          && (merged == null
+              ? side.ballot().counter() > Math.max(storedFloor, incomingFloor)
+              : side.ballot().compareTags(merged.ballot()) > 0)) {
+        merged = Cell.promising(merged, side.ballot());
+      }
+    }
+    return stored != null && merged != null && stored.compareBytes(merged) == 0 ? stored : merged;
+  }
+
+  private static @Nullable Cell accepted(@Nullable Cell cell) {
+    return cell == null || cell.counter() == 0 ? null : cell.acceptedAt(cell);
   }
 
   private static @Nullable Cell ofSiblings(

@@ -214,6 +214,9 @@ class FormatSamplesTest {
     lines.add(
         KeyContext.of("siblings", new byte[] {1}, null, SiblingSet.EMPTY.with(1, 2, new byte[1]))
             .token());
+    Cell value = Cell.value(new byte[] {7}, 1_000).stamp(5, 1, 0);
+    add("promise", Cell.promising(value, Cell.tombstone().stamp(6, 2, 0)).toByteArray());
+    add("swap", new Swap(1, Swap.fingerprint(value), value).encode());
     Stream.of(
             MessageType.values(),
             Rejection.values(),

@@ -2,7 +2,6 @@ package io.ashlar.kv.tool;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.kv.Bucket;
 import io.ashlar.kv.ClusterChange;
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvClient;
@@ -32,7 +31,7 @@ import picocli.CommandLine.ParseResult;
     scope = CommandLine.ScopeType.INHERIT,
     description = "Runs, uses and administers a replicated key-value store.")
 public final class KvTool {
-  private static final String BUCKET = "A linearizable bucket of strings. Default: default.";
+  private static final String IF_VALUE = "Only if the key has this value.";
   private static final String PLAN = "Prints what would move, and changes nothing.";
   private static final String MEMBER = "NAME=HOST:PORT";
 
@@ -120,35 +119,61 @@ public final class KvTool {
   @Command(description = "Prints a value.")
   int get(
       @Mixin ClientOptions cluster,
-      @Option(names = "--bucket", defaultValue = "default", description = BUCKET) String bucket,
+      @Mixin BucketName bucket,
       @Parameters(paramLabel = "KEY") String key) {
     try (KvClient client = cluster.connect()) {
-      String value = exists(client, bucket) ? strings(client, bucket).get(key) : null;
+      String value = exists(client, bucket.name()) ? bucket.open(client).get(key) : null;
       Optional.ofNullable(value).ifPresent(out::println);
       return value == null ? 1 : 0;
     }
   }
 
-  @Command(description = "Sets a value.")
-  void put(
+  @Command(description = "Sets a value. Exits with 1 if a condition does not hold.")
+  int put(
       @Mixin ClientOptions cluster,
-      @Option(names = "--bucket", defaultValue = "default", description = BUCKET) String bucket,
+      @Mixin BucketName bucket,
+      @Option(names = "--if-absent", description = "Only if the key has no value.")
+          boolean ifAbsent,
+      @Option(names = "--if-value", paramLabel = "OLD", description = IF_VALUE)
+          Optional<String> expected,
       @Parameters(paramLabel = "KEY") String key,
       @Parameters(paramLabel = "VALUE") String value) {
+    if (ifAbsent && expected.isPresent()) {
+      throw new IllegalArgumentException("--if-absent and --if-value exclude each other");
+    }
+    bucket.isConditional |= ifAbsent || expected.isPresent();
     try (KvClient client = cluster.connect()) {
-      strings(client, bucket).put(key, value);
+      if (ifAbsent) {
+        return bucket.openConditional(client).putIfAbsent(key, value) ? 0 : 1;
+      } else if (expected.isPresent()) {
+        return exists(client, bucket.name())
+                && bucket.openConditional(client).compareAndSet(key, expected.get(), value)
+            ? 0
+            : 1;
+      }
+      bucket.open(client).put(key, value);
+      return 0;
     }
   }
 
-  @Command(description = "Deletes a key.")
-  void delete(
+  @Command(description = "Deletes a key. Exits with 1 if a condition does not hold.")
+  int delete(
       @Mixin ClientOptions cluster,
-      @Option(names = "--bucket", defaultValue = "default", description = BUCKET) String bucket,
+      @Mixin BucketName bucket,
+      @Option(names = "--if-value", paramLabel = "OLD", description = IF_VALUE)
+          Optional<String> expected,
       @Parameters(paramLabel = "KEY") String key) {
+    bucket.isConditional |= expected.isPresent();
     try (KvClient client = cluster.connect()) {
-      if (exists(client, bucket)) {
-        strings(client, bucket).delete(key);
+      boolean exists = exists(client, bucket.name());
+      if (expected.isPresent()) {
+        return exists && bucket.openConditional(client).compareAndDelete(key, expected.get())
+            ? 0
+            : 1;
+      } else if (exists) {
+        bucket.open(client).delete(key);
       }
+      return 0;
     }
   }
 
@@ -187,10 +212,6 @@ public final class KvTool {
               .formatted(bucket, status));
     }
     return isListed;
-  }
-
-  private static Bucket<String, String> strings(KvClient client, String bucket) {
-    return client.bucket(bucket, String.class, String.class);
   }
 
   @Command(description = "Prints the nodes. Exits with 1 unless all serve and nothing moves.")

@@ -86,6 +86,23 @@ class KvToolTest {
   }
 
   @Test
+  void conditionsDecideTheExitCode() throws Exception {
+    int port = FreePorts.next();
+    serve("self=a", "members=" + a, "directory=none", "http=localhost:" + port, "partitions=4");
+    awaitReady(port);
+
+    assertThat(client("delete", "--if-value", "1", "eve")).isOne();
+    assertThat(client("put", "--if-absent", "eve", "1")).as(output).isZero();
+    assertThat(client("put", "--if-absent", "eve", "2")).isOne();
+    assertThat(client("put", "--if-value", "2", "eve", "3")).isOne();
+    assertThat(client("put", "--if-value", "1", "eve", "3")).isZero();
+    assertThat(client("get", "--conditional", "eve")).isZero();
+    assertThat(output).isEqualToIgnoringNewLines("3");
+    assertThat(client("delete", "--if-value", "3", "eve")).isZero();
+    assertThat(client("put", "--if-absent", "--if-value", "1", "eve", "3")).isEqualTo(2);
+  }
+
+  @Test
   void storesValuesBacksThemUpAndMovesThemToAnotherNode() throws Exception {
     int port = FreePorts.next();
     serve(

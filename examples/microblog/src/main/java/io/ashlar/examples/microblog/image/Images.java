@@ -10,9 +10,8 @@ import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.kv.Bucket;
 import io.ashlar.kv.BucketOptions;
 import io.ashlar.kv.BucketStorage;
+import io.ashlar.kv.ConditionalBucket;
 import io.ashlar.kv.KvStore;
-import io.ashlar.kv.SiblingBucket;
-import io.ashlar.kv.Versions;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
@@ -44,7 +43,7 @@ public final class Images implements Origin {
     boolean shows(String hash, @Nullable String uploader) throws SQLException;
   }
 
-  private final SiblingBucket<String, Original> originals;
+  private final ConditionalBucket<String, Original> originals;
   private final Bucket<String, byte[]> sizes;
   private final Bucket<String, String> uploaders;
   private final References references;
@@ -59,7 +58,7 @@ public final class Images implements Origin {
     originals =
         Startup.await(
             "the store",
-            () -> store.siblingBucket("originals", String.class, Original.class, synced));
+            () -> store.conditionalBucket("originals", String.class, Original.class, synced));
     sizes = Startup.await("the store", () -> store.bucket("sizes", String.class, byte[].class));
     uploaders =
         Startup.await("the store", () -> store.bucket("uploaders", String.class, String.class));
@@ -81,7 +80,7 @@ public final class Images implements Origin {
       }
       BufferedImage unused = Pictures.decode(file);
       String hash = Hashes.of(file);
-      originals.merge(hash, earlier -> new Original(file, Instant.now()));
+      originals.put(hash, new Original(file, Instant.now()));
       uploaders.put(hash, uploader);
       return hash;
     });
@@ -89,17 +88,16 @@ public final class Images implements Origin {
 
   /** {@return whether the store has the uploaded file, and its content still matches the hash} */
   public boolean isIntact(String hash) {
-    return originals.get(hash).values().stream()
-        .anyMatch(original -> Hashes.of(original.file).equals(hash));
+    Original original = originals.get(hash);
+    return original != null && Hashes.of(original.file).equals(hash);
   }
 
   /** Stores the three sizes of an image, unless it has been collected. Idempotent. */
   public void resize(String hash) throws IOException {
     decoding.run(() -> {
-      if (sizes.get(key(hash, ImageSize.LARGE)) != null) {
-        return;
-      }
-      for (Original original : originals.get(hash).values().stream().limit(1).toList()) {
+      Original original =
+          sizes.get(key(hash, ImageSize.LARGE)) == null ? originals.get(hash) : null;
+      if (original != null) {
         BufferedImage picture = Pictures.decode(original.file());
         for (ImageSize size : ImageSize.values()) {
           sizes.put(key(hash, size), Pictures.encode(picture, size));
@@ -127,21 +125,18 @@ public final class Images implements Origin {
 
   /**
    * Deletes the images that were uploaded before a time, and that no post shows. A concurrent
-   * upload of the same file survives, because a deletion removes only the siblings that it has
-   * read.
+   * upload of the same file survives, because it changes the time that the deletion expects.
    */
   public void collect(Instant uploadedBefore) throws SQLException {
     for (var entries = originals.scan().iterator(); entries.hasNext(); ) {
-      Map.Entry<String, Versions<Original>> entry = entries.next();
+      Map.Entry<String, Original> entry = entries.next();
       String hash = entry.getKey();
-      if (entry.getValue().values().stream()
-              .allMatch(original -> original.uploaded.isBefore(uploadedBefore))
-          && !references.shows(hash, null)) {
+      if (entry.getValue().uploaded.isBefore(uploadedBefore) && !references.shows(hash, null)) {
         // The largest size goes first, because its presence stands for all three.
         Stream.of(ImageSize.LARGE, ImageSize.MEDIUM, ImageSize.SMALL)
             .forEach(size -> sizes.delete(key(hash, size)));
         uploaders.delete(hash);
-        originals.delete(hash, entry.getValue().context());
+        originals.compareAndDelete(hash, entry.getValue());
       }
     }
   }

@@ -1,0 +1,113 @@
+package io.ashlar.kv;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bucket whose writes can depend on the present value of their key.
+ *
+ * <pre>{@code
+ * boolean isMine = owners.putIfAbsent("ada", userId);
+ * boolean isValid = codes.compareAndDelete(phone, code); // true for one caller only
+ * long count = visits.update(page, old -> old == null ? 1 : old + 1);
+ * }</pre>
+ *
+ * <p><b>This interface is a preview.</b> It is exempt from the compatibility promise, so any minor
+ * release may change it and the data of its buckets.
+ *
+ * <p>Every call on a key is linearizable, and always uses a majority of the replicas. A write goes
+ * to the key's first live replica, which decides it with two round trips to a majority, both of
+ * which reach the storage. A read usually takes one round trip, as in other buckets.
+ *
+ * <p>All writes fail in the same ways as {@link #put(Object, Object)}, and take effect at most
+ * once. Contention alone causes no {@link UnknownOutcomeException}. A fault or the move of a
+ * partition can: the write may then have taken effect, or take effect later.
+ *
+ * <p>Two values match if their encoded bytes are the same, or if they are equal after decoding.
+ * Conditional writes use the bucket's {@linkplain BucketOptions#withTimeToLive time to live}, and
+ * an expired value counts as absent. Processes can disagree near the moment of expiry, so a value
+ * with a time to live is not a lock. Thread-safe.
+ *
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
+ */
+public interface ConditionalBucket<K, V> extends Bucket<K, V> {
+  /**
+   * Sets the value of a key that has none.
+   *
+   * @param key the key
+   * @param value the value
+   * @return whether the value was written
+   */
+  boolean putIfAbsent(K key, V value);
+
+  /**
+   * {@return a future of {@link #putIfAbsent}}
+   *
+   * @param key the key
+   * @param value the value
+   */
+  CompletableFuture<Boolean> putIfAbsentAsync(K key, V value);
+
+  /**
+   * Replaces the value of a key if it is the expected one.
+   *
+   * @param key the key
+   * @param expected the value that the key must have; use {@link #putIfAbsent} for none
+   * @param value the new value
+   * @return whether the value was replaced
+   */
+  boolean compareAndSet(K key, V expected, V value);
+
+  /**
+   * {@return a future of {@link #compareAndSet}}
+   *
+   * @param key the key
+   * @param expected the value that the key must have; use {@link #putIfAbsent} for none
+   * @param value the new value
+   */
+  CompletableFuture<Boolean> compareAndSetAsync(K key, V expected, V value);
+
+  /**
+   * Deletes a key if it has the expected value.
+   *
+   * @param key the key
+   * @param expected the value that the key must have
+   * @return whether this call has deleted the key
+   */
+  boolean compareAndDelete(K key, V expected);
+
+  /**
+   * {@return a future of {@link #compareAndDelete}}
+   *
+   * @param key the key
+   * @param expected the value that the key must have
+   */
+  CompletableFuture<Boolean> compareAndDeleteAsync(K key, V expected);
+
+  /**
+   * Replaces the value of a key atomically with the result of a function.
+   *
+   * <p>The function runs in this process, and again whenever another write came first, so it should
+   * have no side effects. At most one of its results is written. If it throws, nothing is written.
+   * Each attempt has its own timeout. A call that still loses to other writes after one timeout
+   * fails with an {@link OverloadedException}, and had no effect.
+   *
+   * @param key the key
+   * @param function receives the value, or null if there is none, and returns the new value, or
+   *     null to delete the key
+   * @return the result that was written
+   */
+  @Nullable V update(K key, Function<? super @Nullable V, ? extends @Nullable V> function);
+
+  /**
+   * {@return a future of {@link #update}} The function runs on a callback thread.
+   *
+   * @param key the key
+   * @param function receives the value, or null if there is none, and returns the new value, or
+   *     null to delete the key
+   */
+  CompletableFuture<@Nullable V> updateAsync(
+      K key, Function<? super @Nullable V, ? extends @Nullable V> function);
+}

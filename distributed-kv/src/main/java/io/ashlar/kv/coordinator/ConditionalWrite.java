@@ -1,0 +1,96 @@
+package io.ashlar.kv.coordinator;
+
+import io.ashlar.kv.link.Neighbor;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.Swap;
+import io.ashlar.kv.version.Cell;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes to a conditional bucket, by sending the write to the {@link Proposer} of its key. It is
+ * sent again only after a rejection that rules out any effect, so it is applied at most once.
+ */
+public final class ConditionalWrite extends QuorumOperation<@Nullable Void> {
+  private final byte[] encodedKey;
+  private final Cell cell;
+  private final long timeToLiveMillis;
+  private @Nullable Cell expected;
+  private int retries;
+  private @Nullable Cell conflict;
+
+  /** Creates the write of a cell without a tag. A time to live of 0 leaves its expiry as it is. */
+  public ConditionalWrite(
+      Coordinator coordinator,
+      Binding binding,
+      byte[] encodedKey,
+      Cell cell,
+      long timeToLiveMillis) {
+    super(coordinator, binding);
+    this.encodedKey = encodedKey;
+    this.cell = cell;
+    this.timeToLiveMillis = timeToLiveMillis;
+  }
+
+  /**
+   * Makes the write depend on the present value.
+   *
+   * @param value a cell that was read, a new one without a tag, or a tombstone for an absent key
+   * @param lost as {@link Swap#retries}
+   */
+  public ConditionalWrite expecting(Cell value, int lost) {
+    expected = value;
+    retries = lost;
+    return this;
+  }
+
+  /** Returns what the key held instead of the expected value, or null if it has been written. */
+  public @Nullable Cell conflict() {
+    return conflict;
+  }
+
+  @Override
+  public OperationKind kind() {
+    return OperationKind.WRITE;
+  }
+
+  @Override
+  int size() {
+    return encodedKey.length + cell.length + (expected == null ? 0 : expected.length);
+  }
+
+  @Override
+  byte[] keyIn(Binding.Bound definition) {
+    return KeyLayout.of(definition.bucket().id(), definition.topology().partitions(), encodedKey);
+  }
+
+  @Override
+  void resume() {
+    startRound(Round.ONCE, 0, 0);
+  }
+
+  @Override
+  void send(Neighbor proposer) {
+    cell.stamp(0, 0, bound.type());
+    if (timeToLiveMillis > 0) {
+      cell.setExpiresAt(coordinator.time().latestMillis() + timeToLiveMillis);
+    }
+    if (expected != null && expected.counter() == 0) {
+      expected.stamp(0, 0, bound.type());
+    }
+    propose(
+        proposer, new Swap(retries, expected == null ? null : Swap.fingerprint(expected), cell));
+  }
+
+  @Override
+  void accept(int position, Message response) {
+    if (!response.isApplied() && reserve(response.cell().length)) {
+      conflict = response.cell().copy();
+    }
+  }
+
+  @Override
+  void onQuorum() {
+    succeed(null);
+  }
+}

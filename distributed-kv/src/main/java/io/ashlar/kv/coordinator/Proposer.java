@@ -1,0 +1,157 @@
+package io.ashlar.kv.coordinator;
+
+import io.ashlar.kv.OverloadedException;
+import io.ashlar.kv.link.Neighbor;
+import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.Lane;
+import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.protocol.Rejection;
+import io.ashlar.kv.protocol.Swap;
+import io.ashlar.kv.topology.BucketDefinition;
+import io.ashlar.kv.topology.Member;
+import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.topology.Request;
+import io.ashlar.kv.topology.Topology;
+import io.ashlar.kv.version.Cell;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the calls on conditional buckets that are forwarded to this node, with one {@link
+ * Proposal} at a time for each key. Confined to the event loop.
+ *
+ * <p>Two proposals for one key can complete each other's writes, and then neither knows its
+ * outcome. All callers therefore choose the key's first live replica, so that proposals compete
+ * only while processes disagree about which replica that is. Safety rests on the ballots alone.
+ */
+final class Proposer {
+  private final Coordinator coordinator;
+  private final Map<ByteBuffer, Proposal> proposals = new HashMap<>();
+  private final Map<Integer, Binding> bindings = new HashMap<>();
+  private Topology topology = Topology.NONE;
+
+  Proposer(Coordinator coordinator) {
+    this.coordinator = coordinator;
+  }
+
+  void adopt(Topology next) {
+    topology = next;
+    bindings.clear();
+    for (BucketDefinition bucket : next.buckets()) {
+      if (bucket.model() == Model.CONDITIONAL) {
+        Binding binding =
+            new Binding(
+                new Request.Define(
+                    bucket.name(), bucket.model(), null, 0, bucket.key(), bucket.values().get(0)));
+        binding.pin(next);
+        bindings.put(bucket.id(), binding);
+      }
+    }
+  }
+
+  /** Handles a {@code PROPOSE}, which may come from a faulty client. */
+  void handle(Neighbor sender, long epoch, Message request) {
+    byte[] key = request.key;
+    Swap swap = swapOf(request);
+    if (epoch != topology.epoch()) {
+      reject(sender, request.call, Rejection.OTHER_EPOCH, 0);
+      return;
+    } else if (swap == null || !KeyLayout.isValid(key, topology.partitions())) {
+      reject(sender, request.call, Rejection.MALFORMED, 0);
+      return;
+    }
+    Binding binding = bindings.get(KeyLayout.bucket(key));
+    int bytes = Operation.OVERHEAD + key.length + swap.growthBytes();
+    if (binding == null) {
+      reject(sender, request.call, Rejection.OTHER_EPOCH, 0);
+    } else if (coordinator.admission.tryGrow(0, bytes) != null) {
+      reject(sender, request.call, Rejection.BUSY, 0);
+    } else {
+      long deadline = coordinator.now + request.timeLeftNanos();
+      Proposal.Call call = new Proposal.Call(sender, request.call, swap, deadline, bytes);
+      Proposal running = proposals.get(ByteBuffer.wrap(key));
+      if (running == null) {
+        begin(binding, key, new ArrayList<>(List.of(call)));
+      } else {
+        running.waiting.add(call);
+      }
+    }
+  }
+
+  private static @Nullable Swap swapOf(Message request) {
+    try {
+      Swap swap = Swap.read(request.body());
+      return swap.next() != null && swap.next().hasSiblings() ? null : swap;
+    } catch (CodecException e) {
+      return null;
+    }
+  }
+
+  private void begin(Binding binding, byte[] key, List<Proposal.Call> calls) {
+    Proposal proposal = new Proposal(coordinator, binding, key, calls);
+    proposals.put(ByteBuffer.wrap(key), proposal);
+    coordinator.begin(proposal);
+  }
+
+  /** Responds to the calls of a proposal, and begins the next one for its key. */
+  void ended(Proposal proposal, @Nullable Throwable failure) {
+    proposals.remove(ByteBuffer.wrap(proposal.key));
+    coordinator.admission.shrink(proposal.reservedBytes);
+    for (int i = 0; i < proposal.batch.size(); i++) {
+      Proposal.Call call = proposal.batch.get(i);
+      if (failure == null) {
+        respond(call, proposal.verdicts.get(i));
+      } else if (proposal.mayHaveApplied(i)) {
+        reject(call, Rejection.UNDECIDED, 0);
+      } else {
+        reject(call, proposal, failure);
+      }
+    }
+    if (failure != null) {
+      proposal.waiting.forEach(call -> reject(call, proposal, failure));
+    } else if (!proposal.waiting.isEmpty()) {
+      begin(proposal.binding, proposal.key, proposal.waiting);
+    }
+  }
+
+  private void respond(Proposal.Call call, Proposal.Verdict verdict) {
+    Cell found = verdict.isApplied() ? Cell.tombstone() : verdict.found();
+    if (found.length > Operation.OVERHEAD && coordinator.links.isCongested(call.sender().name)) {
+      reject(call, Rejection.BUSY, 0);
+      return;
+    }
+    coordinator.admission.shrink(call.bytes());
+    ByteOutput batch = coordinator.links.to(call.sender(), Lane.COORDINATOR, found.length);
+    Message.write(batch, MessageType.OK, call.number(), null, verdict.isApplied() ? 1 : 0, found);
+  }
+
+  /** Rejects a call on which a failed proposal had no effect. */
+  private void reject(Proposal.Call call, Proposal proposal, Throwable failure) {
+    Rejection reason = proposal.rejection;
+    Member culprit = topology.member(proposal.rejecter);
+    if (reason == Rejection.FULL
+        || reason == Rejection.DISK_FULL
+        || reason == Rejection.PREEMPTED) {
+      reject(call, reason, culprit == null ? 0 : culprit.id());
+    } else {
+      reject(
+          call, failure instanceof OverloadedException ? Rejection.BUSY : Rejection.NO_QUORUM, 0);
+    }
+  }
+
+  private void reject(Proposal.Call call, Rejection reason, int culprit) {
+    coordinator.admission.shrink(call.bytes());
+    reject(call.sender(), call.number(), reason, culprit);
+  }
+
+  private void reject(Neighbor sender, long call, Rejection reason, int culprit) {
+    Message.reject(coordinator.links.to(sender, Lane.COORDINATOR, 0), call, culprit, reason);
+  }
+}

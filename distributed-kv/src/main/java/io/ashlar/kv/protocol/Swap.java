@@ -1,0 +1,57 @@
+package io.ashlar.kv.protocol;
+
+import io.ashlar.kv.version.Cell;
+import io.ashlar.network.bytes.ByteInput;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call on a key of a conditional bucket, as its proposer receives it.
+ *
+ * @param retries how often the caller has lost to other writes, which gives it precedence
+ * @param expected the {@link #fingerprint} that the key must have, or null for any value
+ * @param next the cell to write, without a tag; null for a read
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record Swap(int retries, byte @Nullable [] expected, @Nullable Cell next) {
+  public static final Swap READ = new Swap(0, null, null);
+
+  /**
+   * Identifies a value and the version of its type, or the lack of a value. The hash is a
+   * cryptographic one, because the values may be secrets that an attacker tries to match.
+   */
+  public static byte[] fingerprint(Cell cell) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(Fields.rest(cell.payload()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  /** Returns whether this writes to a key that has a fingerprint. */
+  public boolean appliesTo(byte[] fingerprint) {
+    return next != null && (expected == null || Arrays.equals(expected, fingerprint));
+  }
+
+  /** Returns the size of the new value, or 0 for a read or a deletion. */
+  public int growthBytes() {
+    return next == null || next.isTombstone() ? 0 : next.length;
+  }
+
+  public byte[] encode() {
+    return Fields.encode(out -> {
+      out.writeVarint(retries);
+      out.writeArray(expected);
+      out.writeArray(next == null ? null : next.toByteArray());
+    });
+  }
+
+  public static Swap read(ByteInput in) {
+    int retries = Fields.readInt(in);
+    byte[] expected = in.readArray();
+    byte[] next = in.readArray();
+    return new Swap(retries, expected, next == null ? null : Cell.checked(next, 0, next.length));
+  }
+}

@@ -1,0 +1,129 @@
+package io.ashlar.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.testkit.process.FreePorts;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+/** The rules of single calls. {@link ConditionalEpisodes} has those under contention and faults. */
+class ConditionalBucketTest {
+  record Tags(Set<String> names) {}
+
+  private static final KvNode NODE =
+      KvNode.builder(Cluster.of("ada", "ada=localhost:" + FreePorts.next()))
+          .partitions(2)
+          .timeout(Duration.ofMinutes(1))
+          .build();
+
+  private final ConditionalBucket<String, String> texts =
+      NODE.conditionalBucket("texts", String.class, String.class);
+
+  @AfterAll
+  static void close() {
+    NODE.close();
+  }
+
+  @Test
+  void equalValuesMatchEvenIfTheirBytesDiffer() {
+    ConditionalBucket<String, Tags> tags = NODE.conditionalBucket("tags", String.class, Tags.class);
+    tags.put("post", new Tags(new LinkedHashSet<>(List.of("a", "b"))));
+
+    assertThat(tags.compareAndDelete("post", new Tags(Set.of("a")))).isFalse();
+    assertThat(tags.compareAndDelete("post", new Tags(new LinkedHashSet<>(List.of("b", "a")))))
+        .isTrue();
+  }
+
+  @Test
+  void functionMayChangeTheArrayThatItReceives() {
+    ConditionalBucket<String, byte[]> arrays =
+        NODE.conditionalBucket("arrays", String.class, byte[].class);
+    arrays.put("key", new byte[] {1});
+
+    arrays.update(
+        "key",
+        array -> {
+          array[0]++;
+          return array;
+        });
+
+    assertThat(arrays.compareAndSet("key", new byte[] {2}, new byte[0])).isTrue();
+    assertThat(arrays.putIfAbsent("key", new byte[1])).as("over an empty array").isFalse();
+  }
+
+  @Test
+  void functionThatThrowsWritesNothingAndNullDeletes() {
+    texts.put("key", "value");
+    RuntimeException failure = new IllegalStateException("no");
+
+    assertThatThrownBy(() ->
+            texts.update(
+                "key",
+                old -> {
+                  throw failure;
+                }))
+        .isSameAs(failure);
+
+    assertThat(texts.get("key")).isEqualTo("value");
+    assertThat(texts.update("key", old -> null)).isNull();
+    assertThat(texts.get("key")).isNull();
+  }
+
+  @Test
+  void asynchronousCallsFailTheirFutureInsteadOfThrowing() {
+    assertThat(
+            List.of(
+                texts.putIfAbsentAsync("key", null),
+                texts.compareAndSetAsync("key", "value", null),
+                texts.compareAndDeleteAsync("key", null),
+                texts.updateAsync(null, old -> old)))
+        .allMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  @Test
+  void quorumsAndOtherKindsOfBucketAreRejected() {
+    texts.get("key");
+    BucketOptions quorum = BucketOptions.ofDefaults().withWriteQuorum(3);
+    BucketOptions timestamps =
+        BucketOptions.ofDefaults().withConsistency(Consistency.LAST_WRITE_WINS);
+
+    assertThatThrownBy(() -> texts.withQuorums(2, 2))
+        .hasMessageContaining("always uses majorities");
+    assertThatThrownBy(() -> NODE.conditionalBucket("new", String.class, String.class, quorum))
+        .hasMessageContaining("always uses majorities");
+    assertThatThrownBy(() -> NODE.conditionalBucket("new", String.class, String.class, timestamps))
+        .hasMessageContaining("always linearizable");
+    assertThatThrownBy(() -> NODE.bucket("texts", String.class, String.class))
+        .hasMessageContaining("CONDITIONAL");
+  }
+
+  @Test
+  void conditionalWriteUsesTheTimeToLiveAndAnExpiredValueIsAbsent() {
+    Scripts.run(
+        BucketStorage.MEMORY,
+        script -> {
+          BucketOptions options = BucketOptions.ofDefaults().withTimeToLive(Duration.ofSeconds(2));
+          ConditionalBucket<String, String> codes =
+              script.nodes.callBlocking(
+                  "n0",
+                  store -> store.conditionalBucket("codes", String.class, String.class, options));
+          assertThat(script.<Boolean>call("n0", at -> codes.putIfAbsentAsync("eve", "1"))).isTrue();
+          script.runFor(1_900);
+          assertThat(script.<Boolean>call("n0", at -> codes.putIfAbsentAsync("eve", "2")))
+              .isFalse();
+
+          script.runFor(120);
+
+          assertThat(script.<Boolean>call("n0", at -> codes.compareAndDeleteAsync("eve", "1")))
+              .isFalse();
+          assertThat(script.<Boolean>call("n0", at -> codes.putIfAbsentAsync("eve", "3"))).isTrue();
+        });
+  }
+}
