@@ -53,7 +53,7 @@ record Part(String name, Shape shape, @Nullable Supplier<@Nullable Object> missi
         return new Part(name, shape, shape::absent);
       }
     }
-    if (shape instanceof OptionalShape) {
+    if (shape instanceof OptionalShape || shape.equals(ScalarShape.of(Void.class))) {
       return new Part(name, shape, shape::absent);
     }
     return new Part(

@@ -71,6 +71,7 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
         String.class, plain(String.class, (v, out) -> out.writeExactText(v), ByteInput::readText));
     SHAPES.put(
         byte[].class, plain(byte[].class, (v, out) -> out.writeArray(v), ByteInput::readArray));
+    flagged(Void.class, (v, out) -> {}, ScalarShape::readVoid);
     flagged(UUID.class, ScalarShape::writeUuid, in -> new UUID(in.readLong(), in.readLong()));
     flagged(
         BigInteger.class, (v, out) -> out.writeArray(v.toByteArray()), ScalarShape::readInteger);
@@ -270,6 +271,11 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
 
   private static void writeBoolean(boolean value, ByteOutput out) {
     out.writeByte(value ? 1 : 0);
+  }
+
+  /** A {@code Void} is always null, so its flag is all that may be sent. */
+  private static Void readVoid(ByteInput in) {
+    throw new CodecException("a Void that is not null");
   }
 
   private static short readShort(ByteInput in) {
