@@ -55,9 +55,11 @@ public interface IncomingCall {
   void setResponseMetadata(Metadata metadata);
 
   /**
-   * Adds an action that runs once if the caller gives up, or immediately if the call is already
-   * cancelled. The server never cancels the future of a handler, because other calls may share it.
-   * A handler that owns its future can cancel it in this action.
+   * Adds an action that runs once if the caller gives up, the connection is lost or the deadline
+   * passes, or immediately if that has already happened. The server's own clock ends a call at its
+   * deadline, so this does not depend on a message from the caller. The server never cancels the
+   * future of a handler, because other calls may share it. A handler that owns its future can
+   * cancel it in this action.
    *
    * @param action runs in a thread of the transport and must not block
    */

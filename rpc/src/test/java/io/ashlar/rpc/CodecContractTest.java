@@ -62,7 +62,11 @@ class CodecContractTest {
 
   public record Page<T>(List<T> entries) {}
 
+  public record Result<T>(int code, T data) {}
+
   public interface Echo {
+    Result<Void> envelope(Result<Void> value);
+
     Bean bean(Bean value);
 
     Payment sealed(Payment value);
@@ -111,6 +115,7 @@ class CodecContractTest {
     bean.setName("Ada");
     LocalDateTime time = LocalDateTime.of(2026, 2, 28, 23, 59, 59, 1);
     return Map.ofEntries(
+        Map.entry("envelope", new Result<Void>(204, null)),
         Map.entry("bean", bean),
         Map.entry("sealed", new Cash(new BigDecimal("19.90"))),
         Map.entry("sealedList", new ArrayList<>(List.of(new Card("1")))),

@@ -35,6 +35,9 @@ class RpcSimulationTest {
               "end after responding",
               "never got a slot",
               "took a freed slot",
+              "called again from a callback",
+              "caller fell silent",
+              "caller stopped reading",
               "handler failed",
               "nested call cancelled",
               "rolling restart",
@@ -75,7 +78,7 @@ class RpcSimulationTest {
     SimulationResult result = check.checkReproducible(FIRST);
 
     System.out.println(result);
-    assertThat(result.traceHash()).isEqualTo(0x7013e9829992a68cL);
+    assertThat(result.traceHash()).isEqualTo(0x35d82d72f5fdc039L);
   }
 
   /** With this seed, connections end again and again while a call is overdue. */

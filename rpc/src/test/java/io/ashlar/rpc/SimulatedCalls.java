@@ -10,7 +10,7 @@ import io.ashlar.network.Transport;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.rpc.client.DeadlineWheel;
+import io.ashlar.rpc.call.DeadlineWheel;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.FaultKind;
@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,7 +44,10 @@ import java.util.function.LongSupplier;
  * the steps of their handlers. After each run these must hold:
  *
  * <ul>
- *   <li>each call has ended, not later than its deadline plus two ticks;
+ *   <li>each call has ended, not later than its deadline plus two ticks, although callers call
+ *       again from their callbacks;
+ *   <li>each server has ended its calls by their deadlines too, and has told the handlers. It then
+ *       holds no permit or memory for them, even if the caller has fallen silent;
  *   <li>a call that is not idempotent was executed at most once, at least once if it succeeded, and
  *       not at all if its failure says so. This includes the calls that handlers make;
  *   <li>a call without valid credentials was never executed;
@@ -91,6 +95,9 @@ final class SimulatedCalls {
   /** The id of the calls after the faults, which only have to succeed. */
   private static final int UNCHECKED = -2;
 
+  /** The id of calls that get a large response after a moment. */
+  private static final int LARGE = -3;
+
   interface Ledger {
     CompletableFuture<Receipt> add(int id, byte[] ballast);
 
@@ -128,6 +135,8 @@ final class SimulatedCalls {
   private final Map<Integer, Integer> executions = new HashMap<>();
   private final List<Record> calls = new ArrayList<>();
   private final Map<String, RpcServer> servers = new HashMap<>();
+
+  private final Map<String, Bulkhead> shedders = new HashMap<>();
 
   /** A future would swallow a failed assertion in its callback. */
   private final List<String> violations = new ArrayList<>();
@@ -210,7 +219,9 @@ final class SimulatedCalls {
     });
     checkProgress();
     checkThatAWaitingCallTakesAFreedSlot();
+    checkThatASilentCallerHoldsNothing();
     checkRollingRestart();
+    assertThat(violations).isEmpty();
   }
 
   private RpcServerBuilder serverOf(SimulatedNode node) {
@@ -249,7 +260,9 @@ final class SimulatedCalls {
     }
     if (sheds) {
       simulation.reached("shedder");
-      builder.shedder(Bulkhead.builder(SHEDDER_LIMIT).maxWait(Duration.ZERO).build());
+      Bulkhead shedder = Bulkhead.builder(SHEDDER_LIMIT).maxWait(Duration.ZERO).build();
+      shedders.put(node.name(), shedder);
+      builder.shedder(shedder);
     }
     servers.put(node.name(), (isNonBlocking ? builder.nonBlocking() : builder).build());
   }
@@ -284,7 +297,14 @@ final class SimulatedCalls {
     public CompletableFuture<Receipt> read(int id, byte[] ballast) {
       executions.merge(id, 1, Integer::sum);
       CompletableFuture<Receipt> result = new CompletableFuture<>();
+      watchDeadline(id);
       if (id == HANGING) {
+        return result;
+      }
+      if (id == LARGE) {
+        Receipt large = new Receipt(id, new byte[90_000]);
+        int wait = node.random().nextInt(200, 400);
+        node.executor().schedule(() -> result.complete(large), wait, TimeUnit.MILLISECONDS);
         return result;
       }
       Receipt receipt = new Receipt(id, id == UNCHECKED ? NO_BALLAST : ballast);
@@ -300,6 +320,9 @@ final class SimulatedCalls {
         throw new RpcException(
             RETRYABLE_CODES.get(outcome), "the handler has begun, and then failed");
       }
+      if (outcome == 11) {
+        return result; // It hangs.
+      }
       if (outcome == 10) {
         result.completeExceptionally(new RpcException(StatusCode.UNAVAILABLE, "failed later"));
       }
@@ -313,6 +336,23 @@ final class SimulatedCalls {
         node.executor().schedule(() -> result.complete(receipt), wait, TimeUnit.MILLISECONDS);
       }
       return result;
+    }
+
+    /** The server used to wait for the caller's CANCEL frame, which a silent caller never sends. */
+    private void watchDeadline(int id) {
+      IncomingCall call = RpcServer.currentCall();
+      Set<String> events = new HashSet<>();
+      call.onCancel(() -> events.add("cancelled"));
+      call.onEnd(failure -> events.add(failure == null ? "succeeded" : "failed"));
+      Runnable check =
+          () -> {
+            boolean hasEnded = events.contains("succeeded") || events.contains("failed");
+            if (!hasEnded || (id == HANGING && !events.contains("cancelled"))) {
+              violations.add("after its deadline, the server's call " + id + " had seen " + events);
+            }
+          };
+      long nanos = Deadline.current().leftNanos() + 2 * DeadlineWheel.TICK_NANOS;
+      node.executor().schedule(check, nanos, TimeUnit.NANOSECONDS);
     }
 
     private void checkArrival(Record record, byte[] ballast) {
@@ -416,7 +456,13 @@ final class SimulatedCalls {
             .call(() ->
                 metadata.call(
                     () -> idempotent ? ledger.read(id, ballast) : ledger.add(id, ballast)));
-    future.whenComplete((result, failure) -> end(id, result, failure, ticker.getAsLong()));
+    future.whenComplete((result, failure) -> {
+      end(id, result, failure, ticker.getAsLong());
+      if (calling && random.nextInt(failure == null ? 20 : 3) == 0) {
+        simulation.reached("called again from a callback");
+        call(ticker, false);
+      }
+    });
     if (random.nextInt(20) == 0) {
       simulation
           .node("client")
@@ -531,12 +577,38 @@ final class SimulatedCalls {
     simulation.reached("took a freed slot");
   }
 
+  /** The client is suspended in mid-call, so it neither cancels nor reads. */
+  private void checkThatASilentCallerHoldsNothing() {
+    SimulatedNode node = simulation.node("client");
+    int id = random.nextBoolean() ? HANGING : LARGE;
+    node.executor()
+        .execute(() -> {
+          for (int i = 0; i < 5 * SERVERS.size(); i++) {
+            Deadline.after(Duration.ofMillis(500), node.clock().ticker())
+                .call(() -> VALID.call(() -> ledger.add(id, NO_BALLAST)));
+          }
+        });
+    simulation.runFor(Duration.ofMillis(100));
+    SERVERS.forEach(name -> simulation.network().pause(name, "client"));
+    node.pause();
+    simulation.runFor(Duration.ofSeconds(1));
+    servers.forEach((name, server) ->
+        assertThat(server.engine().handlers().budget().usedBytes())
+            .as("bytes of %s for a silent caller", name)
+            .isZero());
+    assertThat(shedders.values()).allMatch(shedder -> shedder.inFlight() == 0);
+    simulation.network().heal();
+    node.resume();
+    simulation.runFor(Duration.ofSeconds(1));
+    simulation.reached(id == LARGE ? "caller stopped reading" : "caller fell silent");
+  }
+
   /** Calls of up to three seconds go on while each server drains, ends and starts again. */
   private void checkRollingRestart() {
     if (sheds || drainsBriefly || maxCalls < 10) {
       return; // Under these limits, some calls are meant to fail.
     }
-    simulation.runFor(Duration.ofSeconds(40)); // until the ejections of the faults have ended
+    simulation.runFor(Duration.ofSeconds(65)); // until even the longest ejection has ended
     isRestarting = true;
     List<CompletableFuture<Receipt>> results = new ArrayList<>();
     Future<?> traffic =

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * The context that a running handler passes on to its outgoing calls. They inherit its deadline and
  * criticality, and are cancelled with it.
  */
-public abstract class CallScope implements IncomingCall {
+public abstract class CallScope extends DeadlineWheel.Timer implements IncomingCall {
   private static final ThreadLocal<@Nullable CallScope> CURRENT = new ThreadLocal<>();
   private static final Logger LOG = LoggerFactory.getLogger(CallScope.class);
 

@@ -8,10 +8,12 @@ import io.ashlar.rpc.StatusCode;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -33,7 +35,9 @@ final class DeclaredException {
           InterruptedException.class,
           RpcException.class);
 
-  private static final List<Class<?>> MESSAGE_AND_CAUSE = List.of(String.class, Throwable.class);
+  // The values of an exception are its message, its fields and its cause, in this order.
+  private static final int MESSAGE = 0;
+  private static final int FIRST_FIELD = 1;
 
   final Class<?> type;
   private final List<Field> fields = new ArrayList<>();
@@ -41,16 +45,18 @@ final class DeclaredException {
   private final List<Creator> creators = new ArrayList<>();
 
   /**
-   * A constructor whose parameters may be the message and the fields, beginning at an index, or the
-   * message and the cause.
+   * One way to call a constructor.
+   *
+   * @param arguments for each parameter, the index of its value
    */
-  private record Creator(Constructor<?> constructor, int first) {
-    boolean takesCause() {
-      return List.of(constructor.getParameterTypes()).equals(MESSAGE_AND_CAUSE);
-    }
-  }
+  private record Creator(Constructor<?> constructor, List<Integer> arguments) {}
 
   private DeclaredException(Class<?> type, Codec codec) {
+    if (Modifier.isAbstract(type.getModifiers())) {
+      throw new IllegalArgumentException(
+          type.getName()
+              + " is abstract, so a client cannot create it; declare its concrete subclasses instead");
+    }
     this.type = type;
     for (Class<?> owner = type;
         !owner.getName().matches("(javax?|io\\.ashlar\\.resilience)\\..*");
@@ -63,17 +69,15 @@ final class DeclaredException {
     fields.forEach(
         field -> parts.add(new NamedType(field.getName(), field.getGenericType(), field)));
     format = codec.parameters(parts);
-    List<Class<?>> types = fields.stream().<Class<?>>map(Field::getType).toList();
-    if (!types.isEmpty()) {
-      addCreator(types, 1);
-    }
-    addCreator(List.of(String.class), 0);
-    addCreator(List.of(), 0);
-    addCreator(withMessage(types), 0);
-    addCreator(MESSAGE_AND_CAUSE, 0);
+    Stream.of(type.getDeclaredConstructors())
+        .sorted(
+            Comparator.comparingInt(Constructor<?>::getParameterCount)
+                .thenComparing(String::valueOf))
+        .forEach(this::addCreators);
     if (creators.isEmpty()) {
       throw new IllegalArgumentException(
-          type.getName() + " needs a constructor with its fields, its message, both, or nothing");
+          type.getName()
+              + " needs a constructor that takes nothing but its message, its cause and values of its fields, in any order");
     }
     try {
       creators.forEach(creator -> creator.constructor.setAccessible(true));
@@ -84,14 +88,33 @@ final class DeclaredException {
     }
   }
 
-  private void addCreator(List<Class<?>> parameters, int first) {
-    Stream.of(type.getDeclaredConstructors())
-        .filter(each -> List.of(each.getParameterTypes()).equals(parameters))
-        .forEach(each -> creators.add(new Creator(each, first)));
+  /** Any string parameter may be the message, or none of them. */
+  private void addCreators(Constructor<?> constructor) {
+    Class<?>[] parameters = constructor.getParameterTypes();
+    for (int message = -1; message < parameters.length; message++) {
+      List<Integer> arguments = new ArrayList<>();
+      for (int i = 0; i < parameters.length; i++) {
+        boolean isMessage = i == message && parameters[i] == String.class;
+        arguments.add(isMessage ? MESSAGE : indexOfValue(parameters[i], arguments));
+      }
+      Creator creator = new Creator(constructor, arguments);
+      if (!arguments.contains(-1) && !creators.contains(creator)) {
+        creators.add(creator);
+      }
+    }
   }
 
-  private static List<Class<?>> withMessage(List<Class<?>> types) {
-    return Stream.<Class<?>>concat(Stream.of(String.class), types.stream()).toList();
+  /** Returns the index of the first unused field of a type, or else that of the cause, or -1. */
+  private int indexOfValue(Class<?> parameter, List<Integer> used) {
+    for (int i = 0; i < fields.size(); i++) {
+      if (fields.get(i).getType() == parameter && !used.contains(FIRST_FIELD + i)) {
+        return FIRST_FIELD + i;
+      }
+    }
+    boolean isCause =
+        Throwable.class.isAssignableFrom(parameter)
+            && parameter.isAssignableFrom(RpcException.class);
+    return isCause ? FIRST_FIELD + fields.size() : -1;
   }
 
   private static boolean isState(Field field) {
@@ -123,10 +146,10 @@ final class DeclaredException {
   }
 
   Failure toFailure(Throwable thrown) throws IllegalAccessException {
-    @Nullable Object[] values = new @Nullable Object[1 + fields.size()];
-    values[0] = thrown.getMessage();
+    @Nullable Object[] values = new @Nullable Object[FIRST_FIELD + fields.size()];
+    values[MESSAGE] = thrown.getMessage();
     for (int i = 0; i < fields.size(); i++) {
-      values[1 + i] = fields.get(i).get(thrown);
+      values[FIRST_FIELD + i] = fields.get(i).get(thrown);
     }
     String message = type.getSimpleName() + ": " + thrown.getMessage();
     return new Failure(
@@ -143,17 +166,32 @@ final class DeclaredException {
    * wins.
    */
   Throwable create(byte[] detail, Throwable cause) throws ReflectiveOperationException {
-    @Nullable Object[] values = Objects.requireNonNull(Failure.readDescribed(format, detail));
-    String message = (String) values[0];
+    @Nullable Object[] sent = Objects.requireNonNull(Failure.readDescribed(format, detail));
+    @Nullable Object[] values = Arrays.copyOf(sent, sent.length + 1);
+    values[sent.length] = cause;
+    String message = (String) sent[MESSAGE];
+    Throwable closest = null;
+    InvocationTargetException rejection = null;
     for (Creator creator : creators) {
-      Throwable thrown = create(creator, values, cause);
-      if (Objects.equals(thrown.getMessage(), message)) {
-        return thrown;
+      try {
+        values[MESSAGE] = message;
+        Throwable thrown = create(creator, values);
+        if (!Objects.equals(thrown.getMessage(), message) && creator.arguments.contains(MESSAGE)) {
+          values[MESSAGE] = withoutAddedText(message, thrown.getMessage());
+          thrown = create(creator, values);
+        }
+        if (Objects.equals(thrown.getMessage(), message)) {
+          return thrown;
+        }
+        closest = closest == null || closest.getMessage() == null ? thrown : closest;
+      } catch (InvocationTargetException e) {
+        rejection = e; // The constructor may have got its arguments in the wrong order.
       }
     }
-    Creator preferred = creators.get(0);
-    values[0] = withoutAddedText(message, create(preferred, values, cause).getMessage());
-    return create(preferred, values, cause);
+    if (closest == null) {
+      throw Objects.requireNonNull(rejection);
+    }
+    return closest;
   }
 
   /** A constructor such as {@code super("no user " + id)} would add its text a second time. */
@@ -170,15 +208,12 @@ final class DeclaredException {
     return String.join(argument, added).equals(sent) ? argument : sent;
   }
 
-  private Throwable create(Creator creator, @Nullable Object[] values, Throwable cause)
+  private Throwable create(Creator creator, @Nullable Object[] values)
       throws ReflectiveOperationException {
-    int end = creator.first + creator.constructor.getParameterCount();
     Object thrown =
-        creator.takesCause()
-            ? creator.constructor.newInstance(values[0], cause)
-            : creator.constructor.newInstance(Arrays.copyOfRange(values, creator.first, end));
+        creator.constructor.newInstance(creator.arguments.stream().map(i -> values[i]).toArray());
     for (int i = 0; i < fields.size(); i++) {
-      fields.get(i).set(thrown, values[1 + i]);
+      fields.get(i).set(thrown, values[FIRST_FIELD + i]);
     }
     return (Throwable) thrown;
   }

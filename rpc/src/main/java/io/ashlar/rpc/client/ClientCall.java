@@ -12,6 +12,7 @@ import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Attempt;
 import io.ashlar.rpc.call.CallScope;
+import io.ashlar.rpc.call.DeadlineWheel;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.stream.Duplex;
 import io.ashlar.rpc.wire.StatusCodes;
@@ -24,23 +25,37 @@ import org.jspecify.annotations.Nullable;
 /**
  * One attempt of a call.
  *
- * <p>Several threads may want to end it: the connection's thread with a response, the timer, or a
- * caller that gives up. The first one wins ({@link #tryEnd}) and closes the lease, and the others
- * do nothing.
+ * <p>An attempt is in one of three {@linkplain State states}:
  *
- * <p>Until it is sent, an attempt may move from one connection to another. It has at most one owner
- * at a time, which alone may access its mutable fields: the thread that looks for a connection, the
- * queue of calls that wait for one, or the connection.
+ * <ol>
+ *   <li><b>Unsent.</b> It has at most one owner at a time, which alone may access its mutable
+ *       fields: the thread that looks for a connection, the control thread while there is none, or
+ *       the thread of a connection. It may move from one connection to another.
+ *   <li><b>Sent.</b> The connection's thread has begun to write the request, and owns the attempt.
+ *       It becomes unsent again only if the server confirms that it has not read the request.
+ *   <li><b>Ended.</b> The outcome is decided. Any thread may try to {@link #end} the attempt: the
+ *       connection's thread with a response or at the deadline, or a caller that gives up. The
+ *       first one wins, and the others do nothing.
+ * </ol>
+ *
+ * <p>Each change of state is atomic. So a caller that ends an unsent attempt knows that no
+ * connection will send it, and can report it as not executed.
  */
 abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child {
-  private static final VarHandle ENDED;
+  private static final VarHandle STATE;
 
   static {
     try {
-      ENDED = MethodHandles.lookup().findVarHandle(ClientCall.class, "ended", boolean.class);
+      STATE = MethodHandles.lookup().findVarHandle(ClientCall.class, "state", State.class);
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
+  }
+
+  private enum State {
+    UNSENT,
+    SENT,
+    ENDED
   }
 
   /** Finds connections for calls, and keeps the calls that have none. */
@@ -82,13 +97,10 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   /** This attempt as its interceptors have seen it, or null. */
   private @Nullable InterceptedCall intercepted;
 
-  private volatile boolean ended;
+  private volatile State state = State.UNSENT;
 
   /** Read by a caller that gives up. */
   private volatile @Nullable Carrier connection;
-
-  /** Whether a connection keeps the call back, so that it certainly was not sent. */
-  private volatile boolean held;
 
   /** The last one, also after it was closed. */
   private @Nullable Lease lease;
@@ -270,36 +282,24 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     }
   }
 
-  /** Removes the call from a connection that has not sent it. */
-  final void unassign(Outcome outcome) {
-    closeLease(outcome);
+  /** Removes the call from a connection that has not sent it, or whose server has not read it. */
+  final void unassign() {
+    boolean unused = STATE.compareAndSet(this, State.SENT, State.UNSENT);
+    closeLease(Outcome.NONE);
     connection = null;
     moves++;
   }
 
-  /** Called when a connection has no capacity for the call. */
-  final void hold() {
-    held = true;
-  }
-
   /**
-   * Called before the call is sent, unless it {@linkplain #hasEnded has ended} meanwhile. A caller
-   * that gives up ends the call first and then looks whether it is held. So if it finds the call
-   * held, the connection finds it ended, and does not send it.
+   * Returns whether the connection may write the request, which it may not if the call has ended.
    */
-  final void release() {
-    if (held) {
-      held = false;
-    }
+  final boolean tryMarkSent() {
+    return STATE.compareAndSet(this, State.UNSENT, State.SENT);
   }
 
   @Override
   public final boolean hasEnded() {
-    return ended;
-  }
-
-  final boolean tryEnd() {
-    return !ended && ENDED.compareAndSet(this, false, true);
+    return state == State.ENDED;
   }
 
   /** Reports what became of the call to the load balancer; later reports change nothing. */
@@ -310,47 +310,50 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     }
   }
 
-  private void count(@Nullable StatusCode code, long now) {
-    method.stats().add(code, now - startNanos, intercepted == null ? null : intercepted.span());
+  /**
+   * Ends the call, and reports that to the load balancer and the statistics.
+   *
+   * @param code the reason for a failure, or null for a success
+   * @return the previous state, which is {@code ENDED} if another thread was faster
+   */
+  private State end(@Nullable StatusCode code, Outcome outcome, long now) {
+    State previous = (State) STATE.getAndSet(this, State.ENDED);
+    if (previous != State.ENDED) {
+      closeLease(outcome);
+      method.stats().add(code, now - startNanos, intercepted == null ? null : intercepted.span());
+    }
+    return previous;
   }
 
   final void onResult(Decoder<Object> results, ByteInput result, long now) {
-    if (tryEnd()) {
+    if (end(null, Outcome.SUCCESS, now) != State.ENDED) {
       decoder = results;
-      closeLease(Outcome.SUCCESS);
-      count(null, now);
       succeed(result);
     }
   }
 
   final void onFailure(Failure failure, long now) {
-    if (tryEnd()) {
-      // A request that makes each handler throw must not get all servers ejected.
-      closeLease(
-          failure.code() == StatusCode.UNKNOWN
-              ? Outcome.NONE
-              : StatusCodes.outcomeOf(failure.code()));
-      count(failure.code(), now);
+    // A request that makes each handler throw must not get all servers ejected.
+    Outcome outcome =
+        failure.code() == StatusCode.UNKNOWN ? Outcome.NONE : StatusCodes.outcomeOf(failure.code());
+    if (end(failure.code(), outcome, now) != State.ENDED) {
       fail(failure);
     }
   }
 
-  /**
-   * Ends the call because its caller no longer waits. Called by any thread. A call without a
-   * connection was not sent, and will not be, because it has ended.
-   */
+  /** Ends the call because its caller no longer waits. Called by any thread. */
   @Override
   public final void abandon(Failure failure) {
-    if (tryEnd()) {
-      long now = router.now();
-      closeLease(StatusCodes.outcomeOf(failure.code()));
-      count(failure.code(), now);
+    State previous =
+        hasEnded()
+            ? State.ENDED // The usual case, which needs no reading of the clock.
+            : end(failure.code(), StatusCodes.outcomeOf(failure.code()), router.now());
+    if (previous != State.ENDED) {
       Carrier present = connection;
-      boolean isUnsent = present == null || held;
       if (present != null) {
         present.forget(this);
       }
-      fail(isUnsent ? failure.neverSent() : failure);
+      fail(previous == State.UNSENT ? failure.neverSent() : failure);
     }
   }
 

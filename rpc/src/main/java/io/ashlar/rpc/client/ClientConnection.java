@@ -7,6 +7,7 @@ import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.rpc.StatusCode;
+import io.ashlar.rpc.call.DeadlineWheel;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.stream.Duplex;
 import io.ashlar.rpc.stream.ReceiveWindows;
@@ -41,7 +42,12 @@ import org.slf4j.LoggerFactory;
  * pings it before sending a call, and the call waits for the response. Without a response within a
  * second, the connection is reset and the call goes elsewhere.
  *
- * <p>All fields are confined to the connection's thread.
+ * <p><b>States.</b> A connection is <em>active</em> from the start, and sends calls once the
+ * server's preface has arrived. It is <em>checking</em> while calls wait for the response to a
+ * ping. It is <em>draining</em> after a GOAWAY in either direction, or when the client retires it:
+ * unsent calls then move to other connections, and the sent ones finish. It is <em>closed</em> once
+ * the transport has reported its end. The state and all other fields are confined to the
+ * connection's thread.
  */
 final class ClientConnection extends FramedConnection<ClientCall> implements ClientCall.Carrier {
   static final String ENDED_WITHOUT_PREFACE =
@@ -54,6 +60,13 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   private static final long HANDSHAKE_SECONDS = 5;
   private static final long TRUST_CHECK_SECONDS = 1;
+
+  private enum State {
+    ACTIVE,
+    CHECKING,
+    DRAINING,
+    CLOSED
+  }
 
   private final EndpointLink link;
   private final Dispatcher dispatcher;
@@ -81,16 +94,15 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   /** The last stream that the server has executed, as far as it has said so. */
   private int lastExecuted = Integer.MAX_VALUE;
 
-  private boolean draining;
-  private boolean closed;
+  private State state = State.ACTIVE;
+
+  /** Whether the server has responded to a call. */
   private boolean useful;
+
   private long lastReadNanos;
 
   /** When a ping was sent that has no response, or 0. */
   private long pingNanos;
-
-  /** Whether calls wait for the response to the ping. */
-  private boolean checking;
 
   private @Nullable String goAwayReason;
 
@@ -131,7 +143,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   /** The server has broken a rule: no call may wait for the end of this connection. */
   @Override
   protected void goAway(StatusCode code, String reason) {
-    draining = true;
+    beginDraining();
     failure = reason;
     link.retire(this, false);
     super.goAway(code, reason);
@@ -184,7 +196,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       ping();
       connection.flush();
     }
-    if (!draining && now - bornNanos >= link.maxAgeNanos()) {
+    if (!isRetired() && now - bornNanos >= link.maxAgeNanos()) {
       link.replace(this);
     }
     scheduleHeartbeat();
@@ -199,14 +211,25 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   /** Sends no further calls, and closes the connection when those that were sent have ended. */
   void drain() {
     runInThread(() -> {
-      draining = true;
+      beginDraining();
       iterate();
     });
   }
 
+  private void beginDraining() {
+    if (state != State.CLOSED) {
+      state = State.DRAINING;
+    }
+  }
+
+  /** Returns whether the connection will never send another call. */
+  private boolean isRetired() {
+    return state == State.DRAINING || state == State.CLOSED;
+  }
+
   @Override
   protected void transmitQueued() {
-    while (!waiting.isEmpty() && (draining || canTransmit())) {
+    while (!waiting.isEmpty() && (isRetired() || canTransmit())) {
       dispatch(waiting.remove());
     }
     for (ClientCall call = poll(); call != null; call = poll()) {
@@ -215,10 +238,10 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
         continue;
       }
       wheel.add(call, call.deadlineNanos());
-      if (draining || (waiting.isEmpty() && canTransmit())) {
+      if (isRetired() || (waiting.isEmpty() && canTransmit())) {
         dispatch(call);
       } else {
-        call.hold();
+
         waiting.add(call);
       }
     }
@@ -226,11 +249,11 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   @Override
   protected boolean isFinished() {
-    return draining && streams.size() == 0;
+    return isRetired() && streams.size() == 0;
   }
 
   private void dispatch(ClientCall call) {
-    if (draining) {
+    if (isRetired()) {
       move(call);
     } else {
       transmit(call);
@@ -240,13 +263,13 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   /** Returns whether a call can be written now. May begin to check the connection instead. */
   private boolean canTransmit() {
     Preface server = peer;
-    if (checking
+    if (state != State.ACTIVE
         || server == null
         || streams.size() - streamingCalls + countPostponed() >= server.maxCalls()) {
       return false;
     }
     if (streams.size() == 0 && now - lastReadNanos >= settings.keepAliveNanos()) {
-      checking = true;
+      state = State.CHECKING;
       ping();
       long sent = pingNanos;
       ScheduledFuture<?> unused =
@@ -259,7 +282,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   }
 
   private void endCheck(long sent) {
-    if (checking && pingNanos == sent && !hasEnded()) {
+    if (state == State.CHECKING && pingNanos == sent) {
       LOG.info("resets the connection with {}, which was idle", connection.remoteAddress());
 
       reset("no response to a ping after a quiet time");
@@ -269,7 +292,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   /** Gives a call that was not sent to another connection. */
   private void move(ClientCall call) {
     wheel.remove(call);
-    call.unassign(Outcome.NONE);
+    call.unassign();
     if (call.nanosLeft() <= 0) {
       // Otherwise every further wheel could delay the end of the call by another tick.
       String reason = "the connection was closed before the call, and no time is left for another";
@@ -281,7 +304,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   @Override
   protected void transmit(ClientCall call) {
-    call.release();
+
     long left = call.deadlineNanos() - now;
     if (call.hasEnded() || left <= 0) {
       wheel.remove(call);
@@ -309,7 +332,12 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       return;
     }
     if (isPostponed(call, call.length())) {
-      call.hold();
+
+      return;
+    }
+    if (!call.tryMarkSent()) { // Its caller has given up at this very moment.
+      wheel.remove(call);
+      call.closeLease(Outcome.NONE);
       return;
     }
     RemoteMethod method = call.method();
@@ -330,7 +358,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       open(call, duplex);
     }
     if (stream == Integer.MAX_VALUE) {
-      draining = true; // the numbers are used up
+      beginDraining(); // the numbers are used up
       link.retire(this, true);
     }
   }
@@ -489,14 +517,16 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   private void onPong() {
     pingNanos = 0;
-    checking = false;
+    if (state == State.CHECKING) {
+      state = State.ACTIVE;
+    }
   }
 
   private void onGoAway(ByteInput body) {
     lastExecuted = body.readInt();
     StatusCode code = StatusCodes.of(body.readByte());
     goAwayReason = code + ": " + body.readText();
-    draining = true;
+    beginDraining();
     link.retire(this, code == StatusCode.UNAVAILABLE);
     if (code != StatusCode.UNAVAILABLE) {
       LOG.warn("{} ends the connection: {}", connection.remoteAddress(), goAwayReason);
@@ -517,8 +547,8 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     if (!sent) {
       boolean unused = waiting.remove(call);
     }
-    call.onFailure(
-        sent ? Failure.NO_RESPONSE : checking ? Failure.UNCHECKED : Failure.NEVER_SENT, now);
+    Failure unsent = state == State.CHECKING ? Failure.UNCHECKED : Failure.NEVER_SENT;
+    call.onFailure(sent ? Failure.NO_RESPONSE : unsent, now);
     iterate(); // A waiting call may take the place of this one.
   }
 
@@ -553,15 +583,15 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
         release(call);
         call.onFailure(Failure.CLOSED, now);
       }
-      draining = true;
+      beginDraining();
       iterate();
     });
   }
 
   @Override
   protected void onEnd(@Nullable IOException cause) {
-    if (!closed) {
-      closed = true;
+    if (state != State.CLOSED) {
+      state = State.CLOSED;
       if (heartbeat != null) {
         heartbeat.cancel(false);
       }
@@ -588,6 +618,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     for (ClientCall call = poll(); call != null; call = poll()) {
       move(call);
     }
+    wheel.cancelAlarm();
   }
 
   /** Returns what the operator should know about the end of the connection, or null. */

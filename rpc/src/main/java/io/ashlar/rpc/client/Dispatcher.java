@@ -10,6 +10,7 @@ import io.ashlar.network.Transport;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.CallScope;
+import io.ashlar.rpc.call.DeadlineWheel;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.HandOff;
 import java.util.ArrayDeque;

@@ -29,6 +29,10 @@ public final class Admission {
   private static final int STREAM_BYTES = 8 << 10;
   private static final int METADATA_ENTRY_BYTES = 128;
 
+  private static final Failure CALLER_LEFT =
+      Failure.of(
+          StatusCode.CANCELLED, "the caller has cancelled the call or lost its connection", null);
+
   private final Origin origin;
   private final Handlers handlers;
   private final ServerSettings settings;
@@ -160,7 +164,7 @@ public final class Admission {
 
   /** Cancels a call, because its caller has left. */
   public void cancel(ServedCall call) {
-    call.cancel();
+    call.cancel(CALLER_LEFT);
     if (stopWaitingFor(call)) {
       reject(call, Failure.ABANDONED);
     }
@@ -170,7 +174,7 @@ public final class Admission {
   public void abort(ServedCall call, Failure reason) {
     if (stopWaitingFor(call)) {
       reject(call, reason);
-      call.detach();
+      call.closeStreams();
     } else {
       call.abort(reason);
     }
@@ -178,7 +182,7 @@ public final class Admission {
 
   private void reject(ServedCall call, Failure reason) {
     origin.dropBody(call);
-    call.end(reason.notExecuted());
+    call.finish(reason);
   }
 
   /** Returns whether the call's body was still incomplete. */

@@ -40,9 +40,6 @@ public abstract class CallContext extends CallScope implements Traced {
   private volatile Metadata responseMetadata = Metadata.empty();
   private volatile @Nullable Principal principal;
 
-  /** Whether the handler has ended, with its future if it has returned one. */
-  private volatile boolean ended;
-
   /** Completed at the end, if there are listeners. */
   private volatile @Nullable CompletableFuture<@Nullable Failure> outcome;
 
@@ -136,7 +133,7 @@ public abstract class CallContext extends CallScope implements Traced {
    */
   @Override
   public void resume(Runnable continuation) {
-    if (ended && !isAbandoned()) {
+    if (hasEnded() && !isAbandoned()) {
       continuation.run();
       return;
     }
@@ -173,7 +170,7 @@ public abstract class CallContext extends CallScope implements Traced {
             LOG.error("a listener failed at the end of {}", method(), e);
           }
         });
-    if (ended) {
+    if (hasEnded()) {
       ending.complete(failure);
     }
   }
@@ -188,14 +185,12 @@ public abstract class CallContext extends CallScope implements Traced {
         reason, new Attempt(method(), false, false, null, 1, now() - startNanos, messages), false);
   }
 
-  final boolean hasEnded() {
-    return ended;
-  }
+  /** Returns whether the outcome is known: the handler has ended, or will never run. */
+  abstract boolean hasEnded();
 
-  /** Sets the outcome; null is a success. */
-  final void markEnded(@Nullable Failure reason) {
+  /** Sets the failure, before the call has ended or as a shorter form of an earlier one. */
+  final void setFailure(Failure reason) {
     failure = reason;
-    ended = true;
   }
 
   /** Adds the call to its method's statistics, and returns its duration in nanoseconds. */

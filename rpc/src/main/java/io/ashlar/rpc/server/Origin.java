@@ -32,11 +32,17 @@ public interface Origin {
   /** Returns the subject of the caller's certificate, or null. */
   @Nullable Principal peerPrincipal();
 
-  /** Sends the response of a completed call. */
+  /** Returns the size of the largest result that the caller accepts. */
+  default int maxResultBytes() {
+    return Integer.MAX_VALUE;
+  }
+
+  /** Sends the response of a finished call. */
   void enqueue(ServedCall call);
 
   /**
-   * Writes a result immediately. Returns false if the call has to be {@linkplain #enqueue queued}.
+   * Writes a result immediately, and closes the call. Returns false if the call has to be
+   * {@linkplain #enqueue queued}.
    */
   default boolean respondNow(
       ServedCall call, int codec, Format<Object> format, @Nullable Object value) {

@@ -15,6 +15,8 @@ import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.MethodFormats;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.net.InetSocketAddress;
 import java.security.Principal;
 import java.util.Objects;
@@ -29,10 +31,33 @@ import org.jspecify.annotations.Nullable;
  * A call that a server executes: it authenticates the caller, runs the interceptors, decodes the
  * arguments, invokes the handler and queues the response.
  *
- * <p>The thread that ends the handler writes the response into this object and adds the object to
- * the connection's queue. This happens exactly once, whatever the handler, its types and its future
- * throw: without a response, the caller would wait until its deadline, and the call would count
- * against the limit of the connection indefinitely.
+ * <h2>Life cycle</h2>
+ *
+ * A call moves forward through its {@linkplain State states}, and may skip some. Each state has one
+ * owner, which alone moves the call on:
+ *
+ * <ol>
+ *   <li><b>Pending.</b> The call waits for its body, for the permit of a load shedder and for a
+ *       thread, and then passes the authenticator and the interceptors. The connection's thread
+ *       owns it until it hands the call to the executor.
+ *   <li><b>Running.</b> The handler has been invoked. The call belongs to the handler's thread, and
+ *       afterwards to the thread that completes the handler's future or stream.
+ *   <li><b>Finished.</b> The owner has called {@link #finish}, which records the outcome, returns
+ *       the permit and passes the call to the connection's queue.
+ *   <li><b>Responding.</b> The connection's thread has taken the call from that queue, and sends
+ *       the response as soon as the caller can take it.
+ *   <li><b>Closed.</b> The response was sent or dropped. The call holds no memory, and no longer
+ *       counts against the limits of its connection.
+ * </ol>
+ *
+ * <p>Every call ends in {@link #finish}, exactly once, whatever the handler, its types and its
+ * future throw. Otherwise the call would count against the limits indefinitely.
+ *
+ * <p><b>Cancellation</b> is a signal and not a state, because the connection's thread cannot take a
+ * call away from its owner. That thread calls {@link #cancel} when the caller leaves, and {@link
+ * #abort} when the server gives up, for example at the deadline. A pending call then never reaches
+ * its handler, and a running one stops waiting for the handler's future. A handler that blocks
+ * keeps its call running until it returns. In all cases the response is dropped.
  */
 public class ServedCall extends CallContext implements Runnable, Call<@Nullable Object, Exception> {
   private static final ByteOutput NOTHING = new ByteOutput(0);
@@ -45,6 +70,25 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
 
   /** A future with more dependents is shared, and one of the other calls logs its failure. */
   private static final int MAX_DEPENDENTS = 8;
+
+  private static final VarHandle STATE;
+
+  static {
+    try {
+      STATE = MethodHandles.lookup().findVarHandle(ServedCall.class, "state", State.class);
+    } catch (ReflectiveOperationException e) {
+      throw new ExceptionInInitializerError(e);
+    }
+  }
+
+  /** The steps of the life cycle, in their order. */
+  enum State {
+    PENDING,
+    RUNNING,
+    FINISHED,
+    RESPONDING,
+    CLOSED
+  }
 
   /**
    * A method as the calls of one connection use it.
@@ -72,22 +116,15 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
 
   private final MemoryBudget.Reservation memory;
 
-  /** Confined to the connection's thread. */
-  private boolean closed;
+  private volatile State state = State.PENDING;
 
   /** Why the arguments could not be decoded, or null. */
   private volatile @Nullable CodecException malformed;
 
   private @Nullable Object @Nullable [] arguments;
 
-  /** Whether the handler was called, as opposed to the interceptors alone. */
-  private volatile boolean invoked;
-
-  /** Whether the connection's thread has written the response while the handler returned. */
-  private boolean responded;
-
   /** Set while the handler's stage is not done. Cancelling it ends this call, but not the stage. */
-  private volatile @Nullable CompletableFuture<?> pending;
+  private volatile @Nullable CompletableFuture<?> awaited;
 
   /** Completed at the end, if a load shedder waits for that. */
   private @Nullable CompletableFuture<@Nullable Void> permit;
@@ -122,16 +159,13 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     return fits;
   }
 
-  /** Releases the response and the memory. Returns false if that has happened before. */
-  final boolean close() {
-    if (closed) {
-      return false;
-    }
-    closed = true;
-    response = NOTHING;
-    detach();
-    memory.close();
-    return true;
+  final State state() {
+    return state;
+  }
+
+  @Override
+  final boolean hasEnded() {
+    return state.compareTo(State.FINISHED) >= 0;
   }
 
   /** Stops counting the bytes of the request. */
@@ -203,7 +237,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   }
 
   private void rejectOverload(String reason) {
-    end(Failure.rejected(StatusCode.RESOURCE_EXHAUSTED, reason));
+    finish(Failure.rejected(StatusCode.RESOURCE_EXHAUSTED, reason));
   }
 
   @Override
@@ -218,14 +252,14 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   /** Executes the call in the calling thread, which knows the time. */
   private void run(long now) {
     if (isAbandoned() || isExpiredAt(now)) {
-      end(Failure.rejected(StatusCode.DEADLINE_EXCEEDED, "the deadline passed before the call"));
+      finish(Failure.rejected(StatusCode.DEADLINE_EXCEEDED, "the deadline passed before the call"));
       return;
     }
     CallScope outer = enter();
     try {
       onReturn(isStreaming() ? call() : deadline().call(this));
     } catch (Throwable thrown) {
-      fail(thrown);
+      finish(failureOf(thrown));
     } finally {
       leave(outer);
     }
@@ -260,9 +294,12 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   }
 
   private @Nullable Object execute() throws Exception {
-    invoked = true;
-    if (hasEnded()) {
+    // An interceptor may continue the call twice, or in another thread while the call finishes.
+    if (!STATE.compareAndSet(this, State.PENDING, State.RUNNING) && hasEnded()) {
       throw new IllegalStateException("an interceptor has continued a call that has ended");
+    }
+    if (isAbandoned()) { // An abort that saw the call pending has reported it as not executed.
+      throw new CancellationException();
     }
     ByteInput bytes = request;
     if (bytes != null) {
@@ -292,14 +329,14 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
       return;
     }
     CompletableFuture<?> callerLeft = new CompletableFuture<>();
-    pending = callerLeft;
+    awaited = callerLeft;
     // Many calls may share the future for a long time. Unlike other dependents, anyOf removes
     // itself from it, so that calls cannot pile up there by being cancelled.
     CompletableFuture<?> unused =
         CompletableFuture.anyOf(future, callerLeft)
             .whenComplete((value, thrown) -> endWaitingFor(future));
     if (isAbandoned()) {
-      cancelPending();
+      stopAwaiting();
     }
   }
 
@@ -310,82 +347,73 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
             if (thrown == null) {
               succeed(value);
             } else {
-              fail(thrown);
+              finish(failureOf(thrown));
             }
           });
       return;
     }
-    end(cancellation());
+    finish(cancellation());
     if (future.getNumberOfDependents() < MAX_DEPENDENTS) {
       logLateFailure(future, target.formats, method());
     }
   }
 
+  /** Finishes the call with a result, unless that cannot be sent. */
   private void succeed(@Nullable Object value) {
     Format<Object> format = target.formats.result();
-    ServedMethod method = target.method;
-    int expected = method.expectedSize;
-    if (format != null) {
-      try {
-        responded =
-            expected <= SMALL_RESULT
-                && !isAbandoned()
-                && !isStreaming()
-                && responseMetadata().asMap().isEmpty()
-                && origin.respondNow(this, target.formats.codec(), format, value);
-        if (!responded) {
-          ByteOutput out = new ByteOutput(expected + SLACK);
-          format.write(value, out);
-          if (out.size() != expected) {
-            method.expectedSize = out.size();
-          }
-          if (!tryKeep(out)) {
-            end(Failure.OVER_BUDGET);
-            return;
-          }
-        }
-      } catch (Throwable thrown) { // a type that cannot be encoded, or thrown by its code
-        fail(thrown);
-        return;
-      }
+    Failure problem;
+    try {
+      problem = format == null || tryRespondNow(format, value) ? null : keepResult(format, value);
+    } catch (Throwable thrown) { // a type that cannot be encoded, or thrown by its code
+      problem = failureOf(thrown);
     }
-    end(null);
+    finish(problem);
   }
 
-  /**
-   * Keeps an encoded result until the caller takes it. Returns false if there is no memory for
-   * that.
-   */
-  private boolean tryKeep(ByteOutput encoded) {
+  /** If this succeeds, the current thread is the connection's, and has closed the call. */
+  private boolean tryRespondNow(Format<Object> format, @Nullable Object value) {
+    return target.method.expectedSize <= SMALL_RESULT
+        && !isAbandoned()
+        && !isStreaming()
+        && responseMetadata().asMap().isEmpty()
+        && origin.respondNow(this, target.formats.codec(), format, value);
+  }
+
+  /** Encodes a result and keeps it until the caller takes it, or returns why that is impossible. */
+  private @Nullable Failure keepResult(Format<Object> format, @Nullable Object value) {
+    int expected = target.method.expectedSize;
+    ByteOutput encoded = new ByteOutput(expected + SLACK);
+    format.write(value, encoded);
+    if (encoded.size() != expected) {
+      target.method.expectedSize = encoded.size();
+    }
+    int max = origin.maxResultBytes();
+    if (encoded.size() > max) {
+      String reason = "the result has " + encoded.size() + " bytes, the caller accepts " + max;
+      return Failure.of(StatusCode.OUT_OF_RANGE, reason, null);
+    }
     releaseRequest();
     int bytes = encoded.array().length;
     if (bytes > Admission.CALL_BYTES && !memory.tryReserve(bytes)) {
-      return false;
+      return Failure.OVER_BUDGET;
     }
     response = encoded;
-    return true;
+    return null;
   }
 
-  final boolean hasResponded() {
-    return responded;
-  }
-
-  /** Ends the call with an exception of its handler or of an interceptor. */
-  final void fail(Throwable thrown) {
+  /** Logs an exception of the handler or of an interceptor, and returns what the caller learns. */
+  final Failure failureOf(Throwable thrown) {
     CodecException problem = malformed;
     if (problem != null) {
-      end(
-          Failure.rejected(
-              StatusCode.INVALID_ARGUMENT, "the arguments are malformed: " + problem.getMessage()));
-      return;
+      return Failure.rejected(
+          StatusCode.INVALID_ARGUMENT, "the arguments are malformed: " + problem.getMessage());
     }
     Failure reason =
         isAbandoned() && thrown instanceof CancellationException
             ? cancellation()
             : HandlerExceptions.classify(thrown, target.formats, method());
     log(reason, thrown);
-    markEnded(reason); // From now on, no interceptor can invoke the handler in another thread.
-    end(invoked ? reason : reason.notExecuted());
+    return reason;
   }
 
   /** The caller has left, which is no fault of the handler. */
@@ -395,22 +423,37 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
         : Failure.of(StatusCode.CANCELLED, method() + " was cancelled", null);
   }
 
-  /** Ends the call; null is a success. */
-  void end(@Nullable Failure reason) {
+  /**
+   * Ends the call.
+   *
+   * @param reason the failure, or null for a success
+   */
+  void finish(@Nullable Failure reason) {
+    boolean needsResponse = state != State.CLOSED;
     if (reason != null) {
-      setFailure(reason);
-    } else {
-      markEnded(null);
+      markFailed(reason);
+    } else if (needsResponse) {
+      state = State.FINISHED;
     }
     handlers.endLoad(loadBefore, recordOutcome());
     releasePermit();
     releaseRequest();
     notifyListeners();
-    if (reason != null) {
-      keepForTheCaller(reason);
+    Failure failure = failure();
+    if (failure != null) {
+      keepFailure(failure);
     }
-    if (!responded) {
+    if (needsResponse) {
       origin.enqueue(this);
+    }
+  }
+
+  /** Sets the failure before the state, so that a thread which sees the state finds the failure. */
+  private void markFailed(Failure reason) {
+    setFailure(reason.notExecuted());
+    if (!STATE.compareAndSet(this, State.PENDING, State.FINISHED)) {
+      setFailure(reason);
+      state = State.FINISHED;
     }
   }
 
@@ -419,21 +462,23 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
    * request. So only the part that is sent is kept, and that is counted: once encoded, and once as
    * an object.
    */
-  private void keepForTheCaller(Failure reason) {
+  private void keepFailure(Failure reason) {
     malformed = null;
-    int bytes = response.array().length;
-    if (bytes <= Admission.CALL_BYTES || memory.tryReserve(2L * bytes)) {
-      markEnded(reason.asSent());
-    } else {
-      setFailure(reason.maybeExecuted() ? Failure.OVER_BUDGET : Failure.OVER_BUDGET.notExecuted());
+    Failure sent = reason.asSent();
+    ByteOutput encoded = encode(sent);
+    int bytes = encoded.array().length;
+    if (bytes > Admission.CALL_BYTES && !memory.tryReserve(2L * bytes)) {
+      sent = reason.maybeExecuted() ? Failure.OVER_BUDGET : Failure.OVER_BUDGET.notExecuted();
+      encoded = encode(sent);
     }
+    setFailure(sent);
+    response = encoded;
   }
 
-  /** Replaces the response. */
-  final void setFailure(Failure reason) {
-    response = new ByteOutput(64);
-    reason.write(response);
-    markEnded(reason);
+  private static ByteOutput encode(Failure failure) {
+    ByteOutput encoded = new ByteOutput(64);
+    failure.write(encoded);
+    return encoded;
   }
 
   /** Returns the encoded result or failure of a call that has ended. */
@@ -445,39 +490,54 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     return target.formats;
   }
 
-  /** Releases what the call holds in its connection. Called by the connection's thread. */
-  public void detach() {}
+  // The following methods are called by the connection's thread.
 
-  /**
-   * Fails the call for its caller, whether or not the handler has ended. Called by the connection's
-   * thread.
-   */
+  /** Takes over a finished call. */
+  public final void beginResponse() {
+    state = State.RESPONDING;
+    closeStreams();
+  }
+
+  /** Releases the response and the memory. Returns false if that has happened before. */
+  final boolean close() {
+    if (state == State.CLOSED) {
+      return false;
+    }
+    state = State.CLOSED;
+    response = NOTHING;
+    closeStreams();
+    memory.close();
+    return true;
+  }
+
+  /** Stops the exchange of messages, if the call has streams. Idempotent. */
+  void closeStreams() {}
+
+  @Override
+  protected final void onDeadline() {
+    abort(Failure.of(StatusCode.DEADLINE_EXCEEDED, method() + " timed out", null));
+  }
+
+  /** Cancels the call and tells its caller why, whether or not the handler has ended. */
   final void abort(Failure reason) {
-    if (!closed && !isAbandoned()) {
+    if (state != State.CLOSED && !isAbandoned()) {
       Failure own = hasEnded() ? failure() : null;
       cancel(reason);
-      origin.abort(this, own == null ? reason : own);
+      Failure aborted = state == State.PENDING ? reason.notExecuted() : reason;
+      origin.abort(this, own == null ? aborted : own);
     }
   }
 
-  /** The caller no longer waits: neither need the calls that the handler has made. */
-  final void cancel() {
-    cancel(
-        Failure.of(
-            StatusCode.CANCELLED,
-            "the caller has cancelled the call or lost its connection",
-            null));
-  }
-
+  /** Tells the handler that its result is not needed, and ends the calls that it has made. */
   void cancel(Failure reason) {
     response = NOTHING;
     markAbandoned();
-    cancelPending();
+    stopAwaiting();
     abandonChildren();
   }
 
-  private void cancelPending() {
-    CompletableFuture<?> future = pending;
+  private void stopAwaiting() {
+    CompletableFuture<?> future = awaited;
     if (future != null) {
       future.cancel(true);
     }

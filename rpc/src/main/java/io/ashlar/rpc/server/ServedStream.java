@@ -49,7 +49,7 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
   private volatile @Nullable Failure malformedMessage;
 
   /** Confined to the connection's thread. */
-  private boolean detached;
+  private boolean hasClosedStreams;
 
   /**
    * Creates a call.
@@ -155,19 +155,17 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
 
   private void onSourceEnd(@Nullable Throwable thrown) {
     if (thrown == null) {
-      end(null);
-    } else if (isAbandoned()) {
-      end(Failure.ABANDONED);
+      finish(null);
     } else {
-      fail(thrown);
+      finish(isAbandoned() ? Failure.ABANDONED : failureOf(thrown));
     }
   }
 
   /** A rejected message fails the call, even if the handler's response overtakes the abort. */
   @Override
-  void end(@Nullable Failure reason) {
+  void finish(@Nullable Failure reason) {
     Failure rejection = malformedMessage;
-    super.end(rejection == null ? reason : rejection);
+    super.finish(rejection == null ? reason : rejection);
   }
 
   @Override
@@ -175,7 +173,7 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
     if (requests != null) {
       requests.abort(reason);
     }
-    detach();
+    closeStreams();
     super.cancel(reason);
     if (results != null) {
       results.cancel();
@@ -183,11 +181,11 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
   }
 
   @Override
-  public void detach() {
-    if (!detached) {
+  void closeStreams() {
+    if (!hasClosedStreams) {
       openStreams.decrementAndGet();
     }
-    detached = true;
+    hasClosedStreams = true;
     duplex.close();
     if (requests != null) {
       requests.end(Failure.of(StatusCode.CANCELLED, "the handler has ended the call", null));

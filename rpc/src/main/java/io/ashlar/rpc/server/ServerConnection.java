@@ -8,6 +8,7 @@ import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.StatusCode;
+import io.ashlar.rpc.call.DeadlineWheel;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.call.MethodSignature;
@@ -17,13 +18,13 @@ import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.FramedConnection;
 import io.ashlar.rpc.wire.LongMessage;
 import io.ashlar.rpc.wire.MetadataFormat;
-import io.ashlar.rpc.wire.Preface;
 import io.ashlar.rpc.wire.ProtocolException;
 import io.ashlar.rpc.wire.StreamTable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.Principal;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * The server's side of one connection.
  *
  * <p>It turns frames into calls, passes them to its {@link Admission}, and writes their responses.
+ *
+ * <p>A unary call is aborted at its deadline by the server's own clock, because a client that is
+ * suspended or cut off sends no CANCEL frame.
  *
  * <p>The server stops reading frames while the client is not reading its responses. If responses
  * stay unread for a minute, the server resets the connection. Otherwise a suspended or malicious
@@ -68,6 +72,11 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   private final ConnectionBuffers buffers;
   private final ReceiveWindows windows = new ReceiveWindows();
   private final StreamTable<ServedCall> calls = new StreamTable<>();
+  private final DeadlineWheel wheel;
+
+  /** The calls whose responses wait until the connection is writable. */
+  private final ArrayDeque<ServedCall> unsent = new ArrayDeque<>();
+
   private @Nullable Announced[] methods = new @Nullable Announced[16];
 
   /**
@@ -112,6 +121,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     this.handlers = server.handlers();
     this.admission = new Admission(this, handlers);
     this.buffers = new ConnectionBuffers(connection, admission, server.settings());
+    this.wheel = new DeadlineWheel(connection.executor(), ticker);
   }
 
   @Override
@@ -305,8 +315,11 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     } else {
       boolean unused = admission.openIncomplete(call, metadataBytes, partial.size());
     }
-    if (!call.hasResponded()) {
+    if (call.state() != ServedCall.State.CLOSED) {
       calls.put(stream, call);
+      if (!call.isStreaming()) {
+        wheel.add(call, now + left);
+      }
     }
   }
 
@@ -352,6 +365,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   /** Ends a call for its client, outside of a read batch. */
   @Override
   public void abort(ServedCall call, Failure reason) {
+    now = ticker.getAsLong();
     dropResponse(call);
     writeFailure(reason, call.stream);
     iterate();
@@ -401,14 +415,16 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   }
 
   private void cancel(ServedCall call) {
+    wheel.remove(call);
     dropPartial(call.stream);
     admission.cancel(call);
     dropResponse(call);
   }
 
-  /** A call whose response has not begun is closed when it leaves the queue. */
+  /** A call in an earlier state is closed when it has finished and leaves the queue. */
   private void dropResponse(ServedCall call) {
-    if (hasFragments(call.stream)) {
+    if (call.state() == ServedCall.State.RESPONDING) {
+      boolean unused = unsent.remove(call);
       dropFragments(call.stream);
       close(call);
     }
@@ -433,22 +449,26 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     endFrame(FrameLayout.PONG, 0, 0);
   }
 
+  /** Empties the queue even if the client is not reading, so that cancelled calls are closed. */
   @Override
   protected void transmitQueued() {
-    while (connection.isWritable()) {
-      ServedCall call = poll();
-      if (call == null) {
-        break;
+    while (!unsent.isEmpty() && connection.isWritable()) {
+      transmit(unsent.remove());
+    }
+    for (ServedCall call = poll(); call != null; call = poll()) {
+      call.beginResponse();
+      if (call.isAbandoned() || connection.isWritable()) {
+        transmit(call);
+      } else {
+        unsent.add(call);
       }
-      call.detach();
-      transmit(call);
     }
   }
 
   /** Reads no further requests while the responses are not taken. */
   @Override
   protected void afterIteration() {
-    boolean full = isBackedUp();
+    boolean full = isBackedUp() || !unsent.isEmpty();
     if (full != backedUp) {
       backedUp = full;
       buffers.setPaused(full);
@@ -488,18 +508,9 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
 
   @Override
   protected void transmit(ServedCall call) {
-    int length = call.response().size();
-    int max = Objects.requireNonNull(peer).maxMessageBytes();
-    if (length > max && call.failure() == null) {
-      call.setFailure(
-          Failure.of(
-              StatusCode.OUT_OF_RANGE,
-              "the result has " + length + " bytes, the caller accepts " + max,
-              null));
-    }
     if (call.isAbandoned()) {
       close(call);
-    } else if (call.failure() != null || !isPostponed(call, length)) {
+    } else if (call.failure() != null || !isPostponed(call, call.response().size())) {
       respond(call);
       if (!hasFragments(call.stream)) {
         close(call);
@@ -515,8 +526,14 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   }
 
   private void close(ServedCall call) {
+    wheel.remove(call);
     calls.remove(call.stream);
     admission.close(call);
+  }
+
+  @Override
+  public int maxResultBytes() {
+    return Objects.requireNonNull(peer).maxMessageBytes();
   }
 
   /**
@@ -534,9 +551,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     ByteOutput out = beginFrame();
     int start = out.size();
     format.write(value, out);
-    Preface client = peer;
-    int max = client == null ? 0 : Math.min(FrameLayout.FRAGMENT, client.maxMessageBytes());
-    if (out.size() - start > max) {
+    if (out.size() - start > Math.min(FrameLayout.FRAGMENT, maxResultBytes())) {
       return false;
     }
     close(call);
@@ -606,6 +621,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     for (ServedCall call = poll(); call != null; call = poll()) {
       close(call);
     }
+    wheel.cancelAlarm();
     buffers.close();
     server.connectionLimit().remove(this);
     server.remove(this); // last, because it may end the threads that cancel the streams

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.codec.CompactCodec;
+import java.lang.reflect.Field;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,13 +45,42 @@ class DeclaredExceptionTest {
     }
   }
 
+  static final class BusinessException extends Exception {
+    final int code;
+
+    BusinessException(int code, String message) {
+      super(message);
+      this.code = code;
+    }
+  }
+
+  /** Two strings, of which the first must be a valid code, and a cause. */
+  static final class GatewayException extends Exception {
+    final String code;
+    final long amount;
+
+    GatewayException(long amount, String code, String message, Throwable cause) {
+      super(message, cause);
+      this.code = Integer.valueOf(code).toString();
+      this.amount = amount;
+    }
+  }
+
   interface Payments {
-    void pay() throws DeclinedException, NoUserException, NoCardException, ExpiredException;
+    void pay()
+        throws DeclinedException,
+            NoUserException,
+            NoCardException,
+            ExpiredException,
+            BusinessException,
+            GatewayException;
   }
 
   static List<Exception> exceptions() {
     return List.of(
         new DeclinedException("declined", "E42"),
+        new BusinessException(409, "sold out"),
+        new GatewayException(5, "502", "bad gateway", null),
         new NoUserException("7"),
         new NoCardException("7"),
         new ExpiredException("expired", null));
@@ -58,15 +88,19 @@ class DeclaredExceptionTest {
 
   @ParameterizedTest
   @MethodSource("exceptions")
-  void messageArrivesUnchanged(Exception sent) throws ReflectiveOperationException {
+  void messageAndFieldsArriveUnchanged(Exception sent) throws ReflectiveOperationException {
     DeclaredException declared =
         DeclaredException.of(Payments.class.getMethod("pay"), CompactCodec.ofDefaults()).stream()
             .filter(each -> each.type.isInstance(sent))
             .findFirst()
             .orElseThrow();
 
-    assertThat(declared.create(declared.toFailure(sent).detail(), new Exception()))
-        .hasMessage(sent.getMessage());
+    Throwable arrived = declared.create(declared.toFailure(sent).detail(), new Exception());
+
+    assertThat(arrived).hasMessage(sent.getMessage());
+    for (Field field : sent.getClass().getDeclaredFields()) {
+      assertThat(field.get(arrived)).isEqualTo(field.get(sent));
+    }
   }
 
   static final class TimeoutException extends Exception {}
@@ -81,5 +115,19 @@ class DeclaredExceptionTest {
     assertThatThrownBy(
             () -> DeclaredException.of(Ambiguous.class.getMethod("pay"), CompactCodec.ofDefaults()))
         .hasMessageContaining("same simple name");
+  }
+
+  abstract static class PaymentException extends Exception {}
+
+  interface Vague {
+    void pay() throws PaymentException;
+  }
+
+  /** It was accepted, and then arrived as an RpcException that no catch block expected. */
+  @Test
+  void abstractExceptionIsRejected() {
+    assertThatThrownBy(
+            () -> DeclaredException.of(Vague.class.getMethod("pay"), CompactCodec.ofDefaults()))
+        .hasMessageContaining("declare its concrete subclasses");
   }
 }

@@ -244,7 +244,7 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
   void respond() {
     hasHandlerEnded = true;
     request = null;
-    call.detach();
+    call.beginResponse();
     if (isStreamClosed) {
       remove();
       return;

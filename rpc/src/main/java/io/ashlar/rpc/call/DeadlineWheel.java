@@ -1,4 +1,4 @@
-package io.ashlar.rpc.client;
+package io.ashlar.rpc.call;
 
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -140,10 +140,17 @@ public final class DeadlineWheel {
     return tick == Timer.DUE ? SLOTS : (int) tick & (SLOTS - 1);
   }
 
-  private void wakeUpAt(long tick) {
+  /** Cancels the wake-up, which could otherwise stay in the executor for as long as a deadline. */
+  public void cancelAlarm() {
     if (alarm != null) {
       alarm.cancel(false);
     }
+    alarm = null;
+    wakeUp = NEVER;
+  }
+
+  private void wakeUpAt(long tick) {
+    cancelAlarm();
     wakeUp = tick;
     long delay = origin + (tick << TICK_BITS) - ticker.getAsLong();
     alarm = executor.schedule(this::turn, Math.max(delay, 0), TimeUnit.NANOSECONDS);
@@ -158,8 +165,11 @@ public final class DeadlineWheel {
     for (long tick = from; tick <= now; tick++) {
       fire(slotOf(tick), now);
     }
-    if (size > 0 && wakeUp == NEVER) {
-      wakeUpAt(nextUsed(now + 1));
+    // A callback that has added an object has set the alarm for that one, which may not be the
+    // next.
+    long next = size == 0 ? NEVER : nextUsed(now + 1);
+    if (next < wakeUp) {
+      wakeUpAt(next);
     }
   }
 

@@ -1,4 +1,4 @@
-package io.ashlar.rpc.client;
+package io.ashlar.rpc.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -45,6 +45,15 @@ class DeadlineWheelTest {
     for (int i = 0; i < 500; i++) {
       long wait = random.nextInt(10) == 0 ? 0 : (long) (Math.pow(random.nextDouble(), 3) * 2e10);
       Entry entry = new Entry(now() + wait);
+      if (random.nextInt(3) == 0) {
+        // An entry that a callback added used to postpone the wake-up for all earlier deadlines.
+        entry.action =
+            () -> {
+              Entry next = new Entry(now() + random.nextLong(5_000_000_000L));
+              wheel.add(next, next.deadline);
+              kept.add(next);
+            };
+      }
       wheel.add(entry, entry.deadline);
       if (random.nextInt(3) > 0) {
         wheel.remove(entry);
