@@ -38,8 +38,9 @@ public @interface Guarded {
   /**
    * {@return the name of a method of the same class that supplies the result after a failure} It
    * has the same parameters, optionally followed by an exception; the most specific overload is
-   * called. It handles rejections, timeouts and failures, but not the guard's {@code
-   * ignore-exceptions} or a 4xx.
+   * called. An overload handles every exception of the class that it declares, except for the
+   * guard's {@code ignore-exceptions}. One without that parameter handles rejections, timeouts and
+   * failures, but not a 4xx or another mistake of the caller.
    */
   String fallback() default "";
 

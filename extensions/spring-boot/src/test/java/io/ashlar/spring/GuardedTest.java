@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.breaker.CircuitStats;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
 import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.resilience.timeout.TimeLimitExceededException;
@@ -15,7 +16,9 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -29,9 +32,12 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.framework.Advised;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
@@ -68,6 +74,24 @@ class GuardedTest {
 
     private String instead(Exception failure, IOException cause) {
       return "io";
+    }
+
+    @Guarded(value = "stock", fallback = "named", idempotent = true)
+    public String failWith(Throwable failure) throws Throwable {
+      calls.incrementAndGet();
+      throw failure;
+    }
+
+    String named(Throwable failure, IllegalArgumentException cause) {
+      return "argument";
+    }
+
+    String named(Throwable failure, NoSuchItem cause) {
+      return "item";
+    }
+
+    String named(Throwable failure, LinkageError cause) {
+      return "error";
     }
 
     @Guarded(value = "stock", fallback = "insteadLater", idempotent = true)
@@ -176,6 +200,81 @@ class GuardedTest {
           assertThat(stock.fail(new ResponseStatusException(HttpStatus.BAD_GATEWAY)))
               .isEqualTo("any");
         });
+  }
+
+  /** The built-in lists used to overrule the signature, so these fallbacks could never run. */
+  @Test
+  void fallbackHandlesTheExceptionsThatItNames() {
+    stock("ignore-exceptions=java.lang.NumberFormatException," + NoSuchItem.class.getName())
+        .run(context -> {
+          Stock stock = context.getBean(Stock.class);
+
+          assertThat(stock.failWith(new IllegalArgumentException())).isEqualTo("argument");
+          assertThat(stock.failWith(new NoSuchItem())).isEqualTo("item");
+          assertThat(stock.failWith(new NoClassDefFoundError())).isEqualTo("error");
+          assertThatThrownBy(() -> stock.failWith(new NumberFormatException()))
+              .as("ignore-exceptions is more specific than the fallback")
+              .isInstanceOf(NumberFormatException.class);
+        });
+  }
+
+  static Stream<Arguments> exceptionsOnBuiltInLists() {
+    return Stream.of(
+        Arguments.of(
+            HttpClientErrorException.class,
+            new HttpClientErrorException(HttpStatus.TOO_MANY_REQUESTS)),
+        Arguments.of(NoSuchItem.class, new NoSuchItem()),
+        Arguments.of(IllegalArgumentException.class, new NumberFormatException()),
+        Arguments.of(SocketTimeoutException.class, new IOException(new SocketTimeoutException())));
+  }
+
+  @ParameterizedTest
+  @MethodSource("exceptionsOnBuiltInLists")
+  void retryOnAndRecordOnOverruleTheBuiltInLists(Class<?> named, Exception failure) {
+    stock(
+            "retry.initial-backoff=0",
+            "breaker.enabled=true",
+            "retry-on=" + named.getName(),
+            "record-on=" + named.getName())
+        .run(context -> {
+          Stock stock = context.getBean(Stock.class);
+
+          assertThat(stock.fail(failure)).isIn("any", "io");
+
+          assertThat(stock.calls()).isEqualTo(3);
+          assertThat(statsOfBreaker(context).failed()).isOne();
+        });
+  }
+
+  /** Attempts on one dead server used to open the circuit of a service that had healthy ones. */
+  @Test
+  void breakerCountsWholeCallsExceptThoseThatAreIgnored() {
+    stock(
+            "retry.initial-backoff=0",
+            "breaker.window=2",
+            "ignore-exceptions=java.net.SocketTimeoutException")
+        .run(context -> {
+          Stock stock = context.getBean(Stock.class);
+          Iterator<Boolean> isServerDead = List.of(true, true, false).iterator();
+
+          stock.run(() -> {
+            if (isServerDead.next()) {
+              throw new ConnectException();
+            }
+            return "served";
+          });
+          assertThatThrownBy(() -> stock.fail(new SocketTimeoutException()));
+          assertThatThrownBy(() -> stock.fail(new IllegalArgumentException()));
+
+          CircuitStats stats = statsOfBreaker(context);
+          assertThat(stats.calls()).isOne();
+          assertThat(stats.failed()).isZero();
+          assertThat(stats.ignored()).isEqualTo(2);
+        });
+  }
+
+  private static CircuitStats statsOfBreaker(ApplicationContext context) {
+    return context.getBean(Guards.class).breaker("stock").orElseThrow().stats();
   }
 
   @Test
@@ -329,7 +428,7 @@ class GuardedTest {
                               .tag("outcome", outcome)
                               .functionCounter()
                               .count()))
-              .containsExactly(4.0, 1.0);
+              .containsExactly(2.0, 1.0);
         });
   }
 

@@ -41,6 +41,7 @@ class MistakesTest {
         "guards.stock.ignore-exceptions=java.lang.String",
         "guards.stock.rate-limit.permits=0",
         "guards.stock.rate-limit.burst=0 guards.stock.rate-limit.permits=1",
+        "guards.stock.retry-on=io.ashlar.resilience.breaker.CircuitOpenException",
         "guards.stock.rate-limit.max-wait=1s guards.stock.rate-limit.permits=1 guards.stock.rate-limit.per-key=true",
         "cache.defaults.maximum-size=-1",
         "cache.caches.items.expire-after-wirte=1s",

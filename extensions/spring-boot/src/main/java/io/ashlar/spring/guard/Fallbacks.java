@@ -70,6 +70,18 @@ final class Fallbacks {
         || wanted.isAssignableFrom(found);
   }
 
+  /**
+   * Returns the most specific exception class in the signatures that matches a failure, or null.
+   */
+  @Nullable Class<?> declaredFor(Throwable failure) {
+    for (Class<?> type = failure.getClass(); type != Object.class; type = type.getSuperclass()) {
+      if (overloads.containsKey(type)) {
+        return type;
+      }
+    }
+    return null;
+  }
+
   /** Returns the result of the most specific overload, or throws the exception if there is none. */
   @Nullable Object handle(MethodInvocation invocation, Throwable failure) throws Throwable {
     if (failure instanceof TimeLimitExceededException
@@ -77,16 +89,15 @@ final class Fallbacks {
         && overloads.containsKey(TimeoutException.class)) {
       return handle(invocation, new TimeoutException(failure.getMessage()).initCause(failure));
     }
-    for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
-      Method fallback = overloads.get(type);
-      if (fallback != null) {
-        Object[] arguments = Arrays.copyOf(invocation.getArguments(), fallback.getParameterCount());
-        if (arguments.length > parameters) {
-          arguments[parameters] = failure;
-        }
-        return AopUtils.invokeJoinpointUsingReflection(invocation.getThis(), fallback, arguments);
-      }
+    Class<?> declared = declaredFor(failure);
+    Method fallback = overloads.get(declared == null ? Object.class : declared);
+    if (fallback == null) {
+      throw failure;
     }
-    throw failure;
+    Object[] arguments = Arrays.copyOf(invocation.getArguments(), fallback.getParameterCount());
+    if (declared != null) {
+      arguments[parameters] = failure;
+    }
+    return AopUtils.invokeJoinpointUsingReflection(invocation.getThis(), fallback, arguments);
   }
 }

@@ -11,22 +11,22 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The properties of one guard, below {@code ashlar.guards.NAME}. The parts apply in this order.
  *
  * @param deadline Time for the call with all its retries. Remote calls inside obey it.
+ * @param breaker Circuit breaker. It counts a call once, after its last attempt.
  * @param retry Retries of failed calls.
- * @param breaker Circuit breaker.
  * @param rateLimit Rate limit.
  * @param timeLimit Time for one attempt, after which its thread is interrupted.
  * @param bulkhead Limit on concurrent calls.
- * @param ignoreExceptions Exceptions that are neither retried nor counted as failures, including
+ * @param ignoreExceptions Exceptions that are neither retried nor counted by the breaker, including
  *     their subclasses.
  * @param retryOn The only exceptions that are retried. Default: all but timeouts and the caller's
  *     mistakes.
- * @param recordOn The only exceptions that count against the circuit. Default: all but the caller's
- *     mistakes.
+ * @param recordOn The only exceptions that count against the circuit, apart from timeouts. Default:
+ *     all but the caller's mistakes.
  */
 record GuardProperties(
     @Nullable Duration deadline,
-    @Nullable RetrySettings retry,
     @Nullable BreakerSettings breaker,
+    @Nullable RetrySettings retry,
     @Nullable RateLimitSettings rateLimit,
     @Nullable Duration timeLimit,
     @Nullable BulkheadSettings bulkhead,

@@ -3,8 +3,6 @@ package io.ashlar.spring.guard;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ashlar.resilience.Call;
-import io.ashlar.resilience.CallAbandonedException;
-import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.Guard;
 import io.ashlar.spring.Guarded;
 import io.ashlar.spring.config.Keys;
@@ -156,7 +154,7 @@ final class GuardedMethod {
       return guard.timeLimiter == null
           ? chosen.call(() -> proceed(invocation))
           : KeptResult.of(chosen, () -> proceed(invocation)).value();
-    } catch (Exception failure) {
+    } catch (Exception | Error failure) {
       return recover(invocation, failure);
     }
   }
@@ -251,15 +249,9 @@ final class GuardedMethod {
 
   private @Nullable Object recover(ProxyMethodInvocation invocation, Throwable failure)
       throws Throwable {
-    if (fallbacks == null || failure instanceof Error || guard.rules.ignores(failure)) {
+    if (fallbacks == null || !guard.rules.fallsBack(failure, fallbacks.declaredFor(failure))) {
       throw failure;
     }
-    FailureKind kind = FailureKind.of(failure);
-    if (kind.outcome().isFailure()
-        || !kind.maybeExecuted()
-        || failure instanceof CallAbandonedException) {
-      return fallbacks.handle(invocation, failure);
-    }
-    throw failure;
+    return fallbacks.handle(invocation, failure);
   }
 }

@@ -78,19 +78,23 @@ final class NamedGuard {
     return maxWait != null && !maxWait.isZero();
   }
 
+  /**
+   * The breaker is outside of the retry, so that it judges whole calls. Otherwise the attempts that
+   * one dead server of a balanced service fails would open the circuit of the whole service.
+   */
   private Guard pipeline(@Nullable Duration deadline, @Nullable Retry withRetry) {
-    if (Stream.of(deadline, withRetry, breaker, rateLimiter, timeLimiter, bulkhead)
-        .allMatch(Objects::isNull)) {
-      return Guard.none();
-    }
-    PipelineBuilder builder = Pipeline.builder();
-    section.set("deadline", deadline, builder::deadline);
-    section.set("retry", withRetry, builder::retry);
-    section.set("breaker", breaker, builder::breaker);
-    section.set("rate-limit", rateLimiter, builder::rateLimiter);
-    section.set("time-limit", timeLimiter, builder::timeLimiter);
-    section.<Bulkhead>set("bulkhead", bulkhead, builder::bulkhead);
-    return builder.build();
+    PipelineBuilder call = Pipeline.builder();
+    section.set("deadline", deadline, call::deadline);
+    section.set("breaker", breaker, call::breaker);
+    PipelineBuilder attempts = Pipeline.builder();
+    section.set("retry", withRetry, attempts::retry);
+    section.set("rate-limit", rateLimiter, attempts::rateLimiter);
+    section.set("time-limit", timeLimiter, attempts::timeLimiter);
+    section.<Bulkhead>set("bulkhead", bulkhead, attempts::bulkhead);
+    Guard outer = deadline == null && breaker == null ? Guard.none() : call.build();
+    return Stream.of(withRetry, rateLimiter, timeLimiter, bulkhead).allMatch(Objects::isNull)
+        ? outer
+        : outer.around(attempts.build());
   }
 
   private @Nullable Retry retry(@Nullable RetrySettings settings, Section at) {
@@ -124,6 +128,7 @@ final class NamedGuard {
     CircuitBreakerBuilder builder =
         CircuitBreaker.builder()
             .name(name)
+            .ignoreIf(rules::ignores)
             .failureIf(e -> count(rules.records(e)))
             .failureIfResult(result -> count(false));
     at.set("window", settings.window(), builder::countWindow);
