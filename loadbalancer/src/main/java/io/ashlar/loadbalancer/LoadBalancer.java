@@ -374,7 +374,9 @@ public final class LoadBalancer implements AutoCloseable {
 
   /**
    * Starts an asynchronous call to an endpoint. Its outcome counts as soon as it is known, and the
-   * call counts as running until its stage completes, whatever the caller does with the future.
+   * call counts as running until its stage completes, whatever the caller does with the future. To
+   * have the stage cancelled when the caller gives up, wrap this call with {@link
+   * io.ashlar.resilience.Call#cancellable}.
    *
    * @param call starts the call
    * @param <T> the type of the result

@@ -12,6 +12,7 @@ import io.ashlar.loadbalancer.health.TcpProbe;
 import io.ashlar.loadbalancer.policy.LoadProbe;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.loadbalancer.policy.Policies;
+import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.retry.Backoff;
@@ -243,6 +244,34 @@ class CallModelTest {
       assertThat(member.inFlight()).isZero();
       assertThat(member.totals().failed()).isEqualTo(failed);
     }
+  }
+
+  /** The marker used to cancel only the balancer's own future, so the request went on. */
+  @Seeds(20)
+  void cancellableReachesTheWorkThroughTheBalancer(SeededRandom random) {
+    feed.publish(endpoints(1));
+    LoadBalancer balancer = builder(random, anyOf(random, POLICIES)).build();
+    Guard limiter =
+        TimeLimiter.builder(Duration.ofSeconds(1))
+            .ticker(simulation.ticker())
+            .scheduler(simulation.executor())
+            .build();
+    Guard inner = random.nextBoolean() ? retry(2) : Guard.none();
+    CompletableFuture<Integer> work = new CompletableFuture<>();
+    boolean timesOut = random.nextBoolean();
+
+    CompletableFuture<Integer> response =
+        limiter.callAsync(
+            Call.cancellable(() -> inner.callAsync(() -> balancer.callAsync(any -> work))));
+    if (timesOut) {
+      simulation.runFor(Duration.ofSeconds(2));
+    } else {
+      response.cancel(true);
+    }
+
+    assertThat(work).isCancelled();
+    assertThat(balancer.pick().inFlight()).isZero();
+    assertThat(balancer.pick().totals().failed()).isEqualTo(timesOut ? 1 : 0);
   }
 
   /** The servers are half loaded, and reject what exceeds their capacity. */

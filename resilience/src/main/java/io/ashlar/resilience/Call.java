@@ -36,6 +36,9 @@ public interface Call<T extends @Nullable Object, X extends Exception> extends C
    * guard.callAsync(Call.cancellable(() -> client.sendAsync(request, handler)));
    * }</pre>
    *
+   * <p>If the call returns the future of another guard or of a load balancer, the future of the
+   * call inside it is cancelled too.
+   *
    * <p>The future is cancelled before the caller learns of a timeout, so its callbacks must be
    * quick.
    *

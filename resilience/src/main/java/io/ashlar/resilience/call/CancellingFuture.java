@@ -23,6 +23,14 @@ public final class CancellingFuture<T extends @Nullable Object> extends GuardFut
 
   @Override
   protected void onUnwanted() {
+    cancel(stage);
+  }
+
+  /** The future of a guard or of a load balancer only follows the work, so this goes on to that. */
+  private static void cancel(CompletionStage<?> stage) {
+    if (stage instanceof GuardFuture<?> follower) {
+      follower.followed().forEach(CancellingFuture::cancel);
+    }
     try {
       stage.toCompletableFuture().cancel(true);
     } catch (UnsupportedOperationException cannotBeCancelled) {

@@ -36,8 +36,10 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>For another order, or for a guard of your own, combine pipelines and guards with {@link
- * Guard#around}: {@code tracing.around(pipeline)} or {@code pipeline.around(mine)}. A fallback
- * belongs around everything: {@code fallback.call(() -> pipeline.call(call))}.
+ * Guard#around}: {@code tracing.around(pipeline)} or {@code pipeline.around(mine)}. If the attempts
+ * go to different servers, use {@code breaker.around(pipeline)}, so that the breaker judges whole
+ * calls and one dead server cannot open it. A fallback belongs around everything: {@code
+ * fallback.call(() -> pipeline.call(call))}.
  *
  * <p>Each part keeps its options and its ticker, and may be used in other pipelines, too.
  * Thread-safe.
