@@ -18,6 +18,7 @@ import io.ashlar.storage.lsm.state.Tree;
 import io.ashlar.storage.lsm.version.DeadRanges;
 import java.lang.ref.Reference;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -44,7 +45,7 @@ final class CommitPipeline {
   /**
    * The suggested delay before a retry if all memtables are full, about the duration of a flush.
    */
-  private static final Duration RETRY = Duration.ofMillis(100);
+  static final Duration RETRY = Duration.ofMillis(100);
 
   /** Smaller batches usually fit into memory that the memtable already has. */
   private static final int SMALL_BATCH_BYTES = 32 << 10;
@@ -54,6 +55,9 @@ final class CommitPipeline {
 
   /** The copies of a smaller value take only a small part of the heap. */
   private static final long HUGE_BYTES = Runtime.getRuntime().maxMemory() / 32;
+
+  /** How long a requested flush waits for the lock. The budget then repeats its request. */
+  private static final long LOCK_WAIT_MILLIS = 10;
 
   private final Tree tree;
   private final WriteAheadLog log;
@@ -99,7 +103,8 @@ final class CommitPipeline {
   /** The position after the last write that is acknowledged without an fsync, or 0. */
   private long lastBuffered;
 
-  private boolean closed;
+  /** Also read without the lock. */
+  private volatile boolean closed;
 
   CommitPipeline(
       Tree tree,
@@ -172,6 +177,7 @@ final class CommitPipeline {
           position = commitAlone(batch, last, options.durability());
           froze = true;
         } else {
+          active.prepare();
           requireMemory(batch);
           position = append(batch, options.durability());
         }
@@ -253,7 +259,11 @@ final class CommitPipeline {
     return !tree.isOpen() || tree.frozen().size() < LsmOptions.MEMTABLES - 1;
   }
 
-  private void requireUsable() {
+  boolean isClosed() {
+    return closed;
+  }
+
+  void requireUsable() {
     tree.requireOpen();
     if (closed) {
       throw new IllegalStateException("the store is being closed");
@@ -405,6 +415,29 @@ final class CommitPipeline {
     }
     whenFrozen.run();
     return last;
+  }
+
+  /**
+   * Replaces the active memtable if it is the only one and contains any writes. Gives up if the
+   * lock stays taken, because its holder may be waiting for the very flush that calls this method.
+   */
+  void tryFreeze() {
+    try {
+      // The first attempt succeeds even if the thread is interrupted.
+      if (!lock.tryLock() && !lock.tryLock(LOCK_WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+        return;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return;
+    }
+    try {
+      if (!closed && lastSequence > activeSince && tree.frozen().isEmpty()) {
+        replaceActive(lastSequence);
+      }
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**

@@ -11,8 +11,8 @@ import io.ashlar.storage.log.file.SpaceReserve;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
 import io.ashlar.storage.log.file.StoreLog;
-import io.ashlar.storage.lsm.memtable.ChunkPool;
 import io.ashlar.storage.lsm.memtable.MemTable;
+import io.ashlar.storage.lsm.memtable.MemTableAllocator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
 import io.ashlar.storage.lsm.state.BackgroundThreads;
 import io.ashlar.storage.lsm.state.CleanupExecutor;
@@ -20,6 +20,7 @@ import io.ashlar.storage.lsm.state.ExpiryClock;
 import io.ashlar.storage.lsm.state.FilterMemory;
 import io.ashlar.storage.lsm.state.FrozenMemTable;
 import io.ashlar.storage.lsm.state.Health;
+import io.ashlar.storage.lsm.state.MemTableQuota;
 import io.ashlar.storage.lsm.state.MemTables;
 import io.ashlar.storage.lsm.state.MemorySource;
 import io.ashlar.storage.lsm.state.OpenTable;
@@ -93,7 +94,7 @@ final class Engine implements AutoCloseable {
   Engine(Path path, LsmOptions options) {
     this.options = options;
     try {
-      memory = parts.add(memoryBudget().take(options.memTableBytes));
+      memory = parts.add(memoryBudget().take(options.readOnly ? 0 : options.memTableBytes));
       filters = new FilterMemory(memory::filterBytes);
       directory =
           parts.add(
@@ -103,24 +104,37 @@ final class Engine implements AutoCloseable {
       health = new Health(directory);
       clock = new ExpiryClock(options.clock, options.ticker);
 
-      // All but the active memtable may be flushed concurrently, and their memory is needed again
-      // when it is full.
-      ChunkPool pool = ChunkPool.forMemTables(LsmOptions.MEMTABLES - 1, options.memTableBytes);
-      MemTables memTables = new MemTables(options.comparator, pool);
+      MemTableQuota quota = memory.quota();
+      MemTables memTables =
+          new MemTables(
+              options.comparator,
+              new MemTableAllocator(quota.pool, options.memTableBytes, quota::fairBytes));
       // Opening the manifest deletes the tables that it does not list, so the log must confirm it
       // first.
       Replay replay = replayLog(memTables);
       Manifest manifest = parts.add(openManifest());
       publication = new SequencePublisher(replay.lastSequence(), health);
 
-      Executor background = options.readOnly ? Runnable::run : background();
-      disposal = new CleanupExecutor(background);
+      BackgroundThreads.Lease threads = null;
+      List<Executor> background;
+      Executor executor = options.readOnly ? Runnable::run : options.executor;
+      if (executor != null) {
+        background = List.of(executor);
+        disposal = new CleanupExecutor(executor);
+      } else {
+        threads =
+            parts.add(
+                memory.threads().lease(options.compactionThreads, options.closeTimeout.toNanos()));
+        background = List.of(threads.flushes(), threads.compactions());
+        disposal = new CleanupExecutor(threads.shortTasks());
+      }
       files =
           new TableFiles(
               directory,
               new OpenFiles(options.maxOpenTables),
               tableOptions(),
               memory.cache(),
+              memory.buffers(),
               options.random,
               disposal,
               manifest::newFileNumber);
@@ -152,7 +166,7 @@ final class Engine implements AutoCloseable {
           log == null ? null : parts.add(new WriteSide(this, log, memTables, active, background));
       if (writeSide == null) {
         divideMemory();
-      } else if (background instanceof BackgroundThreads threads) {
+      } else if (threads != null) {
         threads.repeat(writeSide::tidy, TIDY_NANOS);
       }
       if (writeSide != null && options.recoveryMode == RecoveryMode.SKIP_CORRUPT) {
@@ -214,12 +228,9 @@ final class Engine implements AutoCloseable {
     return shared != null ? shared : MemoryBudget.ofBytes(options.memoryBytes);
   }
 
-  private Executor background() {
-    return options.executor != null
-        ? options.executor
-        : parts.add(
-            new BackgroundThreads(
-                directory, options.compactionThreads, options.closeTimeout.toNanos()));
+  /** Adds a component while the store is being opened. It is closed even if opening fails. */
+  void closeWithStore(AutoCloseable part) {
+    parts.add(part);
   }
 
   private TableOptions tableOptions() {
@@ -274,7 +285,14 @@ final class Engine implements AutoCloseable {
     ReadState state = tree.enter();
     try {
       filters.fit(state.tables.all());
-      memory.divide(indexBytes(state) + iteratorBytes(state));
+      long filterBytes =
+          state.tables.all().stream().mapToLong(table -> table.filter.memoryBytes()).sum();
+      // A read-only store cannot flush what it has replayed, so that is not part of the quota.
+      long replayedBytes =
+          options.readOnly
+              ? state.memTables().mapToLong(table -> table.entries.allocatedBytes()).sum()
+              : 0;
+      memory.divide(indexBytes(state) + iteratorBytes(state) + replayedBytes, filterBytes);
     } finally {
       state.leave();
     }

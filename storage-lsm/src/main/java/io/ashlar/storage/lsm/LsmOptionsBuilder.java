@@ -121,8 +121,7 @@ public final class LsmOptionsBuilder {
   /**
    * Sets a memory budget that several stores share. It replaces {@link #memoryBytes}.
    *
-   * <p>Memtables may use half of the budget. With the defaults that is enough for eight stores. For
-   * more stores, reduce {@link #memTableBytes}.
+   * <p>Any number of stores can be open in one budget. They also share its background threads.
    *
    * @param shared the budget, which is passed to the options of all these stores
    * @return this builder
@@ -134,7 +133,7 @@ public final class LsmOptionsBuilder {
 
   /**
    * Sets the size at which a memtable is flushed to a table. Larger memtables produce fewer, larger
-   * tables, but lengthen recovery.
+   * tables, but lengthen recovery. A shared {@link #memory} that runs short flushes them earlier.
    *
    * @param bytes from 4 KiB to 1 GiB, at most an eighth of {@link #memoryBytes}. Default: a
    *     sixteenth of it, or a 64th of a shared {@link #memory}, at most 64 MiB
@@ -261,6 +260,9 @@ public final class LsmOptionsBuilder {
    * Limits the write rate of compactions, to leave disk bandwidth for other work. If the limit is
    * lower than compactions need, they fall behind and writers are throttled.
    *
+   * <p>A compaction keeps its thread while it waits. In a shared {@link #memory}, a low rate
+   * therefore also delays the compactions, and eventually the writes, of the other stores.
+   *
    * @param bytes per second, at least 64 KiB. By default there is no limit
    * @return this builder
    */
@@ -343,7 +345,7 @@ public final class LsmOptionsBuilder {
    * <p>{@code Runnable::run} runs flushes and compactions on the writing thread. Use it where no
    * other thread can run meanwhile, as on a node of a simulation.
    *
-   * @param runner by default the store has its own threads
+   * @param runner by default the store uses the threads of its {@link MemoryBudget}
    * @return this builder
    */
   public LsmOptionsBuilder executor(Executor runner) {

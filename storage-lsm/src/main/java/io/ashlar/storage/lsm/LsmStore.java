@@ -462,12 +462,13 @@ public final class LsmStore implements LsmView, AutoCloseable {
   }
 
   /**
-   * Estimates the size of a key range from the indexes of the tables, without reading it.
+   * Estimates the size of a key range from the indexes of the tables and a sample of the memtables,
+   * without reading it.
    *
    * @param from the first key, inclusive
    * @param to the end of the range, exclusive, or null for no upper bound
-   * @return a rough estimate. It includes overwritten and deleted entries that still take space,
-   *     and excludes entries that have not been flushed
+   * @return a rough estimate. It includes overwritten and deleted entries that still take space.
+   *     Entries that have not been flushed count with their uncompressed size
    */
   public RangeEstimate estimate(byte[] from, byte @Nullable [] to) {
     return engine.reads.estimate(from, to);

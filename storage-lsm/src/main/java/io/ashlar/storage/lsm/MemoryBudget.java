@@ -1,10 +1,13 @@
 package io.ashlar.storage.lsm;
 
+import io.ashlar.storage.lsm.state.BackgroundThreads;
+import io.ashlar.storage.lsm.state.MemTableQuota;
+import io.ashlar.storage.lsm.state.WorkBuffers;
 import io.ashlar.storage.lsm.table.BlockCache;
 
 /**
- * A memory limit that several stores share. It covers the data that they hold in memory, written or
- * read.
+ * A memory limit and a set of background threads that any number of stores share. The limit covers
+ * the data that the stores hold in memory, written or read. Thread-safe.
  *
  * <pre>{@code
  * MemoryBudget memory = MemoryBudget.ofBytes(256 << 20);
@@ -13,35 +16,67 @@ import io.ashlar.storage.lsm.table.BlockCache;
  * LsmStore events = LsmStore.open(another, options);
  * }</pre>
  *
- * <p>Each store reserves a fixed part for its memtables. All of these parts together may take half
- * of the budget. The indexes of tables take what they need, about 35 bytes for each block, or 1 %
- * of the data. Open iterators also take what they need, for data read ahead and for flushed
- * memtables that they retain. Filters take up to half of the rest: if they need more, those of the
- * last level are not loaded. The remainder is a block cache shared by all stores according to use.
- * A closed store returns its part. Thread-safe.
+ * <p><b>Memtables</b> get up to half of the budget, and each store takes only what it has written.
+ * When that half runs short, the largest memtable is flushed. When it is used up, writers wait as
+ * their {@link StallPolicy} allows. The more stores are busy, the smaller and more frequent their
+ * flushes become, so allow a megabyte or more for each busy store.
  *
- * <p>Only indexes and iterators can exceed the budget. The store then logs a warning.
+ * <p><b>The other half.</b> Each additional store takes about 48 KiB. The indexes of tables take
+ * what they need, about 35 bytes for each block, or 1 % of the data. Open iterators also take what
+ * they need, for data read ahead and for flushed memtables that they retain. Filters take up to
+ * half of the rest: if they need more, those of the last level are not loaded. The remainder is a
+ * block cache shared by all stores according to use. A read-only store also takes the writes that
+ * were still in its log, because it cannot flush them. Only these writes, the stores themselves,
+ * their indexes and their iterators can exceed the budget, and the cache is then empty.
  *
- * <p><b>What is not counted:</b> batches that are being written, and batches larger than half a
- * memtable until they are flushed; the current block of an iterator or lookup in each table; and
- * the working memory of flushes and compactions, about 64 KiB for each input table and 20 bytes for
- * each key of the output table. The log is written through the operating system's page cache.
+ * <p><b>Threads.</b> The stores share at most four threads for flushes, three for short tasks, and
+ * one more for compactions than {@link LsmOptionsBuilder#compactionThreads}. The threads end when
+ * the last store is closed, so a budget need not be closed. A store with its own {@link
+ * LsmOptionsBuilder#executor} does not use them. If that executor runs tasks in the calling thread,
+ * the writers and threads of other stores may run its flushes, and wait for its disk.
+ *
+ * <p><b>Failures.</b> A store whose flushes fail or hang keeps at most four memtables or a quarter
+ * of the budget, and a part of the threads. The other stores continue. If several such stores use
+ * up the memtables' half or the threads, the writers of the others wait until a disk recovers, or
+ * until those stores are closed. A store whose own flush has failed throws an exception instead.
+ *
+ * <p>A thread that still hangs when its store is closed is replaced. Until its disk responds, that
+ * thread and the memory that it holds are outside the budget.
+ *
+ * <p><b>What is not counted:</b> batches that are being written; the part of a huge batch that
+ * exceeds a quarter of the budget; the current block of an iterator or lookup in each table; and
+ * the working memory of running flushes and compactions, about 64 KiB for each input table and 20
+ * bytes for each key of the output table. Outside the heap, each store has a buffer of 64 KiB for
+ * its log, which is written through the operating system's page cache.
  */
 public final class MemoryBudget {
   static final long MIN_BYTES = 1 << 20;
 
+  /** The objects of an open store, apart from its data. */
+  private static final long STORE_BYTES = 48 << 10;
+
   private final long bytes;
   private final BlockCache cache;
+  private final MemTableQuota quota;
+  private final BackgroundThreads threads = new BackgroundThreads();
+  private final WorkBuffers buffers = new WorkBuffers();
 
-  /** The memory reserved for memtables. Guarded by this object, like the next field. */
-  private long memTableBytes;
+  /** Guarded by this object, like the fields below and those of the shares. */
+  private int stores;
+
+  /** The memory that the stores' memtables could take if there were no quota. */
+  private long wantedMemTableBytes;
 
   /** The memory used by filters, indexes and open iterators. */
   private long otherBytes;
 
+  /** The part of {@link #otherBytes} that filters use. */
+  private long filterBytes;
+
   private MemoryBudget(long bytes) {
     this.bytes = bytes;
     cache = new BlockCache(bytes);
+    quota = new MemTableQuota(bytes / 2);
   }
 
   /**
@@ -66,37 +101,28 @@ public final class MemoryBudget {
     return bytes;
   }
 
-  /** Reserves a share for a store with memtables of the given size. */
+  /** Adds a store with memtables of the given size, or 0 if it is read-only. */
   synchronized Share take(long bytesOfMemTable) {
-    long wanted = LsmOptions.MEMTABLES * bytesOfMemTable;
-    if (wanted > bytes / 2 - memTableBytes) {
-      throw new IllegalArgumentException(
-          "memTableBytes="
-              + bytesOfMemTable
-              + ", must be at most "
-              + (bytes / 2 - memTableBytes) / LsmOptions.MEMTABLES
-              + ": other stores share the "
-              + bytes
-              + " bytes of memory");
-    }
-    memTableBytes += wanted;
-    cache.resize(cacheCapacity());
-    return new Share(wanted);
+    Share share = new Share(LsmOptions.MEMTABLES * bytesOfMemTable);
+    stores++;
+    wantedMemTableBytes += share.ownMemTableBytes;
+    resize();
+    return share;
   }
 
-  private long cacheCapacity() {
-    return Math.max(0, left());
+  /** A few stores cannot use all of the memtables' half, and leave the rest to the cache. */
+  private long memTableBytes() {
+    return Math.min(wantedMemTableBytes, bytes / 2);
   }
 
   /** Returns the memory that is left for the cache. Negative if the others take too much. */
-  private synchronized long left() {
-    return bytes - memTableBytes - otherBytes;
+  private long left() {
+    return bytes - memTableBytes() - otherBytes - Math.max(0, stores - 1) * STORE_BYTES;
   }
 
-  private synchronized void change(long moreMemTableBytes, long moreOtherBytes) {
-    memTableBytes += moreMemTableBytes;
-    otherBytes += moreOtherBytes;
-    cache.resize(cacheCapacity());
+  private void resize() {
+    cache.resize(Math.max(0, left()));
+    quota.setReservedBytes(memTableBytes());
   }
 
   @Override
@@ -107,10 +133,8 @@ public final class MemoryBudget {
   /** The share of one store. */
   final class Share implements AutoCloseable {
     private final long ownMemTableBytes;
-
-    /** Guarded by this object, like the next field. */
     private long ownOtherBytes;
-
+    private long ownFilterBytes;
     private boolean closed;
 
     private Share(long ownMemTableBytes) {
@@ -122,38 +146,68 @@ public final class MemoryBudget {
       return cache;
     }
 
+    MemTableQuota quota() {
+      return quota;
+    }
+
+    BackgroundThreads threads() {
+      return threads;
+    }
+
+    WorkBuffers buffers() {
+      return buffers;
+    }
+
     /** Returns the current maximum size of the block cache of all stores. */
     long cacheCapacityBytes() {
-      return cacheCapacity();
+      synchronized (MemoryBudget.this) {
+        return Math.max(0, left());
+      }
     }
 
     /**
-     * Returns how much memory the store's filters may take. Negative if even the indexes have too
-     * little.
+     * Returns how much memory the store's filters may take: what those of the other stores leave,
+     * or an equal part if that is more. The others then give way when they next check. Negative if
+     * even the indexes have too little.
      *
      * @param ownIndexBytes the memory used by the indexes of the store's tables
      */
-    synchronized long filterBytes(long ownIndexBytes) {
-      return (left() + ownOtherBytes - ownIndexBytes) / 2;
+    long filterBytes(long ownIndexBytes) {
+      synchronized (MemoryBudget.this) {
+        long ofOthers = filterBytes - ownFilterBytes;
+        long forAll = (left() + ofOthers + ownOtherBytes - ownIndexBytes) / 2;
+        return Math.max(forAll - ofOthers, Math.floorDiv(forAll, Math.max(1, stores)));
+      }
     }
 
     /**
      * Updates the memory used by the store's filters, indexes and iterators, and resizes the cache
      * accordingly.
+     *
+     * @param latestFilterBytes the part of that memory that the filters use
      */
-    synchronized void divide(long latestOtherBytes) {
-      if (!closed && latestOtherBytes != ownOtherBytes) {
-        change(0, latestOtherBytes - ownOtherBytes);
-        ownOtherBytes = latestOtherBytes;
+    void divide(long latestOtherBytes, long latestFilterBytes) {
+      synchronized (MemoryBudget.this) {
+        if (!closed) {
+          otherBytes += latestOtherBytes - ownOtherBytes;
+          filterBytes += latestFilterBytes - ownFilterBytes;
+          ownOtherBytes = latestOtherBytes;
+          ownFilterBytes = latestFilterBytes;
+          resize();
+        }
       }
     }
 
     /** Returns the memory to the budget. Idempotent. */
     @Override
-    public synchronized void close() {
-      if (!closed) {
-        closed = true;
-        change(-ownMemTableBytes, -ownOtherBytes);
+    public void close() {
+      synchronized (MemoryBudget.this) {
+        if (!closed) {
+          stores--;
+          wantedMemTableBytes -= ownMemTableBytes;
+          divide(0, 0);
+          closed = true;
+        }
       }
     }
   }

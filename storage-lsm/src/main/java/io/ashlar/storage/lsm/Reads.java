@@ -198,6 +198,13 @@ final class Reads {
         bytes += part;
         entries += (double) part / all * table.file.entries();
       }
+      for (MemorySource source : state.memTables().toList()) {
+        long part = source.entries.estimateEntries(from, to);
+        if (part > 0) {
+          bytes += (long) ((double) part / source.entries.entries() * source.entries.dataBytes());
+          entries += part;
+        }
+      }
     } finally {
       state.leave();
     }

@@ -13,6 +13,7 @@ import io.ashlar.storage.lsm.compaction.CompactionJob;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.memtable.ChunkPool;
+import io.ashlar.storage.lsm.memtable.MemTableAllocator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
 import io.ashlar.storage.lsm.state.FrozenMemTable;
 import io.ashlar.storage.lsm.state.MemTables;
@@ -136,7 +137,8 @@ final class Repair {
   }
 
   private void readLog(StoreDirectory from, Sources sources) {
-    MemTables memTables = new MemTables(options.comparator, new ChunkPool(0));
+    MemTables memTables =
+        new MemTables(options.comparator, new MemTableAllocator(new ChunkPool(0)));
     Replay replay = new Replay(memTables, Long.MAX_VALUE, 0);
     String corruption =
         replay

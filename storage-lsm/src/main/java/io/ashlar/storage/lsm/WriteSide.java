@@ -15,7 +15,9 @@ import io.ashlar.storage.lsm.memtable.MemTable;
 import io.ashlar.storage.lsm.state.Compactions;
 import io.ashlar.storage.lsm.state.DiskReserve;
 import io.ashlar.storage.lsm.state.Flushes;
+import io.ashlar.storage.lsm.state.FrozenMemTable;
 import io.ashlar.storage.lsm.state.Maintenance;
+import io.ashlar.storage.lsm.state.MemTableQuota;
 import io.ashlar.storage.lsm.state.MemTables;
 import io.ashlar.storage.lsm.state.Pressure;
 import io.ashlar.storage.lsm.state.ReadState;
@@ -60,6 +62,10 @@ final class WriteSide implements AutoCloseable {
   private final Maintenance maintenance;
   private final CommitPipeline pipeline;
   private final Compactions compactions;
+  private final MemTableQuota.Account account;
+
+  /** The memory of the active memtable when the account last read it. */
+  private volatile long accountedBytes;
 
   /** Null for the default comparator, which accepts every key. */
   private final @Nullable KeyCheck keyCheck;
@@ -90,9 +96,15 @@ final class WriteSide implements AutoCloseable {
   /**
    * Creates the write side from the components that the engine has opened, and flushes what was
    * left in the log.
+   *
+   * @param background one executor, or one for flushes and one for compactions
    */
   WriteSide(
-      Engine engine, WriteAheadLog log, MemTables memTables, MemTable active, Executor background) {
+      Engine engine,
+      WriteAheadLog log,
+      MemTables memTables,
+      MemTable active,
+      List<Executor> background) {
     this.engine = engine;
     this.log = log;
     LsmOptions options = engine.options;
@@ -129,7 +141,8 @@ final class WriteSide implements AutoCloseable {
         new Flushes(
             engine.tree, flush, engine.publication, log, options.ticker, reserve, this::flushed);
     maintenance =
-        new Maintenance(background, engine.health, measured(flushes), measured(compactions));
+        new Maintenance(background, engine.health, measured(flushWork()), measured(compactions));
+    account = engine.memory.quota().new Account(this::usage, maintenance::wake);
     pipeline =
         new CommitPipeline(
             engine.tree,
@@ -146,7 +159,48 @@ final class WriteSide implements AutoCloseable {
             this::flushUnlogged);
     keyCheck =
         options.comparator instanceof GuardedComparator order ? new KeyCheck(order.order()) : null;
+    engine.closeWithStore(account);
+    account.open();
     treeChanged();
+  }
+
+  /** Adds the flushes that the budget requests to those of full memtables. */
+  private Maintenance.Work flushWork() {
+    return new Maintenance.Work() {
+      @Override
+      public String name() {
+        return flushes.name();
+      }
+
+      @Override
+      public Maintenance.@Nullable Job next() {
+        Maintenance.Job job =
+            account.isFlushRequested() ? flushes.early(pipeline::tryFreeze) : flushes.next();
+        return job == null
+            ? null
+            : cancelled -> {
+              job.run(cancelled);
+              account.flushEnded();
+            };
+      }
+    };
+  }
+
+  private MemTableQuota.Usage usage() {
+    ReadState state = engine.tree.currentOrNull();
+    if (state == null) {
+      return MemTableQuota.Usage.NONE;
+    }
+    long activeBytes = state.active.entries.allocatedBytes();
+    accountedBytes = activeBytes;
+    long bytes = activeBytes;
+    for (FrozenMemTable table : state.frozen) {
+      bytes += table.source().entries.allocatedBytes();
+    }
+    boolean canFlush = isWritable() && !pipeline.isClosed() && !flushes.isPaused();
+    boolean isFlushable =
+        canFlush && state.frozen.isEmpty() && engine.publication.visible() > state.active.since;
+    return new MemTableQuota.Usage(bytes, isFlushable ? activeBytes : 0, canFlush);
   }
 
   private void pause(long nanos) {
@@ -182,10 +236,13 @@ final class WriteSide implements AutoCloseable {
   private void flushed(long memoryBytes, long tableBytes) {
     pace.flushed(memoryBytes);
     LsmOptions options = engine.options;
-    boolean isTypical = tableBytes > 0 && 2 * memoryBytes >= options.memTableBytes;
+    // Among many busy stores, the budget flushes memtables long before they are full.
+    long usualBytes =
+        Math.min(options.memTableBytes, Math.max(memoryBytes, engine.memory.quota().fairBytes()));
+    boolean isTypical = tableBytes > 0 && 2 * memoryBytes >= usualBytes;
     if (options.baseLevelBytes == 0 && isTypical) {
       double packed = (double) tableBytes / memoryBytes;
-      long latest = Math.max(1, (long) (packed * BASE_FLUSHES * options.memTableBytes));
+      long latest = Math.max(1, (long) (packed * BASE_FLUSHES * usualBytes));
       if (Math.abs(latest - baseBytes) > baseBytes / LARGE_CHANGE) {
         baseBytes = latest;
         strategy = strategy(options, latest);
@@ -264,10 +321,12 @@ final class WriteSide implements AutoCloseable {
   /** Called by writers, so it must be quick. */
   private void frozen() {
     press();
+    account.update();
     maintenance.wake();
   }
 
   private void treeChanged() {
+    account.update();
     adapt();
     maintenance.wake();
   }
@@ -312,6 +371,10 @@ final class WriteSide implements AutoCloseable {
       frozen(); // With an executor, only writes retry the failed work that causes the pressure.
       throw e;
     }
+    // On a full disk, only deletions can end the wait of the other stores.
+    if (!account.hasRoom() && !(reserve.isShort() && batch.onlyDeletes())) {
+      awaitBudget(options.onStall());
+    }
     try {
       return pipeline.commit(batch, options, condition);
     } catch (StorageException e) {
@@ -320,6 +383,29 @@ final class WriteSide implements AutoCloseable {
         return pipeline.commit(batch, options, condition);
       }
       throw e;
+    } finally {
+      ReadState state = engine.tree.currentOrNull();
+      if (state != null && state.active.entries.allocatedBytes() != accountedBytes) {
+        account.update();
+      }
+    }
+  }
+
+  private void awaitBudget(StallPolicy policy) {
+    long begin = engine.options.ticker.getAsLong();
+    Runnable requireUsable =
+        () -> {
+          pipeline.requireUsable();
+          flushes.requireNotStuck();
+        };
+    boolean hasRoom = account.awaitRoom(requireUsable, policy.longestWaitNanos());
+    if (policy.longestWaitNanos() > 0) {
+      pace.delayedSince(begin);
+    }
+    if (!hasRoom) {
+      throw new WriteStallException(
+          "the memtables of the stores in the memory budget wait to be flushed",
+          CommitPipeline.RETRY);
     }
   }
 

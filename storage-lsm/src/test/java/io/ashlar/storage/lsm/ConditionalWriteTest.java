@@ -261,6 +261,25 @@ class ConditionalWriteTest {
   }
 
   @Test
+  void estimateCountsEntriesThatHaveNotBeenFlushed() {
+    try (LsmStore large = LsmStore.open(disk.getPath("/large"))) {
+      TypedStore<Integer, byte[]> rows =
+          large.typed("t", StorageCodec.ints(), StorageCodec.bytes());
+      for (int i = 0; i < 20_000; i++) {
+        rows.put(i * 7_919 % 20_000, new byte[100]);
+      }
+
+      RangeEstimate half = large.estimate(rows.rawKey(5_000), rows.rawKey(15_000));
+
+      assertThat(large.stats().tableBytes()).isZero();
+      assertThat(half.entries()).isBetween(8_500L, 11_500L);
+      assertThat(half.bytes() / half.entries()).isBetween(100L, 120L);
+      assertThat(large.estimate(rows.rawKey(10), rows.rawKey(17)).entries()).isEqualTo(7);
+      assertThat(large.estimate(rows.rawKey(17), rows.rawKey(10)).entries()).isZero();
+    }
+  }
+
+  @Test
   void typedKeysHaveTheOrderOfTheirType() {
     TypedStore<Long, Integer> numbers = store.typed("t", StorageCodec.longs(), StorageCodec.ints());
     for (long key : new long[] {5, -3, Long.MIN_VALUE, Long.MAX_VALUE, 0}) {

@@ -441,7 +441,7 @@ class EverydayTroubleTest {
     MemoryBudget.Share other = budget.take(4096);
     long indexes = tables.stream().mapToLong(table -> table.reader.indexBytes()).sum();
 
-    other.divide(own.cacheCapacityBytes() - indexes - 1000);
+    other.divide(own.cacheCapacityBytes() - indexes - 1000, 0);
     new FilterMemory(own::filterBytes).fit(tables);
 
     assertThat(tables.get(0)).isSameAs(state.tables.level(0)[0]);

@@ -7,6 +7,7 @@ import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.spi.KeyComparator;
+import io.ashlar.storage.lsm.state.MemTableQuota;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
@@ -26,6 +27,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Random histories of a store, with batches that are larger than its memtable. */
@@ -59,6 +61,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
 
   private final HeldExecutor executor = new HeldExecutor();
   private LsmOptionsBuilder options;
+  private MemoryBudget budget;
   private Durability durability;
   private boolean isDescending;
 
@@ -73,7 +76,8 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     operation("batch larger than the memtable", 3, store -> writeBatch(store, 80));
     operation("writes while no flush runs", 2, this::writeUntilStalled);
     operation("estimate", 1, this::estimate);
-    require("stall");
+    operation("other stores use up the budget", 3, this::exhaustBudget);
+    require("stall", "flush that the budget requests");
     for (FileLoss.Kind kind : FileLoss.Kind.values()) {
       require("loss of " + kind);
     }
@@ -189,13 +193,32 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     byte[] first = bytes(isDescending ? "~" : "");
     byte[] middle = bytes(key());
     LsmStats stats = store.stats();
-    assertThat(store.estimate(first, null))
-        .isEqualTo(
-            new RangeEstimate(
-                stats.tableBytes(),
-                stats.levels().stream().mapToLong(LsmStats.Level::entries).sum()));
+    RangeEstimate all = store.estimate(first, null);
+    long inTables = stats.levels().stream().mapToLong(LsmStats.Level::entries).sum();
+    assertThat(all.entries()).isGreaterThanOrEqualTo(Math.max(inTables, state().size()));
+    assertThat(all.bytes())
+        .isBetween(stats.tableBytes(), stats.tableBytes() + stats.memTableBytes());
+    // Each part of each memtable is rounded.
     assertThat(store.estimate(first, middle).bytes() + store.estimate(middle, null).bytes())
-        .isEqualTo(stats.tableBytes());
+        .isBetween(all.bytes() - stats.memTables(), all.bytes() + stats.memTables());
+  }
+
+  /** For a moment, two stuck stores use up the budget, which flushes this store's memtable. */
+  private void exhaustBudget(LsmStore store) {
+    if (budget == null) {
+      return;
+    }
+    long flushedBefore = store.stats().tableBytesWritten();
+    Supplier<MemTableQuota.Usage> stuck = () -> new MemTableQuota.Usage(budget.bytes(), 0, false);
+    try (MemoryBudget.Share share = budget.take(0);
+        MemTableQuota.Account one = share.quota().new Account(stuck, () -> {});
+        MemTableQuota.Account other = share.quota().new Account(stuck, () -> {})) {
+      one.open();
+      other.open();
+    }
+    if (store.stats().tableBytesWritten() > flushedBefore) {
+      count("flush that the budget requests");
+    }
   }
 
   private void writeBatch(LsmStore store, int size, WriteOptions writing) {
@@ -385,9 +408,11 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
             .clock(() -> Instant.ofEpochMilli(nowMillis))
             .ticker(() -> ticker.addAndGet(Duration.ofMinutes(1).toNanos()))
             .random(SeededRandom.of(random().nextLong()));
-    if (option("memory is shared", List.of(false, true))) {
+    budget =
+        option("memory is shared", List.of(false, true)) ? MemoryBudget.ofBytes(1 << 20) : null;
+    if (budget != null) {
       // The stores of the crash images share it too, and have tables with the same numbers.
-      options.memory(MemoryBudget.ofBytes(1 << 20));
+      options.memory(budget);
     }
   }
 

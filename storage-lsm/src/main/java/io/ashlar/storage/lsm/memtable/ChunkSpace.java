@@ -2,10 +2,14 @@ package io.ashlar.storage.lsm.memtable;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Arrays;
+import java.util.function.LongUnaryOperator;
 
 /**
- * Allocates ranges within chunks of equal length to any number of threads. It manages addresses
- * only. The chunks themselves belong to the caller, which adds one whenever the last one is full.
+ * Allocates ranges within chunks to any number of threads. It manages addresses only. The chunks
+ * themselves belong to the caller, which adds one whenever the last one is full.
+ *
+ * <p>Chunks can be shorter than their maximum length, so that a small memtable needs little memory.
  *
  * <p>An address has 32 bits, unsigned: the number of the chunk in the upper bits, the offset within
  * it in the lower ones. Reserving a range takes one atomic addition. A thread whose range crosses
@@ -26,38 +30,45 @@ final class ChunkSpace {
   }
 
   private final int bits;
-  private final int chunkLength;
+  private final int maxChunkLength;
+  private final LongUnaryOperator nextLength;
   private final Growth growth;
 
   /**
-   * The number of the last chunk in the upper bits, the space allocated from it in the lower ones.
-   * Starts as if a chunk -1 were full.
+   * The number of the last chunk in the upper bits, and a position in the lower ones. A chunk is
+   * full when the position reaches {@link #maxChunkLength}, so a shorter chunk begins at a later
+   * position, and a single atomic addition serves for chunks of any length. Starts as if a chunk -1
+   * were full.
    */
   private volatile long top;
 
-  /** The space allocated from all other chunks. Written under the lock. */
-  private volatile long earlier;
+  /** The position at which each shared chunk begins, by number. Published by {@link #top}. */
+  private volatile int[] starts = new int[8];
+
+  /** The total length of all chunks. Written under the lock. */
+  private volatile long allocated;
 
   private int chunks; // Guarded by this.
 
   /**
    * Creates a space without chunks.
    *
-   * @param bits the binary logarithm of a chunk's length
+   * @param bits the binary logarithm of a chunk's maximum length
+   * @param nextLength returns the length of the next chunk, given the total length so far
    * @param growth adds a chunk before any of its space is allocated
    */
-  ChunkSpace(int bits, Growth growth) {
+  ChunkSpace(int bits, LongUnaryOperator nextLength, Growth growth) {
     this.bits = bits;
-    this.chunkLength = 1 << bits;
+    this.maxChunkLength = 1 << bits;
+    this.nextLength = nextLength;
     this.growth = growth;
-    top = -1L << NUMBER_SHIFT | chunkLength;
-    earlier = -chunkLength;
+    top = -1L << NUMBER_SHIFT | maxChunkLength;
   }
 
   /**
    * Reserves a range within one chunk.
    *
-   * @param length at most the length of a chunk
+   * @param length from 1 to the maximum length of a chunk
    * @return its address
    */
   int reserve(int length) {
@@ -65,10 +76,10 @@ final class ChunkSpace {
       long before = (long) TOP.getAndAdd(this, (long) length);
       int number = (int) (before >> NUMBER_SHIFT);
       long taken = before & TAKEN;
-      if (taken + length <= chunkLength) {
-        return number << bits | (int) taken;
+      if (taken + length <= maxChunkLength) {
+        return number << bits | ((int) taken - starts[number]);
       }
-      addAfter(number);
+      addAfter(number, length);
     }
   }
 
@@ -79,9 +90,7 @@ final class ChunkSpace {
    * @return the address of its beginning
    */
   synchronized int reserveChunk(int length) {
-    int number = add(length);
-    earlier = earlier + length;
-    return number << bits;
+    return add(length) << bits;
   }
 
   /**
@@ -89,22 +98,32 @@ final class ChunkSpace {
    * the result may be off by up to one chunk.
    */
   long used() {
-    return earlier + Math.min(top & TAKEN, chunkLength);
+    return allocated - maxChunkLength + Math.min(top & TAKEN, maxChunkLength);
   }
 
-  private synchronized void addAfter(int number) {
+  /** Returns the total length of all chunks. */
+  long allocated() {
+    return allocated;
+  }
+
+  private synchronized void addAfter(int number, int neededLength) {
     if (top >> NUMBER_SHIFT == number) {
+      int length = Math.max(neededLength, (int) nextLength.applyAsLong(allocated));
+      int[] grown = chunks < starts.length ? starts : Arrays.copyOf(starts, 2 * chunks);
+      int next = add(length);
+      grown[next] = maxChunkLength - length;
+      starts = grown;
       // This may overwrite additions by other threads. They found the chunk full and will retry.
-      top = (long) add(chunkLength) << NUMBER_SHIFT;
-      earlier = earlier + chunkLength;
+      top = (long) next << NUMBER_SHIFT | grown[next];
     }
   }
 
-  private int add(int length) {
+  private synchronized int add(int length) {
     if (chunks == 1 << (Integer.SIZE - bits)) {
       throw new IllegalStateException("the memtable is full: chunks=" + chunks);
     }
     growth.addChunk(chunks, length);
+    allocated = allocated + length;
     return chunks++;
   }
 

@@ -30,12 +30,13 @@ final class EntryBytes {
    */
   static final int MAXIMUM_SHARED = ChunkPool.CHUNK_BYTES / 2;
 
-  private final ChunkPool pool;
-  private final ChunkSpace space = new ChunkSpace(CHUNK_BITS, this::addChunk);
+  private final MemTableAllocator allocator;
+  private final ChunkSpace space;
   private volatile byte[][] chunks = new byte[8][]; // Written by addChunk and recycle.
 
-  EntryBytes(ChunkPool pool) {
-    this.pool = pool;
+  EntryBytes(MemTableAllocator allocator) {
+    this.allocator = allocator;
+    space = new ChunkSpace(CHUNK_BITS, allocator::nextChunkBytes, this::addChunk);
   }
 
   /**
@@ -73,19 +74,23 @@ final class EntryBytes {
     return space.used();
   }
 
+  long allocatedBytes() {
+    return space.allocated();
+  }
+
   void recycle() {
     byte[][] old = chunks;
     chunks = new byte[0][];
     for (byte[] chunk : old) {
-      if (chunk != null && chunk.length == ChunkPool.CHUNK_BYTES) {
-        pool.give(chunk);
+      if (chunk != null) {
+        allocator.give(chunk);
       }
     }
   }
 
   private void addChunk(int number, int length) {
     byte[][] grown = number < chunks.length ? chunks : Arrays.copyOf(chunks, 2 * chunks.length);
-    grown[number] = length == ChunkPool.CHUNK_BYTES ? pool.takeBytes() : new byte[length];
+    grown[number] = allocator.takeBytes(length);
     chunks = grown;
   }
 }

@@ -7,6 +7,7 @@ import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sorted run that receives the store's writes. Any number of threads can add and read entries
@@ -18,30 +19,53 @@ import java.util.concurrent.atomic.LongAdder;
  * left, throw {@link IllegalStateException}.
  */
 public final class MemTable implements MemoryRun {
-  private final ChunkPool pool;
+  private final MemTableAllocator allocator;
   private final SkipList list;
-  private final MemTableFilter keys;
   private final RangeDeletions deletions = new RangeDeletions();
   private final LongAdder entries = new LongAdder();
   private final ReaderCount readers;
+
+  /** Null until the first entry, so that an idle store holds no filter. Set under the lock. */
+  private volatile @Nullable MemTableFilter keys;
 
   /**
    * Creates an empty memtable.
    *
    * @param order the store's comparator
-   * @param pool supplies and takes back the memory
+   * @param allocator supplies and takes back the memory
    */
-  public MemTable(KeyComparator order, ChunkPool pool) {
-    this.pool = pool;
-    list = new SkipList(order, pool);
-    keys = new MemTableFilter(pool, pool.expectedKeys());
+  public MemTable(KeyComparator order, MemTableAllocator allocator) {
+    this.allocator = allocator;
+    list = new SkipList(order, allocator);
     readers = new ReaderCount(this::recycle);
   }
 
   private void recycle() {
-    pool.expectKeys(entries.sum());
-    keys.recycle();
+    allocator.expectSize(entries.sum(), list.bytes());
+    MemTableFilter filter = keys;
+    if (filter != null) {
+      filter.recycle();
+    }
     list.recycle();
+  }
+
+  /** Allocates the filter now, while a lack of memory can still fail a write without harm. */
+  public void prepare() {
+    filter();
+  }
+
+  private MemTableFilter filter() {
+    MemTableFilter filter = keys;
+    return filter != null ? filter : createFilter();
+  }
+
+  private synchronized MemTableFilter createFilter() {
+    MemTableFilter filter = keys;
+    if (filter == null) {
+      filter = new MemTableFilter(allocator, allocator.expectedKeys());
+      keys = filter;
+    }
+    return filter;
   }
 
   /**
@@ -59,7 +83,7 @@ public final class MemTable implements MemoryRun {
   public void add(
       long trailer, byte[] source, int keyOffset, int keyLength, int valueOffset, int valueLength) {
     requireOwner();
-    keys.add(KeyHash.of(source, keyOffset, keyLength));
+    filter().add(KeyHash.of(source, keyOffset, keyLength));
     list.add(trailer, source, keyOffset, keyLength, valueOffset, valueLength);
     entries.increment();
   }
@@ -78,7 +102,8 @@ public final class MemTable implements MemoryRun {
   @Override
   public boolean mayContain(long keyHash) {
     requireMemory();
-    return keys.mayContain(keyHash);
+    MemTableFilter filter = keys;
+    return filter != null && filter.mayContain(keyHash);
   }
 
   @Override
@@ -101,7 +126,28 @@ public final class MemTable implements MemoryRun {
 
   @Override
   public long bytes() {
-    return list.bytes() + keys.bytes() + deletions.bytes();
+    return list.bytes() + filterBytes() + deletions.bytes();
+  }
+
+  @Override
+  public long allocatedBytes() {
+    return list.allocatedBytes() + filterBytes() + deletions.bytes();
+  }
+
+  private long filterBytes() {
+    MemTableFilter filter = keys;
+    return filter == null ? 0 : filter.bytes();
+  }
+
+  @Override
+  public long dataBytes() {
+    return list.dataBytes();
+  }
+
+  @Override
+  public long estimateEntries(byte[] from, byte @Nullable [] to) {
+    requireMemory();
+    return Math.min(list.estimateEntries(from, to), entries());
   }
 
   @Override

@@ -14,8 +14,8 @@ import java.util.Arrays;
  * below 1 %.
  *
  * <p>The number of keys is not known in advance. The filter is therefore sized for twice as many
- * keys as the last memtable had, within its {@linkplain ChunkPool#mostFilterBytes share} of the
- * memtable. A wrong estimate costs time, but never correctness.
+ * keys as the last memtable had, within its {@linkplain MemTableAllocator#mostFilterBytes share} of
+ * the memtable. A wrong estimate costs time, but never correctness.
  *
  * <p>Any number of threads may add and test keys concurrently. A bit is set by an atomic write
  * before the entry is linked. A reader to which the write was published therefore sees the bit as
@@ -26,7 +26,7 @@ final class MemTableFilter {
   private static final int CHUNK_WORDS = ChunkPool.CHUNK_BYTES / Long.BYTES;
   private static final int KEYS_A_WORD = 4;
 
-  private final ChunkPool pool;
+  private final MemTableAllocator allocator;
 
   /**
    * A power of two of chunks, each with the same power of two of words. A single chunk may be
@@ -34,9 +34,9 @@ final class MemTableFilter {
    */
   private final long[][] chunks;
 
-  MemTableFilter(ChunkPool pool, long expectedKeys) {
-    this.pool = pool;
-    long most = pool.mostFilterBytes();
+  MemTableFilter(MemTableAllocator allocator, long expectedKeys) {
+    this.allocator = allocator;
+    long most = allocator.mostFilterBytes();
     if (most < ChunkPool.CHUNK_BYTES) {
       chunks = new long[][] {new long[(int) Long.highestOneBit(most / Long.BYTES)]};
       return;
@@ -45,7 +45,7 @@ final class MemTableFilter {
     long number = Math.max(1, Math.min(wanted, most / ChunkPool.CHUNK_BYTES));
     chunks = new long[(int) Long.highestOneBit(number)][];
     for (int i = 0; i < chunks.length; i++) {
-      chunks[i] = pool.takeWords();
+      chunks[i] = allocator.takeWords(CHUNK_WORDS);
       Arrays.fill(chunks[i], 0);
     }
   }
@@ -85,9 +85,7 @@ final class MemTableFilter {
 
   void recycle() {
     for (long[] chunk : chunks) {
-      if (chunk.length == CHUNK_WORDS) {
-        pool.give(chunk);
-      }
+      allocator.give(chunk);
     }
   }
 }

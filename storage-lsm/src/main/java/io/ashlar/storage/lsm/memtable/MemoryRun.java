@@ -6,6 +6,7 @@ import io.ashlar.storage.lsm.entry.KeyHash;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.entry.Trailer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A run of sorted entries in memory, as used by readers and flushes. Thread-safe.
@@ -51,6 +52,20 @@ public sealed interface MemoryRun permits MemTable, SortedBatch {
 
   /** Returns the memory used by the run's content in bytes, including overhead. */
   long bytes();
+
+  /** Returns the memory that the run holds, which includes the unused ends of its chunks. */
+  long allocatedBytes();
+
+  /** Returns the approximate size of all keys and values in bytes. */
+  long dataBytes();
+
+  /**
+   * Estimates the number of entries in a range, in O(log n) time.
+   *
+   * @param from the first key, inclusive
+   * @param to the end of the range, exclusive, or null for no upper bound
+   */
+  long estimateEntries(byte[] from, byte @Nullable [] to);
 
   /** Returns the number of entries, excluding range tombstones. */
   int entries();

@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm.memtable;
 
 import io.ashlar.storage.lsm.entry.FoundEntry;
+import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -54,8 +55,11 @@ final class SkipList {
    */
   private static final int SAMPLE = 16;
 
+  /** The number of towers that gives an estimate a standard error of about 4 %. */
+  private static final int ESTIMATE_SAMPLE = 512;
+
   private final KeyComparator order;
-  private final ChunkPool pool;
+  private final MemTableAllocator allocator;
   private final PartialKeys partialKeys;
   private final EntryBytes entries;
   private final Towers towers;
@@ -70,12 +74,12 @@ final class SkipList {
   private final AtomicReferenceArray<int @Nullable []> paths =
       new AtomicReferenceArray<>(Stripes.COUNT);
 
-  SkipList(KeyComparator order, ChunkPool pool) {
+  SkipList(KeyComparator order, MemTableAllocator allocator) {
     this.order = order;
-    this.pool = pool;
-    partialKeys = new PartialKeys(order, pool.expectedPrefix());
-    entries = new EntryBytes(pool);
-    towers = new Towers(pool);
+    this.allocator = allocator;
+    partialKeys = new PartialKeys(order, allocator.expectedPrefix());
+    entries = new EntryBytes(allocator);
+    towers = new Towers(allocator);
     root = towers.add(0, 0, 0, 0, MAXIMUM_HEIGHT);
   }
 
@@ -214,6 +218,39 @@ final class SkipList {
     return entries.bytes() + towers.bytes();
   }
 
+  long allocatedBytes() {
+    return entries.allocatedBytes() + towers.allocatedBytes();
+  }
+
+  /** Returns the approximate size of the keys and values. */
+  long dataBytes() {
+    return entries.bytes();
+  }
+
+  /**
+   * Estimates the number of entries in a range. Each level is a random sample of half of the level
+   * below it, so this counts the highest level that has enough towers in the range.
+   */
+  long estimateEntries(byte[] from, byte @Nullable [] to) {
+    long newest = Trailer.seek(Trailer.MAX_SEQUENCE);
+    long partialTo = to == null ? 0 : partialKeys.of(to, 0, to.length);
+    int[] path = new int[MAXIMUM_HEIGHT];
+    Arrays.fill(path, root);
+    int level = levels.get(); // The search fills at least these levels.
+    search(path, from, 0, from.length, partialKeys.of(from, 0, from.length), newest);
+    long count;
+    do {
+      level--;
+      count = 0;
+      for (long link = towers.link(path[level], level);
+          to == null ? link != Towers.END : leadsBefore(link, to, 0, to.length, partialTo, newest);
+          link = towers.link(Towers.tower(link), level)) {
+        count++;
+      }
+    } while (count < ESTIMATE_SAMPLE && level > 0);
+    return count << level;
+  }
+
   /**
    * Returns the memory to the pool, and records the prefix that the next memtable should expect.
    */
@@ -226,7 +263,7 @@ final class SkipList {
       int outliers = sample.length / SAMPLE;
       byte[] from = key(sample[outliers]);
       byte[] to = key(sample[sample.length - 1 - outliers]);
-      pool.expectPrefix(PartialKeys.expectedPrefix(from, to));
+      allocator.expectPrefix(PartialKeys.expectedPrefix(from, to));
     }
     entries.recycle();
     towers.recycle();

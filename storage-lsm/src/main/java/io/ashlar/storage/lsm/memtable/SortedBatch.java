@@ -3,10 +3,12 @@ package io.ashlar.storage.lsm.memtable;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.FoundEntry;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
+import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A batch of writes that is too large for the active memtable. It is sorted once, instead of being
@@ -74,6 +76,26 @@ public final class SortedBatch implements MemoryRun {
   @Override
   public long bytes() {
     return entries.bytes.length + (long) Entries.WORDS * Long.BYTES * entries.count;
+  }
+
+  @Override
+  public long allocatedBytes() {
+    return bytes();
+  }
+
+  @Override
+  public long dataBytes() {
+    return entries.bytes.length;
+  }
+
+  @Override
+  public long estimateEntries(byte[] from, byte @Nullable [] to) {
+    return Math.max(0, (to == null ? entries.count : entriesBefore(to)) - entriesBefore(from));
+  }
+
+  private int entriesBefore(byte[] key) {
+    long head = entries.order.head(key, 0, key.length);
+    return entries.atOrAfter(key, 0, key.length, head, Trailer.seek(Trailer.MAX_SEQUENCE));
   }
 
   @Override

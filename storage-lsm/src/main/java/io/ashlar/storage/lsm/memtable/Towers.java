@@ -38,12 +38,20 @@ final class Towers {
   private static final long FIRST_HALF = -1L << Integer.SIZE;
   private static final VarHandle WORD = MethodHandles.arrayElementVarHandle(long[].class);
 
-  private final ChunkPool pool;
-  private final ChunkSpace space = new ChunkSpace(CHUNK_BITS, this::addChunk);
+  private final MemTableAllocator allocator;
+  private final ChunkSpace space;
   private volatile long[][] chunks = new long[8][]; // Written by addChunk and recycle.
 
-  Towers(ChunkPool pool) {
-    this.pool = pool;
+  Towers(MemTableAllocator allocator) {
+    this.allocator = allocator;
+    space = new ChunkSpace(CHUNK_BITS, this::nextChunkWords, this::addChunk);
+  }
+
+  private long nextChunkWords(long allocatedWords) {
+    // The first chunk is for the root alone, so that an empty memtable takes almost no memory.
+    return allocatedWords == 0
+        ? 0
+        : allocator.nextChunkBytes(allocatedWords * Long.BYTES) / Long.BYTES;
   }
 
   /**
@@ -125,19 +133,23 @@ final class Towers {
     return space.used() * Long.BYTES;
   }
 
+  long allocatedBytes() {
+    return space.allocated() * Long.BYTES;
+  }
+
   void recycle() {
     long[][] old = chunks;
     chunks = new long[0][];
     for (long[] chunk : old) {
       if (chunk != null) {
-        pool.give(chunk);
+        allocator.give(chunk);
       }
     }
   }
 
   private void addChunk(int number, int length) {
     long[][] grown = number < chunks.length ? chunks : Arrays.copyOf(chunks, 2 * chunks.length);
-    grown[number] = pool.takeWords();
+    grown[number] = allocator.takeWords(length);
     chunks = grown;
   }
 }

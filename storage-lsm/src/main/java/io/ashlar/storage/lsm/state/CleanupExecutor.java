@@ -4,6 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -18,6 +19,9 @@ public final class CleanupExecutor implements Executor, AutoCloseable {
   /** Held while tasks run, so that {@link #finish} waits for them. */
   private final ReentrantLock running = new ReentrantLock();
 
+  /** Whether the executor has a task. There is only one, so a hanging disk takes one thread. */
+  private final AtomicBoolean isSubmitted = new AtomicBoolean();
+
   private volatile boolean closed;
 
   public CleanupExecutor(Executor executor) {
@@ -27,15 +31,25 @@ public final class CleanupExecutor implements Executor, AutoCloseable {
   @Override
   public void execute(Runnable task) {
     pending.add(task);
-    if (!closed) {
+    if (closed) {
+      finish();
+    } else if (isSubmitted.compareAndSet(false, true)) {
       try {
-        executor.execute(this::finish);
-        return;
-      } catch (RejectedExecutionException e) {
-        closed = true; // The executor was shut down before the store was closed.
+        executor.execute(this::drain);
+      } catch (RejectedExecutionException | OutOfMemoryError e) {
+        drain(); // For example, the executor was shut down before the store was closed.
       }
     }
-    finish();
+  }
+
+  private void drain() {
+    do {
+      try {
+        finish();
+      } finally {
+        isSubmitted.set(false);
+      }
+    } while (!pending.isEmpty() && isSubmitted.compareAndSet(false, true));
   }
 
   /** Returns once all tasks so far have run, so that the space of their files is free. */
@@ -50,9 +64,12 @@ public final class CleanupExecutor implements Executor, AutoCloseable {
     }
   }
 
-  /** Makes the last reader dispose of resources from now on. */
+  /** Runs the pending tasks, and makes the last reader dispose of resources from now on. */
   @Override
   public void close() {
     closed = true;
+    if (!pending.isEmpty()) {
+      finish();
+    }
   }
 }

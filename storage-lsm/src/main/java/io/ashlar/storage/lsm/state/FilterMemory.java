@@ -22,9 +22,7 @@ public final class FilterMemory {
   /** Held while filters are loaded and dropped. */
   private final ReentrantLock fitting = new ReentrantLock();
 
-  /** Guarded by {@link #fitting}. Grows to the size of the largest filter. */
-  private final ReadBuffer buffer = new ReadBuffer(bytes -> {});
-
+  /** Guarded by {@link #fitting}. */
   private boolean hasWarned;
 
   /**
@@ -62,7 +60,7 @@ public final class FilterMemory {
 
   private void load(OpenTable table) {
     try {
-      table.filter = table.reader.readFilter(buffer);
+      table.filter = table.reader.readFilter(new ReadBuffer(bytes -> {}));
     } catch (StorageException | OutOfMemoryError e) {
       LOG.debug("a filter cannot be read, so lookups bypass it", e);
     }

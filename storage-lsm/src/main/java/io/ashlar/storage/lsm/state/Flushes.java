@@ -68,6 +68,34 @@ public final class Flushes implements Maintenance.Work {
     return tree.frozen().isEmpty() || pause.isOn() ? null : this::flush;
   }
 
+  /** Returns whether a flush has failed, and the next attempt is not due yet. */
+  public boolean isPaused() {
+    return pause.isOn();
+  }
+
+  /**
+   * Returns a job that flushes the active memtable before it is full, or null during a pause.
+   *
+   * @param freeze freezes the active memtable if it can. If it fails, so does this flush
+   */
+  public Maintenance.@Nullable Job early(Runnable freeze) {
+    if (pause.isOn()) {
+      return null;
+    }
+    return cancelled -> {
+      pause.end();
+      try {
+        freeze.run();
+      } catch (StorageException | OutOfMemoryError e) {
+        pause.begin(e);
+        return;
+      }
+      if (!tree.frozen().isEmpty()) {
+        flush(cancelled);
+      }
+    };
+  }
+
   /** Ends the pause after a failed flush, so that the next one can begin immediately. */
   public void endPause() {
     pause.end();
@@ -85,12 +113,17 @@ public final class Flushes implements Maintenance.Work {
       if (done.getAsBoolean()) {
         return true;
       }
-      StorageException error = pause.lastError();
-      if (error != null) {
-        throw new StorageException("cannot flush now: " + error.getMessage(), error);
-      }
+      requireNotStuck();
       return false;
     };
+  }
+
+  /** Throws an exception if the last flush failed. */
+  public void requireNotStuck() {
+    StorageException error = pause.lastError();
+    if (error != null) {
+      throw new StorageException("cannot flush now: " + error.getMessage(), error);
+    }
   }
 
   private void flush(BooleanSupplier cancelled) {

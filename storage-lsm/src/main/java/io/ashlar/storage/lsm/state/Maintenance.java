@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm.state;
 
 import io.ashlar.storage.log.StorageException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Condition;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * another, and ends when there is none left. Flushes come first, because writers wait for them.
  * When a task starts a job and another job could run concurrently, it submits a second task to look
  * for one.
+ *
+ * <p>On threads that several stores share, each kind of work has its own executor, and a task goes
+ * to the end of the queue after each job. The stores thus take turns.
  *
  * <p>With a single-threaded executor, a flush has to wait for the compaction in progress. An
  * executor that runs tasks in the calling thread is supported as well. Writers then do the work
@@ -50,7 +54,25 @@ public final class Maintenance {
     void run(BooleanSupplier cancelled);
   }
 
-  private final Executor executor;
+  /** The tasks of one executor, which run the kinds of work from {@code first} to {@code last}. */
+  private final class Lane {
+    final Executor executor;
+    final int first;
+    final int last;
+    final int mostTasks;
+
+    /** The number of tasks submitted to the executor that have not ended. Guarded by the lock. */
+    int tasks;
+
+    Lane(Executor executor, int first, int last) {
+      this.executor = executor;
+      this.first = first;
+      this.last = last;
+      mostTasks = Arrays.stream(kinds, first, last + 1).mapToInt(Work::mostAtOnce).sum();
+    }
+  }
+
+  private final Lane[] lanes;
   private final Health health;
   private final Work[] kinds;
 
@@ -63,11 +85,6 @@ public final class Maintenance {
   /** The number of running jobs, by kind. */
   private final int[] running;
 
-  private final int mostTasks;
-
-  /** The number of tasks submitted to the executor that have not ended. */
-  private int tasks;
-
   /** Written under the lock. Jobs poll it. */
   private volatile boolean stopped;
 
@@ -77,18 +94,28 @@ public final class Maintenance {
    * @param kinds the kinds of work, most urgent first
    */
   public Maintenance(Executor executor, Health health, Work... kinds) {
-    this.executor = executor;
+    this(List.of(executor), health, kinds);
+  }
+
+  /**
+   * Creates the scheduler.
+   *
+   * @param executors one for all kinds of work, or a shared one for each kind
+   */
+  public Maintenance(List<Executor> executors, Health health, Work... kinds) {
     this.health = health;
     this.kinds = kinds.clone();
     running = new int[kinds.length];
-    mostTasks = Arrays.stream(kinds).mapToInt(Work::mostAtOnce).sum();
+    lanes = new Lane[executors.size()];
+    Arrays.setAll(
+        lanes, i -> new Lane(executors.get(i), i, lanes.length == 1 ? kinds.length - 1 : i));
   }
 
   /** Returns how many tasks are running jobs or looking for one. */
   public int tasks() {
     lock.lock();
     try {
-      return tasks;
+      return Arrays.stream(lanes).mapToInt(lane -> lane.tasks).sum();
     } finally {
       lock.unlock();
     }
@@ -96,43 +123,53 @@ public final class Maintenance {
 
   /** Signals that there may be work. The caller must not hold a lock. */
   public void wake() {
-    lock.lock();
-    try {
-      if (stopped || tasks == mostTasks) {
-        return; // Each running task looks for another job before it ends.
-      }
-      tasks++;
-    } finally {
-      lock.unlock();
-    }
-    try {
-      executor.execute(this::work);
-    } catch (RuntimeException e) {
-      health.fail("the executor takes no work", e);
-      end();
+    for (Lane lane : lanes) {
+      wake(lane);
     }
   }
 
-  private void work() {
+  private void wake(Lane lane) {
+    lock.lock();
+    try {
+      if (stopped || lane.tasks >= lane.mostTasks) {
+        return; // Each running task looks for another job before it ends.
+      }
+      lane.tasks++;
+    } finally {
+      lock.unlock();
+    }
+    submit(lane);
+  }
+
+  private void submit(Lane lane) {
+    try {
+      lane.executor.execute(() -> work(lane));
+    } catch (RuntimeException | OutOfMemoryError e) {
+      if (e instanceof RuntimeException && !stopped) {
+        health.fail("the executor takes no work", e);
+      }
+      end(lane); // After a shortage of memory, the next call of wake submits a task again.
+    }
+  }
+
+  private void work(Lane lane) {
     while (true) {
-      int kind = -1;
+      int kind = lane.first - 1;
       Job job = null;
       boolean isRoomForAnother;
       lock.lock();
       try {
-        while (job == null && ++kind < kinds.length) {
+        while (job == null && ++kind <= lane.last) {
           job = mayBegin(kind) ? kinds[kind].next() : null;
         }
         if (job == null) {
-          tasks--;
-          progress.signalAll();
+          end(lane);
           return;
         }
         running[kind]++;
         isRoomForAnother = running[kind] < kinds[kind].mostAtOnce();
       } catch (RuntimeException | OutOfMemoryError e) {
-        tasks--;
-        progress.signalAll();
+        end(lane);
         if (e instanceof RuntimeException) {
           health.fail("no work could be chosen", e);
         }
@@ -141,9 +178,14 @@ public final class Maintenance {
         lock.unlock();
       }
       if (isRoomForAnother) {
-        wake();
+        wake(lane);
       }
       run(kind, job);
+      if (lanes.length > 1) {
+        wake(); // The job may have created work of another kind.
+        submit(lane);
+        return;
+      }
     }
   }
 
@@ -171,10 +213,10 @@ public final class Maintenance {
     }
   }
 
-  private void end() {
+  private void end(Lane lane) {
     lock.lock();
     try {
-      tasks--;
+      lane.tasks--;
       progress.signalAll();
     } finally {
       lock.unlock();
@@ -243,7 +285,7 @@ public final class Maintenance {
     lock.lock();
     try {
       while (true) {
-        if (!stopped && (left <= 0 || tasks == 0 || !overdue.getAsBoolean())) {
+        if (!stopped && (left <= 0 || tasks() == 0 || !overdue.getAsBoolean())) {
           stopped = true;
           progress.signalAll();
         }

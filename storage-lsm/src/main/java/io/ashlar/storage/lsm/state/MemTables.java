@@ -3,8 +3,8 @@ package io.ashlar.storage.lsm.state;
 import io.ashlar.storage.lsm.entry.BatchReader;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.entry.Trailer;
-import io.ashlar.storage.lsm.memtable.ChunkPool;
 import io.ashlar.storage.lsm.memtable.MemTable;
+import io.ashlar.storage.lsm.memtable.MemTableAllocator;
 import io.ashlar.storage.lsm.memtable.SortedBatch;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.util.Arrays;
@@ -12,16 +12,16 @@ import java.util.Arrays;
 /** Creates memtables and inserts the changes of batches into them. */
 public final class MemTables {
   private final KeyComparator order;
-  private final ChunkPool pool;
+  private final MemTableAllocator allocator;
 
-  public MemTables(KeyComparator order, ChunkPool pool) {
+  public MemTables(KeyComparator order, MemTableAllocator allocator) {
     this.order = order;
-    this.pool = pool;
+    this.allocator = allocator;
   }
 
   /** Creates an empty memtable, with memory recycled from flushed ones. */
   public MemTable create() {
-    return new MemTable(order, pool);
+    return new MemTable(order, allocator);
   }
 
   /**

@@ -25,7 +25,7 @@ public final class MemorySource {
   /**
    * The last sequence number assigned before the first write. No older source has a greater one.
    */
-  final long since;
+  public final long since;
 
   /**
    * Replaced by any reader that finds it outdated. Two readers may do so concurrently, with the

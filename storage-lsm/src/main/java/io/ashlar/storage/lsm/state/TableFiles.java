@@ -13,10 +13,8 @@ import io.ashlar.storage.lsm.compaction.TableOutput;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.table.BlockCache;
-import io.ashlar.storage.lsm.table.ObjectPool;
 import io.ashlar.storage.lsm.table.ReadBuffer;
 import io.ashlar.storage.lsm.table.ReadPurpose;
-import io.ashlar.storage.lsm.table.TableBuffers;
 import io.ashlar.storage.lsm.table.TableOptions;
 import io.ashlar.storage.lsm.table.TableReader;
 import io.ashlar.storage.lsm.version.FileMetadata;
@@ -51,8 +49,7 @@ public final class TableFiles implements TableAccess {
   private final RandomGenerator random;
   private final Executor disposal;
   private final LongSupplier numbers;
-  private final ObjectPool<TableBuffers> buffers = new ObjectPool<>();
-  private final ObjectPool<ReadBuffers> reading = new ObjectPool<>();
+  private final WorkBuffers buffers;
   private final Map<Long, OpenTable> tables = new ConcurrentHashMap<>();
 
   /**
@@ -68,6 +65,7 @@ public final class TableFiles implements TableAccess {
       OpenFiles openFiles,
       TableOptions options,
       BlockCache cache,
+      WorkBuffers buffers,
       RandomGenerator random,
       Executor disposal,
       LongSupplier numbers) {
@@ -75,6 +73,7 @@ public final class TableFiles implements TableAccess {
     this.openFiles = openFiles;
     this.options = options;
     this.cache = cache;
+    this.buffers = buffers;
     this.random = random;
     this.disposal = disposal;
     this.numbers = numbers;
@@ -87,7 +86,7 @@ public final class TableFiles implements TableAccess {
     long number = numbers.getAsLong();
     AppendableFile file = AppendableFile.create(directory.table(number));
     TableOptions sized = isLast ? options : options.withFilterBitsPerKey(bitsAboveTheLastLevel());
-    return new NewTable(number, file, sized.withUniqueId(newId()), directory, buffers);
+    return new NewTable(number, file, sized.withUniqueId(newId()), directory, buffers.writing);
   }
 
   /**
@@ -164,13 +163,13 @@ public final class TableFiles implements TableAccess {
   }
 
   private ReadBuffers takeReadBuffers() {
-    ReadBuffers spare = reading.take();
+    ReadBuffers spare = buffers.reading.take();
     return spare == null ? new ReadBuffers() : spare;
   }
 
   private void giveBack(ReadBuffers taken) {
     if (taken.clear()) {
-      reading.give(taken);
+      buffers.reading.give(taken);
     }
   }
 

@@ -93,6 +93,11 @@ public final class Tree implements AutoCloseable {
     return orClosed(current);
   }
 
+  /** Returns the current state, or null if the store is closed. */
+  public @Nullable ReadState currentOrNull() {
+    return current;
+  }
+
   /** Throws an exception if the store is closed. */
   public void requireOpen() {
     orClosed(current);

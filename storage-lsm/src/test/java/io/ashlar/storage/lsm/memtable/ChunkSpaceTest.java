@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class ChunkSpaceTest {
   private final List<Integer> lengths = new ArrayList<>();
-  private final ChunkSpace space = new ChunkSpace(4, (number, length) -> lengths.add(length));
+  private final ChunkSpace space =
+      new ChunkSpace(4, allocated -> 16, (number, length) -> lengths.add(length));
 
   @Test
   void addsAChunkWhenTheLastOneIsFull() {
@@ -29,6 +30,20 @@ class ChunkSpaceTest {
   }
 
   @Test
+  void shortChunksBeginAtOffsetZeroAndGrowForALongRange() {
+    ChunkSpace growing = new ChunkSpace(4, allocated -> 4, (number, length) -> lengths.add(length));
+
+    assertThat(growing.reserve(3)).isEqualTo(0);
+    assertThat(growing.reserve(1)).isEqualTo(3);
+    assertThat(growing.reserve(9)).isEqualTo(16);
+    assertThat(growing.reserve(1)).isEqualTo(32);
+
+    assertThat(lengths).containsExactly(4, 9, 4);
+    assertThat(growing.used()).isEqualTo(14);
+    assertThat(growing.allocated()).isEqualTo(17);
+  }
+
+  @Test
   void continuesInASharedChunkAfterADedicatedChunk() {
     assertThat(space.reserve(10)).isEqualTo(0);
     assertThat(space.reserveChunk(1000)).isEqualTo(16);
@@ -40,7 +55,7 @@ class ChunkSpaceTest {
 
   @Test
   void failsWhenAddressesAreExhausted() {
-    ChunkSpace small = new ChunkSpace(30, (number, length) -> {});
+    ChunkSpace small = new ChunkSpace(30, allocated -> 1 << 30, (number, length) -> {});
     for (int i = 0; i < 4; i++) {
       small.reserve(1 << 30);
     }

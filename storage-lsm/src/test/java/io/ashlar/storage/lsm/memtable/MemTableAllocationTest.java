@@ -19,20 +19,23 @@ class MemTableAllocationTest {
   private static final int ENTRIES = 20_000;
 
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-  private final ChunkPool pool = new ChunkPool(16 << 20);
+  private final MemTableAllocator allocator = new MemTableAllocator(new ChunkPool(16 << 20));
   private final ByteBuffer entry = ByteBuffer.allocate(116);
   private final FoundEntry found = new FoundEntry();
 
   /** Red when {@code add} makes a new path each time, or retired chunks do not come back. */
   @Test
   void addsToRecycledChunksWithoutGarbage() {
-    MemTable first = new MemTable(KeyComparator.bytewise(), pool);
-    fill(first);
-    first.retire();
+    // A store's first memtable begins with small chunks, which are not recycled.
+    for (int earlier = 0; earlier < 2; earlier++) {
+      MemTable table = new MemTable(KeyComparator.bytewise(), allocator);
+      fill(table);
+      table.retire();
+    }
 
     long before = threads.getCurrentThreadAllocatedBytes();
-    MemTable second = new MemTable(KeyComparator.bytewise(), pool);
-    fill(second);
+    MemTable next = new MemTable(KeyComparator.bytewise(), allocator);
+    fill(next);
     long allocated = threads.getCurrentThreadAllocatedBytes() - before;
 
     assertThat(allocated).isLessThan(ENTRIES);
@@ -41,7 +44,7 @@ class MemTableAllocationTest {
   /** Red when a lookup makes anything, such as a path to the entry. */
   @Test
   void getsWithoutGarbage() {
-    MemTable table = new MemTable(KeyComparator.bytewise(), pool);
+    MemTable table = new MemTable(KeyComparator.bytewise(), allocator);
     fill(table);
     readAll(table);
 

@@ -9,11 +9,11 @@ import java.util.stream.LongStream;
 class MemTableFilterTest {
   private static final int KEYS = 60_000;
 
-  private final ChunkPool pool = new ChunkPool(1 << 20);
+  private final MemTableAllocator allocator = new MemTableAllocator(new ChunkPool(1 << 20));
 
   @Seeds(3)
   void hasNoFalseNegativesAndFewFalsePositives(SeededRandom random) {
-    MemTableFilter keys = new MemTableFilter(pool, KEYS);
+    MemTableFilter keys = new MemTableFilter(allocator, KEYS);
     long[] added = random.longs(KEYS).toArray();
     for (long hash : added) {
       keys.add(hash);
@@ -26,7 +26,8 @@ class MemTableFilterTest {
   @Seeds(3)
   void tellsKeysApartInASmallTable(SeededRandom random) {
     int size = 64 << 10;
-    MemTableFilter keys = new MemTableFilter(ChunkPool.forMemTables(1, size), KEYS);
+    MemTableFilter keys =
+        new MemTableFilter(new MemTableAllocator(new ChunkPool(0), size, () -> size), KEYS);
     long[] added = random.longs(size / 64).toArray();
     for (long hash : added) {
       keys.add(hash);
@@ -40,20 +41,21 @@ class MemTableFilterTest {
   /** Red when a recycled chunk is not cleared. */
   @Seeds(1)
   void startsEmptyInRecycledMemory(SeededRandom random) {
-    MemTableFilter first = new MemTableFilter(pool, 0);
+    MemTableFilter first = new MemTableFilter(allocator, 0);
     long[] added = random.longs(1000).toArray();
     for (long hash : added) {
       first.add(hash);
     }
     first.recycle();
 
-    assertThat(LongStream.of(added).anyMatch(new MemTableFilter(pool, 0)::mayContain)).isFalse();
+    assertThat(LongStream.of(added).anyMatch(new MemTableFilter(allocator, 0)::mayContain))
+        .isFalse();
   }
 
   @Seeds(1)
   void isLargeEnoughForAsManyKeysAsTheLastTableHad(SeededRandom random) {
-    pool.expectKeys(10 * KEYS);
-    MemTableFilter keys = new MemTableFilter(pool, pool.expectedKeys());
+    allocator.expectSize(10 * KEYS, 0);
+    MemTableFilter keys = new MemTableFilter(allocator, allocator.expectedKeys());
     random.longs(10 * KEYS).forEach(keys::add);
 
     assertThat(random.longs(KEYS).filter(keys::mayContain).count()).isLessThan(KEYS / 50);

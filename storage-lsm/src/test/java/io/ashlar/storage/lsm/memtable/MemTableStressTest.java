@@ -45,7 +45,7 @@ class MemTableStressTest {
   @Seeds(2)
   void lookupsAndScansSeeAddedEntriesDuringConcurrentWrites(SeededRandom random)
       throws InterruptedException, ExecutionException {
-    MemTable table = new MemTable(ORDER, new ChunkPool(0));
+    MemTable table = new MemTable(ORDER, new MemTableAllocator(new ChunkPool(0)));
     AtomicIntegerArray added = new AtomicIntegerArray(WRITERS);
     List<Future<?>> running = new ArrayList<>();
     for (int writer = 0; writer < WRITERS; writer++) {
@@ -76,7 +76,8 @@ class MemTableStressTest {
   void readsNoOtherTablesBytesWhileChunksAreRecycled(SeededRandom random)
       throws InterruptedException, ExecutionException {
     ChunkPool pool = new ChunkPool(4 * ChunkPool.CHUNK_BYTES);
-    Current current = new Current(generation(0, pool));
+    MemTableAllocator allocator = new MemTableAllocator(pool);
+    Current current = new Current(generation(0, allocator));
     List<Future<?>> readers = new ArrayList<>();
     for (int reader = 0; reader < 2; reader++) {
       SeededRandom keys = random.fork(reader);
@@ -85,7 +86,7 @@ class MemTableStressTest {
 
     for (int number = 1; number <= GENERATIONS; number++) {
       Generation old = current.generation;
-      current.generation = generation(number, pool);
+      current.generation = generation(number, allocator);
       old.table.retire();
     }
     Generation last = current.generation;
@@ -181,8 +182,8 @@ class MemTableStressTest {
   }
 
   /** Some keys whose values tell the table's number. */
-  private static Generation generation(int number, ChunkPool pool) {
-    MemTable table = new MemTable(ORDER, pool);
+  private static Generation generation(int number, MemTableAllocator allocator) {
+    MemTable table = new MemTable(ORDER, allocator);
     byte[] source = new byte[16];
     for (int key = 0; key < 100; key++) {
       ByteBuffer.wrap(source).putLong(key * 31 % 100).putLong(number);

@@ -16,13 +16,20 @@ import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("jdk")
 class MemTableTest {
   private final ChunkPool pool = new ChunkPool(1 << 20);
-  private final MemTable table = new MemTable(KeyComparator.bytewise(), pool);
+  private final MemTableAllocator allocator = new MemTableAllocator(pool);
+  private final MemTable table = new MemTable(KeyComparator.bytewise(), allocator);
+
+  @BeforeEach
+  void useWholeChunksAsABusyStoreDoes() {
+    allocator.expectSize(0, 1 << 20);
+  }
 
   @Test
   void findsTheNewestEntryThatAReaderMaySee() {
@@ -140,7 +147,7 @@ class MemTableTest {
     cursor.seekToFirst();
 
     table.retire();
-    put(new MemTable(KeyComparator.bytewise(), pool), "b", 2, "new");
+    put(new MemTable(KeyComparator.bytewise(), allocator), "b", 2, "new");
 
     assertThat(at(cursor)).isEqualTo("a@1=old");
     assertThat(get(table, "a", 9)).isEqualTo("old");
@@ -187,6 +194,9 @@ class MemTableTest {
   /** Red when {@code bytes()} leaves the filter out. */
   @Test
   void countsItsFilterAsMemory() {
+    assertThat(table.allocatedBytes()).as("before the first entry").isLessThan(256);
+    put(table, "a", 1, "1");
+
     assertThat(table.bytes()).isGreaterThanOrEqualTo(ChunkPool.CHUNK_BYTES);
   }
 
@@ -194,9 +204,12 @@ class MemTableTest {
   @Test
   void smallTableKeepsMostOfItsMemoryForEntries() {
     long size = 64 << 10;
-    MemTable small = new MemTable(KeyComparator.bytewise(), ChunkPool.forMemTables(1, size));
+    MemTable small =
+        new MemTable(
+            KeyComparator.bytewise(), new MemTableAllocator(new ChunkPool(0), size, () -> size));
+    put(small, "a", 1, "1");
 
-    assertThat(small.bytes()).isLessThan(size / 8);
+    assertThat(small.allocatedBytes()).isLessThan(size / 8);
   }
 
   @Test
@@ -217,6 +230,7 @@ class MemTableTest {
 
   @Test
   void countsEntriesAndBytes() {
+    table.prepare();
     long empty = table.bytes();
     for (int i = 0; i < 10_000; i++) {
       put(table, String.format("%016d", i * 7919 % 10_000), i, "v".repeat(100));
@@ -228,7 +242,7 @@ class MemTableTest {
 
   @Test
   void usesTheComparatorForOrderAndEquality() {
-    MemTable reversed = new MemTable(new ReverseOrder(), pool);
+    MemTable reversed = new MemTable(new ReverseOrder(), allocator);
     put(reversed, "a", 1, "1");
     put(reversed, "b", 2, "2");
 
@@ -242,7 +256,7 @@ class MemTableTest {
   void addressesSufficeForTwoGibibytesOfAnyEntrySize() {
     long chunksPerMemTable = (1L << 32) / ChunkPool.CHUNK_BYTES;
     for (int length : new int[] {32 << 10, 44 << 10, 64 << 10}) {
-      EntryBytes entries = new EntryBytes(pool);
+      EntryBytes entries = new EntryBytes(allocator);
       byte[] value = new byte[length];
       int last = 0;
       for (int i = 0; i < 12; i++) {

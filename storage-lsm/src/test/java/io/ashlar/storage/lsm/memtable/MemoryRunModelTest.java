@@ -83,9 +83,9 @@ class MemoryRunModelTest {
                   Version::key, (a, b) -> order.compare(a, 0, a.length, b, 0, b.length))
               .thenComparing(Version::trailer, (a, b) -> Long.compareUnsigned(b, a));
       TreeMap<Version, byte[]> model = new TreeMap<>(versions);
-      ChunkPool pool = new ChunkPool(0);
-      pool.expectPrefix(expectedPrefix);
-      SkipList list = new SkipList(order, pool);
+      MemTableAllocator allocator = new MemTableAllocator(new ChunkPool(0));
+      allocator.expectPrefix(expectedPrefix);
+      SkipList list = new SkipList(order, allocator);
       long sequence = 0;
       for (Operation operation : operations) {
         if (operation instanceof Put put) {

@@ -39,8 +39,8 @@ class PartialKeysTest {
 
   @Test
   void predictsThePrefixFromThePreviousMemTable() {
-    ChunkPool pool = new ChunkPool(0);
-    MemTable first = new MemTable(ORDER, pool);
+    MemTableAllocator allocator = new MemTableAllocator(new ChunkPool(0));
+    MemTable first = new MemTable(ORDER, allocator);
     for (int i = 0; i < 1_000; i++) {
       Texts.put(first, String.format("user:%09d", i), i, "");
     }
@@ -48,7 +48,7 @@ class PartialKeysTest {
 
     first.retire();
 
-    assertThat(new String(pool.expectedPrefix(), US_ASCII)).isEqualTo("user:00000");
+    assertThat(new String(allocator.expectedPrefix(), US_ASCII)).isEqualTo("user:00000");
   }
 
   private static long of(PartialKeys partialKeys, String key) {

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("Lincheck changes the code of classes that others use.")
 @Tag("ci")
 public class SkipListLincheckTest {
-  private final SkipList list = new SkipList(KeyComparator.bytewise(), new ChunkPool(0));
+  private final SkipList list =
+      new SkipList(KeyComparator.bytewise(), new MemTableAllocator(new ChunkPool(0)));
 
   @Operation
   public void add(@Param(name = "key") int key, @Param(name = "trailer") int trailer) {

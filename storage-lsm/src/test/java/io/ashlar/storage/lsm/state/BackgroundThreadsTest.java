@@ -12,8 +12,8 @@ class BackgroundThreadsTest {
   @Test
   void repeatingTaskRunsAgainAfterAFailure() throws InterruptedException {
     CountDownLatch runs = new CountDownLatch(3);
-    try (BackgroundThreads threads =
-        new BackgroundThreads("test", 1, TimeUnit.SECONDS.toNanos(30))) {
+    try (BackgroundThreads.Lease threads =
+        new BackgroundThreads().lease(1, TimeUnit.SECONDS.toNanos(30))) {
       threads.repeat(
           () -> {
             runs.countDown();

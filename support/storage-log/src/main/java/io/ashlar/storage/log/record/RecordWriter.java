@@ -10,11 +10,16 @@ import java.nio.ByteBuffer;
  * from corruption. Used by one thread at a time.
  */
 public final class RecordWriter implements AutoCloseable {
+  private static final int MAX_GATHERED_BYTES = 2 * LogLayout.BLOCK_BYTES;
+
   private final AppendableFile file;
   private final FragmentWriter fragments;
 
-  /** Fragments that have not been written to the file yet. */
-  private final ByteBuffer gathered = ByteBuffer.allocate(2 * LogLayout.BLOCK_BYTES);
+  /**
+   * Fragments that have not been written to the file yet. Grows as needed, because most records are
+   * small and a process may have hundreds of files.
+   */
+  private ByteBuffer gathered = ByteBuffer.allocate(0);
 
   private long synced;
   private boolean closed;
@@ -31,8 +36,11 @@ public final class RecordWriter implements AutoCloseable {
   }
 
   private ByteBuffer room(long offset, int bytes) {
-    if (gathered.remaining() < bytes) {
+    if (gathered.position() + bytes > MAX_GATHERED_BYTES) {
       give();
+    }
+    if (gathered.remaining() < bytes) {
+      gathered = ByteBuffer.allocate(gathered.position() + bytes).put(gathered.flip());
     }
     return gathered;
   }
