@@ -67,7 +67,7 @@ public final class KvRuntime {
     Admission admission =
         new Admission(settings.name(), settings.maxCalls(), budget, settings.ticker());
     Peers shared = settings.sharedPeers();
-    peers = shared != null ? shared : connect(settings, admission);
+    peers = shared != null ? shared : connect(settings);
     try {
       engine = new Engine(settings, peers, budget, admission, startupEndNanos);
     } catch (RuntimeException | Error e) {
@@ -78,12 +78,11 @@ public final class KvRuntime {
     }
   }
 
-  private static Peers connect(KvSettings settings, Admission admission) {
+  private static Peers connect(KvSettings settings) {
     NodeSettings node = settings.node();
     PeersBuilder builder =
         Peers.builder(settings.cluster())
             .discover(Engine.SERVICE)
-            .tcp(options -> options.spinWhile(() -> admission.inFlight() > 0))
             .administrators(
                 node == null ? new String[0] : node.administrators().toArray(String[]::new))
             .random(new SplittableRandom(settings.random().nextLong()));

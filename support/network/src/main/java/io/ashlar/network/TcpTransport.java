@@ -19,7 +19,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.nio.channels.spi.SelectorProvider;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -109,10 +108,7 @@ public final class TcpTransport implements Transport {
   @SuppressWarnings("deprecation") // Its replacement in Netty 4.2 does not exist in 4.1.
   private static EventLoopGroup eventLoops(TcpTransportBuilder options) {
     return new io.netty.channel.nio.NioEventLoopGroup(
-        options.threads,
-        TransportThread.factory(options.name),
-        SelectorProvider.provider(),
-        () -> new SpinThenSleep(options.expecting));
+        options.threads, TransportThread.factory(options.name));
   }
 
   /**

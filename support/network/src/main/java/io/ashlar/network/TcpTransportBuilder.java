@@ -4,7 +4,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link TcpTransport}. All options have defaults. Not thread-safe. */
@@ -17,7 +16,6 @@ public final class TcpTransportBuilder {
   int maxUnsentBytes = 1 << 16;
   Duration connectTimeout = Duration.ofSeconds(3);
   @Nullable Tls tls;
-  BooleanSupplier expecting = () -> false;
   HostLookup hosts = InetAddress::getAllByName;
 
   /** Finds the addresses of a name. Only tests use another one than the JDK's. */
@@ -82,19 +80,6 @@ public final class TcpTransportBuilder {
           "connectTimeout=" + timeout + ", must be from PT0.001S to " + MAX_DURATION);
     }
     this.connectTimeout = timeout;
-    return this;
-  }
-
-  /**
-   * Makes the threads busy-poll for a few microseconds before they sleep, while a condition holds.
-   * This reduces the latency of individual calls to nearby servers at the cost of CPU time. By
-   * default, the threads never spin.
-   *
-   * @param expecting returns whether responses are awaited; called by all threads, often
-   * @return this builder
-   */
-  public TcpTransportBuilder spinWhile(BooleanSupplier expecting) {
-    this.expecting = Objects.requireNonNull(expecting, "expecting");
     return this;
   }
 
