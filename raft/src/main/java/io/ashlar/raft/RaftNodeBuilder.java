@@ -85,10 +85,11 @@ public final class RaftNodeBuilder {
 
   /**
    * Sets how long the members wait for a silent leader before they elect another one. Each member
-   * waits a random time between one and two timeouts. Default: 1 second, which outlasts a slow
-   * fsync or a garbage collection. The death of a leader's process is noticed immediately. Use at
-   * least ten times the round-trip time, and more than the time needed to transmit the largest
-   * command, because followers receive no heartbeats during that transmission.
+   * waits up to a quarter longer, at random, and a leader that hears no majority steps down about a
+   * tenth earlier. Default: 1 second, which outlasts a slow fsync or a garbage collection. The
+   * death of a leader's process is noticed immediately. Use at least ten times the round-trip time,
+   * and more than the time needed to transmit the largest command, because followers receive no
+   * heartbeats during that transmission.
    *
    * @param timeout from 15 milliseconds to a minute, the same for all members
    * @return this builder

@@ -33,6 +33,7 @@ final class Troubles {
   enum Step {
     RANDOM_FAULTS,
     ISOLATED_LEADER,
+    PARTITION_ALONE,
     LEADER_CRASHES,
     SLOW_SUCCESSOR,
     SLOW_THREAD,
@@ -115,6 +116,7 @@ final class Troubles {
     switch (step) {
       case RANDOM_FAULTS -> randomFaults();
       case ISOLATED_LEADER -> isolateLeader();
+      case PARTITION_ALONE -> partitionAlone();
       case LEADER_CRASHES -> crashLeader();
       case SLOW_SUCCESSOR -> electSlowly();
       case SLOW_THREAD -> slowDownThread();
@@ -261,6 +263,19 @@ final class Troubles {
       callers.read(leader);
       pause(0.4);
     }
+  }
+
+  /** Without another fault, the old leader's task ends before the new leader's task begins. */
+  private void partitionAlone() {
+    callers.isPaused = random.nextBoolean();
+    group.run(2 * electionMillis + random.nextInt(500));
+    long token = leader().token();
+    isolate(true, leader());
+    boolean overlaps =
+        simulation.runUntil(
+            () -> group.running().stream().filter(member -> member.token() > 0).count() > 1,
+            Duration.ofMillis(4 * electionMillis));
+    assertThat(overlaps).as("whether two members lead after the term %d", token).isFalse();
   }
 
   /** The leader has committed commands whose callers get no reply. */

@@ -9,6 +9,10 @@ import java.util.random.RandomGenerator;
  * (paper, section 5.2). Each member adds an offset derived from its id, which spreads the timeouts
  * even if the random generators have the same seed.
  *
+ * <p>A member that has a leader draws from the first quarter of the range, because clients wait for
+ * that timeout when the leader falls silent. Members that begin together take turns in the
+ * pre-vote, and if they fail nevertheless, their next attempts use the whole range.
+ *
  * <p>Only three events restart the timer: a message from the current leader, a vote given to
  * another member, and a candidacy of this member (paper, Figure 2). A rejected candidate must not
  * restart it. Otherwise a member that can never win could keep the others from trying.
@@ -33,12 +37,13 @@ final class ElectionTimer {
   ElectionTimer(CoreOptions options, RandomGenerator random) {
     this.options = options;
     this.random = random;
-    draw();
+    draw(false);
   }
 
   /** Draws another timeout; the time that has passed still counts. */
-  void draw() {
-    int range = options.maxElectionTicks() - options.minElectionTicks() + 1;
+  void draw(boolean hasLeader) {
+    int spread = options.maxElectionTicks() - options.minElectionTicks();
+    int range = (hasLeader ? spread / 4 : spread) + 1;
     long share = (long) options.self() * (range / 3);
     timeout = options.minElectionTicks() + (int) ((below(range) + share) % range);
     timeout <<= Math.max(0, leaderlessTerms - 1);
@@ -87,6 +92,10 @@ final class ElectionTimer {
   /** Counts a tick and returns whether the timeout has expired. */
   boolean tick() {
     return ++elapsed >= timeout;
+  }
+
+  int remaining() {
+    return timeout - elapsed;
   }
 
   int elapsed() {

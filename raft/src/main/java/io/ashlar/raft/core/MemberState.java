@@ -166,7 +166,7 @@ final class MemberState {
       timer.restart();
     }
     change(Role.FOLLOWER, newLeader, reason);
-    timer.draw();
+    timer.draw(newLeader != 0);
   }
 
   /** Gives this member's vote of the present term, at most once (paper, section 5.2). */
@@ -199,7 +199,7 @@ final class MemberState {
 
   private void restartTimer() {
     timer.restart();
-    timer.draw();
+    timer.draw(false);
   }
 
   private void enter(long newTerm, int newVote) {

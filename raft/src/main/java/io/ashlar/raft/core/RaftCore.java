@@ -83,6 +83,15 @@ public final class RaftCore {
   }
 
   /**
+   * {@return the number of ticks until the next heartbeat, election or other urgent work; at least
+   * 1} An engine may sleep that long, if it delivers the ticks that have passed before any other
+   * input.
+   */
+  public long ticksUntilDue() {
+    return Math.max(1, state.isLeader() ? replication.ticksUntilDue() : state.timer.remaining());
+  }
+
+  /**
    * Handles a message from another member.
    *
    * @param message as received, in any order and any number of times

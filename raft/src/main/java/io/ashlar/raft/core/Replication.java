@@ -18,6 +18,7 @@ final class Replication {
   private final LeadershipTransfer handover;
   private final List<PeerProgress> peers = new ArrayList<>();
   private final IntToLongFunction durableIndexes = this::durableIndex;
+  private final IntToLongFunction responseTimes = this::respondedAt;
   private int sinceHeartbeat;
   private boolean heartbeatDue;
 
@@ -199,17 +200,44 @@ final class Replication {
   }
 
   /**
-   * Returns whether a majority has responded within the longest election timeout (thesis, section
-   * 6.2). Clients of a leader without a majority would wait in vain, while the others may have
-   * elected another one. Only responses to this leader count: a member may be able to send and not
-   * to receive.
+   * Returns whether a majority has responded recently (thesis, section 6.2). Clients of a leader
+   * without a majority would wait in vain, while the others may have elected another one. Only
+   * responses to this leader count: a member may be able to send and not to receive.
    */
   private boolean hearsMajority() {
-    return state.quorum().agreed(id -> id == state.self() || isResponsive(peer(id)) ? 1 : 0) > 0;
+    return ticksUntilStepDown() > 0;
   }
 
-  private boolean isResponsive(@Nullable PeerProgress peer) {
-    return peer != null && state.now() - peer.respondedAt() <= state.options.maxElectionTicks();
+  /**
+   * The others can elect a successor after the shortest election timeout. This leader gives up a
+   * little earlier, which allows for the delay of the last responses and for the phase of the
+   * ticks.
+   */
+  private long ticksUntilStepDown() {
+    int shortest = state.options.minElectionTicks();
+    int limit = Math.max(state.options.heartbeatTicks() + 1, shortest - Math.max(2, shortest / 10));
+    return state.quorum().agreed(responseTimes) + limit - state.now();
+  }
+
+  private long respondedAt(int member) {
+    PeerProgress peer = peer(member);
+    return member == state.self()
+        ? state.now()
+        : peer == null ? Integer.MIN_VALUE : peer.respondedAt();
+  }
+
+  /** Returns after how many ticks there is something to send, or a reason to step down. */
+  long ticksUntilDue() {
+    for (int i = 0; i < peers.size(); i++) {
+      if (peers.get(i).lacksCommit(state.commitIndex())) {
+        return 1;
+      }
+    }
+    return Math.min(state.options.heartbeatTicks() - sinceHeartbeat, ticksUntilStepDown());
+  }
+
+  private boolean isResponsive(PeerProgress peer) {
+    return state.now() - peer.respondedAt() <= state.options.maxElectionTicks();
   }
 
   void onResponse(AppendResponse response) {

@@ -73,6 +73,10 @@ final class Forwarding {
     }
   }
 
+  boolean hasOpenRequests() {
+    return outstanding.bytes() > 0;
+  }
+
   PendingRequests outstanding() {
     return outstanding;
   }

@@ -119,6 +119,10 @@ final class Proposals {
     }
   }
 
+  boolean hasWaiting() {
+    return !waiting.isEmpty();
+  }
+
   private static long size(Proposal call) {
     return call.command.length + 128L;
   }

@@ -130,6 +130,10 @@ final class Queries {
     }
   }
 
+  boolean hasWaiting() {
+    return !waiting.isEmpty();
+  }
+
   /** Releases those that have timed out. */
   void sweep() {
     waiting.removeIf(Query::isDone);

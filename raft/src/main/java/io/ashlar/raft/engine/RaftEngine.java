@@ -12,6 +12,7 @@ import io.ashlar.raft.core.Message;
 import io.ashlar.raft.core.Output;
 import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.core.Role;
 import io.ashlar.raft.core.RoleChange;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.SnapshotRequest;
@@ -25,8 +26,8 @@ import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.Response;
 import io.ashlar.resilience.concurrent.CallbackExecutor;
 import io.ashlar.storage.log.StorageException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -100,7 +101,11 @@ final class RaftEngine implements Network.Inputs {
   private final Requests requests;
   private final ClientServer clients;
   private final Caller caller;
-  private final List<Future<?>> timers = new ArrayList<>();
+  private final TickTimer timer;
+  private volatile @Nullable Future<?> checks;
+
+  /** The time since blocked callbacks were last looked for. */
+  private long uncheckedNanos;
 
   /** Whether an iteration is scheduled. For any thread. */
   private final AtomicBoolean turnDue = new AtomicBoolean();
@@ -131,6 +136,7 @@ final class RaftEngine implements Network.Inputs {
     this.settings = settings;
     name = settings.cluster().self();
     loop = peers.executor();
+    timer = new TickTimer(settings, loop, this::onTickDue);
     observer = settings.observer();
     callbacks = threads.callbacks();
     StoredState stored = directory.storage().takeStored();
@@ -236,33 +242,58 @@ final class RaftEngine implements Network.Inputs {
       }
       snapshots.begin();
       peersChanged();
-      // With a fixed delay, a process that was suspended does not count the time that it missed.
-      repeat(this::tick, settings.tickNanos());
-      repeat(this::check, TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
-      if (settings.executors() == null) {
-        repeat(callbacks::check, TimeUnit.MILLISECONDS.toNanos(CallbackExecutor.CHECK_MILLIS));
-      }
+      long nanos = TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS);
+      checks =
+          loop.scheduleWithFixedDelay(
+              () -> guarded(this::check), nanos, nanos, TimeUnit.NANOSECONDS);
     });
     turn();
   }
 
-  private void repeat(Runnable task, long nanos) {
-    timers.add(
-        loop.scheduleWithFixedDelay(() -> guarded(task), nanos, nanos, TimeUnit.NANOSECONDS));
-  }
-
-  private void tick() {
-    core.tick();
-    admission.tick();
+  /** Delivers the ticks that have passed. An input that restarts a timeout must come after them. */
+  private void catchUp() {
+    long ticks = timer.takeTicks();
+    if (ticks == 0) {
+      return;
+    }
+    for (long left = ticks; left > 0; left--) {
+      core.tick();
+      admission.tick();
+    }
     clock.tick(state.needsTime());
-    forwarding.tick(settings.tickNanos());
+    forwarding.tick(ticks * settings.tickNanos());
     reconfiguration.tick();
     proposals.retry();
     queries.retry();
-    turn();
-    if (drained != null && isDrained()) {
-      drained.complete(true);
+    uncheckedNanos += ticks * settings.tickNanos();
+    if (uncheckedNanos >= TimeUnit.MILLISECONDS.toNanos(CallbackExecutor.CHECK_MILLIS)) {
+      uncheckedNanos = 0;
+      callbacks.check();
     }
+  }
+
+  /** Returns whether anything but the core waits for the next tick. */
+  private boolean needsEveryTick() {
+    return drained != null
+        || proposals.hasWaiting()
+        || queries.hasWaiting()
+        || forwarding.hasOpenRequests()
+        || callbacks.hasWaiting()
+        || (core.role() == Role.LEADER && reconfiguration.isDue());
+  }
+
+  private long ticksUntilDue() {
+    long untilStep = Math.max(0, clock.nanosUntilDue()) / settings.tickNanos() + 1;
+    return needsEveryTick() ? 1 : Math.min(core.ticksUntilDue(), untilStep);
+  }
+
+  private void onTickDue() {
+    guarded(() -> {
+      turn();
+      if (drained != null && isDrained()) {
+        drained.complete(true);
+      }
+    });
   }
 
   private void check() {
@@ -277,6 +308,7 @@ final class RaftEngine implements Network.Inputs {
     if (roles.lacksLeader()) {
       LOG.warn("{}", describe());
     }
+    turn();
   }
 
   /** A member whose state machine hangs must not lead: every command would wait for it. */
@@ -362,6 +394,7 @@ final class RaftEngine implements Network.Inputs {
     turnDue.set(false);
     guarded(() -> {
       timeouts.beginTurn();
+      catchUp();
       requests.deliverReplies();
       caller.pump();
       if (proposals.submitNew()) {
@@ -374,6 +407,7 @@ final class RaftEngine implements Network.Inputs {
       noteMembership();
       roles.publish(core, network.id(), appliedIndex);
       network.flush();
+      timer.wakeWithin(ticksUntilDue());
     });
   }
 
@@ -444,6 +478,7 @@ final class RaftEngine implements Network.Inputs {
   @Override
   public void received(Message message) {
     guarded(() -> {
+      catchUp();
       Message taken = backlog.limit(message);
       if (!(taken instanceof SnapshotRequest offer && snapshots.takes(offer))) {
         core.step(taken);
@@ -487,7 +522,10 @@ final class RaftEngine implements Network.Inputs {
   @Override
   public void lost(String peer, int id) {
     forwarding.outstanding().abandon(peer::equals, "the connection to " + peer + " was lost");
-    guarded(() -> core.reportUnreachable(id));
+    guarded(() -> {
+      catchUp();
+      core.reportUnreachable(id);
+    });
     turn();
   }
 
@@ -545,7 +583,8 @@ final class RaftEngine implements Network.Inputs {
       return;
     }
     end = reason;
-    timers.forEach(timer -> timer.cancel(false));
+    timer.cancel();
+    Optional.ofNullable(checks).ifPresent(future -> future.cancel(false));
     roles.end(reason);
     roles.publish(core, network.id(), appliedIndex);
     if (cause != null) {

@@ -50,6 +50,10 @@ final class Reconfiguration {
     isDue = true;
   }
 
+  boolean isDue() {
+    return isDue;
+  }
+
   /** Appends the next membership, if one is due. Called at each tick. */
   void tick() {
     if (core.role() != Role.LEADER) {

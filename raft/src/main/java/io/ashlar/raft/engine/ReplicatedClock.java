@@ -45,6 +45,13 @@ final class ReplicatedClock {
     }
   }
 
+  /** Returns the time until the next step, or the greatest long if none is planned. */
+  long nanosUntilDue() {
+    return term == 0
+        ? Long.MAX_VALUE
+        : since + TimeUnit.MILLISECONDS.toNanos(STEP_MILLIS) - ticker.getAsLong();
+  }
+
   /** Appends a step, which may be empty. */
   void advance(int millis) {
     long unused =

@@ -111,6 +111,6 @@ class RaftSimulationTest {
             .runner()
             .checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0x8222f9951058a769L);
+    assertThat(result.traceHash()).isEqualTo(0x05fea61169bffc04L);
   }
 }

@@ -94,4 +94,9 @@ public final class CallbackExecutor implements Executor {
     }
     lastHead = head;
   }
+
+  /** {@return whether callbacks are queued, so that {@link #check} may be needed} */
+  public boolean hasWaiting() {
+    return !queue.isEmpty();
+  }
 }
