@@ -129,11 +129,25 @@ final class AvailabilityEpisodes {
       stage.write(process, stage.shuffled(keys).subList(0, 6), Change.DELETE);
       stage.write(process, stage.ledger.newKeys(4), Change.DELETE);
     }
+    deleteAmongRejectedPuts(stage);
     stage.await(stage.nodes.begin(CLIENT, at -> at.all().deleteAsync("two", first)));
     assertThat(stage.blocking(CLIENT, at -> at.all().get("two")).values())
         .containsExactly("second");
     stage.setFreeSpace(all, Long.MAX_VALUE);
     stage.write(CLIENT, keys, Change.PUT);
+  }
+
+  /** A proposer once failed its whole batch because of one value that did not fit. */
+  private static void deleteAmongRejectedPuts(Stage stage) {
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      stage.nodes.begin(CLIENT, at -> at.conditional().putAsync("batch", "value"));
+      calls.add(stage.nodes.begin(CLIENT, at -> at.conditional().deleteAsync("batch")));
+      calls.add(stage.nodes.begin(CLIENT, at -> at.conditional().getAsync("batch")));
+      stage.run(1);
+    }
+    calls.forEach(stage::await);
+    assertThat(stage.<String>blocking(CLIENT, at -> at.conditional().get("batch"))).isNull();
   }
 
   /** Returns the context of the first sibling. */

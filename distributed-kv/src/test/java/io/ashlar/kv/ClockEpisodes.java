@@ -35,6 +35,8 @@ final class ClockEpisodes {
     stage.simulation.reached(circumstance.name());
     if (circumstance == Circumstance.WRONG_CLOCK_STARTS_FIRST) {
       stage.onDisk();
+    } else if (circumstance != Circumstance.NO_OTHER_FAULT) {
+      stage.backgrounds.remove(Background.MOVE); // With a second fault, some reads may then fail.
     }
     stage.form();
     List<String> members = stage.shuffled(stage.nodes.members());
@@ -155,12 +157,18 @@ final class ClockEpisodes {
         expiring.add(key);
       }
     }
+    stage.await(
+        stage.nodes.begin(CLIENT, at -> at.conditional().putAsync("code", "1", SHORT_LIFE)));
     Duration end = stage.simulation.elapsed();
     stage.simulation.runFor(start.plus(SHORT_LIFE).minus(end).minusMillis(100));
     stage.processes().forEach(process -> stage.read(process, keys));
     stage.simulation.runUntil(
         () -> stage.simulation.elapsed().compareTo(end.plus(SHORT_LIFE).plusMillis(20)) > 0,
         SHORT_LIFE);
+    assertThat(
+            stage.<Boolean>blocking(CLIENT, at -> at.conditional().compareAndDelete("code", "1")))
+        .as("whether an expired value has met a condition")
+        .isFalse();
     for (String process : stage.processes()) {
       for (Key key : expiring) {
         assertThat(stage.<String>blocking(process, at -> at.bucketOf(key.model()).get(key.name())))

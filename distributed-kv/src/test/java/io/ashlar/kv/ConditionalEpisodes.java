@@ -8,6 +8,7 @@ import io.ashlar.kv.Ledger.Key;
 import io.ashlar.kv.SimulatedNodes.Incarnation;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.version.Cell;
+import io.ashlar.resilience.Deadline;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Disturbance;
 import java.time.Duration;
@@ -53,7 +54,9 @@ final class ConditionalEpisodes {
               process,
               at -> repeat(at, () -> isReading[0], in -> in.conditional().getAsync("sum"))));
     }
-    stage.run(600);
+    for (int i = 0; i < 15; i++) {
+      callers.addAll(callImpatiently(stage, stage.any(stage.nodes.members())));
+    }
     stage.delay(proposer, CLIENT, 1);
     callers.forEach(stage::await);
     assertThat(stage.<String>blocking(CLIENT, at -> at.conditional().get("sum")))
@@ -67,6 +70,28 @@ final class ConditionalEpisodes {
         .isEqualTo(counter);
     isReading[0] = false;
     readers.forEach(stage::await);
+  }
+
+  /**
+   * Makes a call with a short deadline, which once sent other callers to a rival proposer, and
+   * returns the calls that follow it.
+   */
+  private static List<CompletableFuture<?>> callImpatiently(Stage stage, String node) {
+    Deadline deadline =
+        Deadline.after(
+            Duration.ofMillis(stage.random.nextInt(1, 30)),
+            stage.simulation.node(node).clock().ticker());
+    String key = "fresh " + stage.random.nextInt();
+    stage.nodes.begin(
+        node, at -> deadline.callAsync(() -> at.conditional().putAsync(key, "first")));
+    List<CompletableFuture<?>> others = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      stage.run(4);
+      others.add(
+          stage.nodes.begin(
+              stage.any(stage.nodes.members()), at -> at.conditional().putAsync(key, "later")));
+    }
+    return others;
   }
 
   /** A caller with a slow link can lose for a whole timeout. That call must have had no effect. */
@@ -109,9 +134,15 @@ final class ConditionalEpisodes {
     Workload workload = new Workload(stage.simulation, stage.nodes);
     workload.useOnlyTheConditionalBucket();
     workload.startDensely(stage.any(List.of(0, 0, 300)));
-    for (int round = 0; round < 6; round++) {
+    for (int round = 0; round < 7; round++) {
       stage.drawDelays(List.of(1, 1, 2, 5, 15));
-      stage.run(stage.random.nextInt(300, 700));
+      stage.run(stage.random.nextInt(200, 500));
+      // A caller then cannot know whether a live proposer has applied its writes.
+      stage.simulation.network().resetConnections(CLIENT, replicas.get(1));
+      stage.run(200);
+      if (round % 2 == 1) {
+        workload.switchToNewConditionalKeys();
+      }
       if (round == 3 && stage.random.nextBoolean()) {
         stage.restart(replicas.get(2), stage.any(List.of(CrashKind.values())));
       }

@@ -48,6 +48,7 @@ final class DurabilityEpisodes {
       stage.reconnect();
     }
     Disturbance lag = stage.isolate(lagging);
+    stage.run(Stage.DETECTION_MILLIS); // Conditional writes may have to choose another proposer.
     stage.change(holders.get(0), keys);
     stage.crash(
         loser,

@@ -151,6 +151,16 @@ enum Mutant {
       "coordinator/QuorumOperation",
       "coordinator.isConnecting()",
       "false"),
+  RESENDS_A_WRITE_AFTER_A_LOST_CONNECTION(
+      episodic(Episode.RIVAL_PROPOSERS, "linearizable"),
+      "coordinator/QuorumOperation",
+      "round == Round.ONCE && hasEffect()",
+      "false"),
+  COMPARES_WITH_AN_EXPIRED_VALUE(
+      episodic(Episode.WRONG_CLOCK, "an expired value"),
+      "coordinator/Proposal",
+      "coordinator.isLive(newest)",
+      "true"),
   EXPIRES_BY_ITS_OWN_CLOCK(
       episodic(Episode.WRONG_CLOCK, "lacks"),
       "replica/TombstonePurger",

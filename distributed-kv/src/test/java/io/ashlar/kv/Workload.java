@@ -36,9 +36,6 @@ final class Workload {
   private static final int HOT_KEYS = 2;
   private static final int KEYS = 14;
 
-  /** Keeps the keys of the conditional bucket apart in the history. */
-  static final String CONDITIONAL = "conditional ";
-
   /** A call never ends if its process dies. */
   private static final long PATIENCE_SECONDS = 7;
 
@@ -59,6 +56,10 @@ final class Workload {
   private boolean isCalling = true;
   private boolean expectsFullDisks;
   private boolean isConditionalOnly;
+
+  /** Keeps the keys of the conditional bucket apart in the history. */
+  private String conditionalPrefix = "conditional ";
+
   private int maxPauseMillis = 250;
   private String padding = "";
   private int written;
@@ -86,6 +87,11 @@ final class Workload {
 
   void useOnlyTheConditionalBucket() {
     isConditionalOnly = true;
+  }
+
+  /** Many unknown outcomes on one key would make its history too costly to check. */
+  void switchToNewConditionalKeys() {
+    conditionalPrefix += "+";
   }
 
   void expectFullDisks() {
@@ -138,7 +144,7 @@ final class Workload {
 
   private CompletableFuture<?> anyCall(Incarnation at, String key) {
     if (isConditionalOnly || random.nextInt(4) == 0) {
-      return anyConditionalCall(at.conditional(), CONDITIONAL + key);
+      return anyConditionalCall(at.conditional(), conditionalPrefix + key);
     }
     return switch (random.nextInt(16)) {
       case 0, 1, 2, 3 -> write(at, key, "v" + ++written + padding);
@@ -387,7 +393,7 @@ final class Workload {
                                 read(at, key),
                                 readTimestamped(at, key),
                                 readSiblings(at, key),
-                                readConditional(at.conditional(), CONDITIONAL + key)))
+                                readConditional(at.conditional(), conditionalPrefix + key)))
                         .toArray(CompletableFuture<?>[]::new)));
     assertThat(violation).isNull();
     assertThat(reads).isCompleted();

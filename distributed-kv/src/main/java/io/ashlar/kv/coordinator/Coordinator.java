@@ -61,6 +61,7 @@ public final class Coordinator {
       String name,
       long run,
       long startupEndNanos,
+      Duration timeout,
       Duration maxClockSkew,
       InstantSource clock,
       LongSupplier ticker) {}
@@ -139,6 +140,14 @@ public final class Coordinator {
   /** Returns whether this process has learned of the members too recently to have dialed them. */
   boolean isConnecting() {
     return now - firstTopologyNanos < CONNECT_NANOS;
+  }
+
+  /**
+   * Returns how long a proposal may take, which leaves its callers time to try another proposer. A
+   * caller's own deadline has no say, because it would then disturb the others.
+   */
+  long proposalNanos() {
+    return settings.timeout().toNanos() / 4 * 3;
   }
 
   void endStartup() {

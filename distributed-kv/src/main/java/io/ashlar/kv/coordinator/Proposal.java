@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Proposal extends QuorumOperation<@Nullable Void> {
   /** A forwarded call, and the memory that it holds. */
-  record Call(Neighbor sender, long number, Swap swap, long deadlineNanos, int bytes) {}
+  record Call(Neighbor sender, long number, Swap swap, int bytes) {}
 
   /** The cell that a call of the batch has found, and whether the call has replaced it. */
   record Verdict(Cell found, boolean isApplied) {}
@@ -48,7 +49,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   final List<Call> batch = new ArrayList<>();
 
   /** The calls that have arrived later. They join the batch until it is first evaluated. */
-  final List<Call> waiting;
+  final List<Call> waiting = new ArrayList<>();
 
   /** The verdicts of the batch, once the proposal has succeeded. */
   List<Verdict> verdicts = List.of();
@@ -65,20 +66,26 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   Proposal(Coordinator coordinator, Binding binding, byte[] key, List<Call> calls) {
     super(coordinator, binding);
     this.key = key;
-    this.waiting = calls;
+    batch.addAll(calls);
     startNanos = coordinator.now;
-    deadlineNanos = startNanos;
-    admitWaiting();
+    deadlineNanos = startNanos + coordinator.proposalNanos();
   }
 
-  /** A caller that has often lost goes first, so that it does not starve. */
+  /** Returns the size of the largest new value of the batch. */
+  int growthBytes() {
+    return batch.stream().mapToInt(call -> call.swap.growthBytes()).max().orElse(0);
+  }
+
+  /**
+   * Adds the waiting calls to the batch, but no new value unless the replicas have confirmed that
+   * they have room. A caller that has often lost goes first, so that it does not starve.
+   */
   private void admitWaiting() {
-    for (Call call : waiting) {
-      deadlineNanos += Math.max(0, call.deadlineNanos - deadlineNanos);
-    }
-    batch.addAll(waiting);
+    boolean hasRoom = growthBytes() > 0;
+    Predicate<Call> fits = call -> hasRoom || call.swap.growthBytes() == 0;
+    waiting.stream().filter(fits).forEach(batch::add);
+    waiting.removeIf(fits);
     batch.sort(Comparator.comparingInt(call -> -call.swap.retries()));
-    waiting.clear();
   }
 
   /** Returns whether a replica may hold the effect of a call of the batch. */
@@ -130,7 +137,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
 
   @Override
   void send(Neighbor replica) {
-    int growth = batch.stream().mapToInt(call -> call.swap.growthBytes()).max().orElse(0);
+    int growth = growthBytes();
     if (isAccepting) {
       Cell cell = attempts.get(attempts.size() - 1).cell;
       Priority priority = growth > 0 ? Priority.ADMITTED : Priority.URGENT;

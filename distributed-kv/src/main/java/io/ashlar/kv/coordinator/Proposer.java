@@ -72,13 +72,12 @@ final class Proposer {
     if (binding == null) {
       reject(sender, request.call, Rejection.OTHER_EPOCH, 0);
     } else if (coordinator.admission.tryGrow(0, bytes) != null) {
-      reject(sender, request.call, Rejection.BUSY, 0);
+      reject(sender, request.call, Rejection.FULL, 0);
     } else {
-      long deadline = coordinator.now + request.timeLeftNanos();
-      Proposal.Call call = new Proposal.Call(sender, request.call, swap, deadline, bytes);
+      Proposal.Call call = new Proposal.Call(sender, request.call, swap, bytes);
       Proposal running = proposals.get(ByteBuffer.wrap(key));
       if (running == null) {
-        begin(binding, key, new ArrayList<>(List.of(call)));
+        begin(binding, key, List.of(call), List.of());
       } else {
         running.waiting.add(call);
       }
@@ -94,30 +93,39 @@ final class Proposer {
     }
   }
 
-  private void begin(Binding binding, byte[] key, List<Proposal.Call> calls) {
-    Proposal proposal = new Proposal(coordinator, binding, key, calls);
+  private void begin(
+      Binding binding, byte[] key, List<Proposal.Call> batch, List<Proposal.Call> waiting) {
+    Proposal proposal = new Proposal(coordinator, binding, key, batch);
+    proposal.waiting.addAll(waiting);
     proposals.put(ByteBuffer.wrap(key), proposal);
     coordinator.begin(proposal);
   }
 
-  /** Responds to the calls of a proposal, and begins the next one for its key. */
+  /**
+   * Responds to the calls of a proposal, and begins the next one for its key. If there was no room
+   * for a new value, the reads and deletions of the batch get a proposal of their own.
+   */
   void ended(Proposal proposal, @Nullable Throwable failure) {
     proposals.remove(ByteBuffer.wrap(proposal.key));
     coordinator.admission.shrink(proposal.reservedBytes);
+    boolean lacksRoom = failure instanceof OverloadedException && proposal.growthBytes() > 0;
+    List<Proposal.Call> again = new ArrayList<>();
     for (int i = 0; i < proposal.batch.size(); i++) {
       Proposal.Call call = proposal.batch.get(i);
       if (failure == null) {
         respond(call, proposal.verdicts.get(i));
       } else if (proposal.mayHaveApplied(i)) {
         reject(call, Rejection.UNDECIDED, 0);
+      } else if (lacksRoom && call.swap().growthBytes() == 0) {
+        again.add(call);
       } else {
         reject(call, proposal, failure);
       }
     }
-    if (failure != null) {
-      proposal.waiting.forEach(call -> reject(call, proposal, failure));
+    if (!again.isEmpty()) {
+      begin(proposal.binding, proposal.key, again, proposal.waiting);
     } else if (!proposal.waiting.isEmpty()) {
-      begin(proposal.binding, proposal.key, proposal.waiting);
+      begin(proposal.binding, proposal.key, proposal.waiting, List.of());
     }
   }
 
@@ -142,7 +150,7 @@ final class Proposer {
       reject(call, reason, culprit == null ? 0 : culprit.id());
     } else {
       reject(
-          call, failure instanceof OverloadedException ? Rejection.BUSY : Rejection.NO_QUORUM, 0);
+          call, failure instanceof OverloadedException ? Rejection.FULL : Rejection.NO_QUORUM, 0);
     }
   }
 

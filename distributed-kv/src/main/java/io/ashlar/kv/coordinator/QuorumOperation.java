@@ -226,12 +226,11 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     return round == Round.ONCE && bound.bucket().model() == Model.CONDITIONAL;
   }
 
-  /** Sends a call to its proposer, which is to give up early enough to report that. */
+  /** Sends a call to its proposer. */
   final void propose(Neighbor proposer, Swap swap) {
     byte[] body = swap.encode();
-    long nanos = Math.max(0, deadlineNanos - coordinator.now) / 4 * 3;
     ByteOutput batch = coordinator.links.to(proposer, Lane.COORDINATOR, key.length + body.length);
-    Message.write(batch, MessageType.PROPOSE, number, key, nanos, body);
+    Message.write(batch, MessageType.PROPOSE, number, key, 0, body);
   }
 
   private void ask(int candidates) {

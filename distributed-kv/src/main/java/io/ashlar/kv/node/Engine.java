@@ -121,6 +121,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
                 settings.name(),
                 run,
                 startupEndNanos,
+                settings.timeout(),
                 settings.maxClockSkew(),
                 settings.clock(),
                 settings.ticker()),

@@ -115,11 +115,6 @@ public final class Message {
     return number;
   }
 
-  /** Returns how long the sender of a {@code PROPOSE} will wait. */
-  public long timeLeftNanos() {
-    return number;
-  }
-
   /** Returns whether the response to a {@code PROPOSE} reports a write. */
   public boolean isApplied() {
     return number != 0;
