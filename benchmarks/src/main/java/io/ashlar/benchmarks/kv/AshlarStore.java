@@ -2,6 +2,7 @@ package io.ashlar.benchmarks.kv;
 
 import io.ashlar.benchmarks.remote.Polling;
 import io.ashlar.kv.Bucket;
+import io.ashlar.kv.ConditionalBucket;
 import io.ashlar.kv.KvClient;
 import io.ashlar.kv.KvNode;
 import io.ashlar.kv.NotEnoughReplicasException;
@@ -25,12 +26,45 @@ final class AshlarStore implements ReplicatedStore {
     return node::close;
   }
 
-  @Override
-  public Client connect(List<Integer> ports) {
+  private static KvClient clientOf(List<Integer> ports) {
     KvClient client =
         KvClient.builder(Cluster.ofClient(members(ports))).startupWait(STARTUP_WAIT).build();
-    Bucket<Long, byte[]> bucket = client.bucket("entries", Long.class, byte[].class);
     Polling.await("all nodes", () -> isHealthy(client));
+    return client;
+  }
+
+  @Override
+  public Registers connectToRegisters(List<Integer> ports) {
+    KvClient client = clientOf(ports);
+    ConditionalBucket<Long, byte[]> bucket =
+        client.conditionalBucket("registers", Long.class, byte[].class);
+    return new Registers() {
+      @Override
+      public byte @Nullable [] get(long key) {
+        return bucket.get(key);
+      }
+
+      @Override
+      public void put(long key, byte[] value) {
+        bucket.put(key, value);
+      }
+
+      @Override
+      public boolean compareAndSet(long key, byte[] expected, byte[] value) {
+        return bucket.compareAndSet(key, expected, value);
+      }
+
+      @Override
+      public void close() {
+        client.close();
+      }
+    };
+  }
+
+  @Override
+  public Client connect(List<Integer> ports) {
+    KvClient client = clientOf(ports);
+    Bucket<Long, byte[]> bucket = client.bucket("entries", Long.class, byte[].class);
     return new Client() {
       @Override
       public byte @Nullable [] get(long key) {
@@ -67,7 +101,7 @@ final class AshlarStore implements ReplicatedStore {
     }
   }
 
-  private static String[] members(List<Integer> ports) {
+  static String[] members(List<Integer> ports) {
     return IntStream.range(0, ports.size())
         .mapToObj(index -> "node" + index + "=127.0.0.1:" + ports.get(index))
         .toArray(String[]::new);

@@ -53,8 +53,7 @@ final class HazelcastStore implements ReplicatedStore {
   }
 
   /** Returns the default client, which sends each key to the member that owns it. */
-  @Override
-  public Client connect(List<Integer> ports) {
+  private static HazelcastInstance clientOf(List<Integer> ports) {
     ClientConfig config =
         new ClientConfig()
             .setClusterName(clusterName(ports))
@@ -63,6 +62,40 @@ final class HazelcastStore implements ReplicatedStore {
     ports.forEach(port -> config.getNetworkConfig().addAddress(HOST + ":" + port));
     HazelcastInstance client = HazelcastClient.newHazelcastClient(config);
     Polling.await("all members", () -> client.getCluster().getMembers().size() == ports.size());
+    return client;
+  }
+
+  /** A replacement is atomic on the key's primary, but not linearizable during a partition. */
+  @Override
+  public Registers connectToRegisters(List<Integer> ports) {
+    HazelcastInstance client = clientOf(ports);
+    IMap<Long, byte[]> map = client.getMap(MAP);
+    return new Registers() {
+      @Override
+      public byte @Nullable [] get(long key) {
+        return map.get(key);
+      }
+
+      @Override
+      public void put(long key, byte[] value) {
+        map.put(key, value);
+      }
+
+      @Override
+      public boolean compareAndSet(long key, byte[] expected, byte[] value) {
+        return map.replace(key, expected, value);
+      }
+
+      @Override
+      public void close() {
+        client.shutdown();
+      }
+    };
+  }
+
+  @Override
+  public Client connect(List<Integer> ports) {
+    HazelcastInstance client = clientOf(ports);
     IMap<Long, byte[]> map = client.getMap(MAP);
     return new Client() {
       @Override

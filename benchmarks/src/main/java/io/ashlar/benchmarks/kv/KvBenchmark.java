@@ -67,13 +67,7 @@ public class KvBenchmark {
   @Setup
   public void startAndFill() throws InterruptedException {
     List<Integer> ports = Stream.generate(FreePorts::next).limit(nodes).toList();
-    List<List<String>> arguments = new ArrayList<>();
-    for (int index = 0; index < nodes; index++) {
-      List<String> words = new ArrayList<>(List.of(library, Integer.toString(index)));
-      ports.forEach(port -> words.add(port.toString()));
-      arguments.add(words);
-    }
-    servers = ServerProcesses.start(Node.class, arguments);
+    servers = startNodes(library, ports);
     client = ReplicatedStore.of(library).connect(ports);
     new Random(1).nextBytes(value);
     for (int i = 0; i < KEYS; i++) {
@@ -81,6 +75,16 @@ public class KvBenchmark {
       window.start(() -> client.putAsync(key, value));
     }
     window.drain();
+  }
+
+  static ServerProcesses startNodes(String library, List<Integer> ports) {
+    List<List<String>> arguments = new ArrayList<>();
+    for (int index = 0; index < ports.size(); index++) {
+      List<String> words = new ArrayList<>(List.of(library, Integer.toString(index)));
+      ports.forEach(port -> words.add(port.toString()));
+      arguments.add(words);
+    }
+    return ServerProcesses.start(Node.class, arguments);
   }
 
   /** Half reads and half writes, with 64 calls in flight. */

@@ -11,6 +11,7 @@ interface ReplicatedStore {
     return switch (library) {
       case "ashlar" -> new AshlarStore();
       case "hazelcast" -> new HazelcastStore();
+      case "raft" -> new RaftMapStore();
       default -> throw new IllegalArgumentException("unknown library: " + library);
     };
   }
@@ -20,6 +21,18 @@ interface ReplicatedStore {
 
   /** Returns a client that holds no data, once all nodes have joined the cluster. */
   Client connect(List<Integer> ports);
+
+  /** Returns a client of a map with compare-and-set, once all nodes have joined the cluster. */
+  Registers connectToRegisters(List<Integer> ports);
+
+  /** Values that are replaced conditionally. Thread-safe. */
+  interface Registers extends Closeable {
+    byte @Nullable [] get(long key);
+
+    void put(long key, byte[] value);
+
+    boolean compareAndSet(long key, byte[] expected, byte[] value);
+  }
 
   /** Writes do not return the previous value. */
   interface Client extends Closeable {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,10 +27,33 @@ class ReplicatedStoreTest {
       assertThat(client.getAsync(1).toCompletableFuture().join()).containsExactly(10);
       assertThat(client.get(2)).containsExactly(20);
       assertThat(client.get(3)).isNull();
+      requireCompareAndSet(store, ports);
     } finally {
       for (Closeable node : nodes) {
         node.close();
       }
+    }
+  }
+
+  @Test
+  void raftMapComparesAndSets() throws IOException {
+    ReplicatedStore store = ReplicatedStore.of("raft");
+    List<Integer> ports = List.of(FreePorts.next());
+    Closeable node = store.serve(0, ports);
+
+    try (node) {
+      requireCompareAndSet(store, ports);
+    }
+  }
+
+  private static void requireCompareAndSet(ReplicatedStore store, List<Integer> ports)
+      throws IOException {
+    try (ReplicatedStore.Registers registers = store.connectToRegisters(ports)) {
+      registers.put(7, new byte[] {1});
+
+      assertThat(registers.compareAndSet(7, new byte[] {2}, new byte[] {3})).isFalse();
+      assertThat(registers.compareAndSet(7, new byte[] {1}, new byte[] {4})).isTrue();
+      assertThat(registers.get(7)).containsExactly(4);
     }
   }
 }

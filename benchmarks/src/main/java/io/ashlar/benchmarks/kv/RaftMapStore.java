@@ -1,0 +1,61 @@
+package io.ashlar.benchmarks.kv;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.raft.RaftClient;
+import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.map.MapStateMachine;
+import io.ashlar.raft.map.ReplicatedMap;
+import java.io.Closeable;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Ashlar's Raft map with its log in memory. All keys go through one leader. */
+final class RaftMapStore implements ReplicatedStore {
+  @Override
+  public Closeable serve(int index, List<Integer> ports) {
+    Cluster cluster = Cluster.of("node" + index, AshlarStore.members(ports));
+    RaftNode node =
+        RaftNode.builder(cluster)
+            .inMemory()
+            .stateMachine(new MapStateMachine())
+            .serveClients()
+            .build();
+    return node::close;
+  }
+
+  @Override
+  public Client connect(List<Integer> ports) {
+    throw new UnsupportedOperationException("the Raft map takes part only in compare-and-set");
+  }
+
+  @Override
+  public Registers connectToRegisters(List<Integer> ports) {
+    RaftClient client =
+        RaftClient.builder(Cluster.ofClient(AshlarStore.members(ports)))
+            .timeout(Duration.ofMinutes(2))
+            .build();
+    ReplicatedMap map = ReplicatedMap.of(client);
+    return new Registers() {
+      @Override
+      public byte @Nullable [] get(long key) {
+        return map.get(Long.toString(key));
+      }
+
+      @Override
+      public void put(long key, byte[] value) {
+        map.put(Long.toString(key), value);
+      }
+
+      @Override
+      public boolean compareAndSet(long key, byte[] expected, byte[] value) {
+        return map.compareAndSet(Long.toString(key), expected, value);
+      }
+
+      @Override
+      public void close() {
+        client.close();
+      }
+    };
+  }
+}
