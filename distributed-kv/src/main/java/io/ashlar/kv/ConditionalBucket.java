@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every call on a key is linearizable, and always uses a majority of the replicas. A write goes
  * to the key's first live replica, which decides it with two round trips to a majority, both of
- * which reach the storage. A read usually takes one round trip, as in other buckets. Writes are
- * therefore as slow as that replica, and fail while its round-trip time exceeds about a third of
- * the timeout. That node needs room for several copies of a value in its {@linkplain
- * KvStoreBuilder#memoryBytes memory budget}.
+ * which reach the storage. A read usually takes one round trip, as in other buckets.
+ *
+ * <p>Writes are therefore as slow as that first replica, and have unknown outcomes while its
+ * round-trip time exceeds about a third of the timeout. That node also needs room for several
+ * copies of a value in its {@linkplain KvStoreBuilder#memoryBytes memory budget}. Otherwise writes
+ * of the key fail, and so can reads through that node.
  *
  * <p>All writes fail in the same ways as {@link #put(Object, Object)}, and take effect at most
  * once. Contention alone causes no {@link UnknownOutcomeException}. A fault or the move of a

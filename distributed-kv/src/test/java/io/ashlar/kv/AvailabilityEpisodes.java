@@ -163,6 +163,7 @@ final class AvailabilityEpisodes {
     stage.replicas = 3;
     stage.founders = 3;
     stage.storage = stage.inTurn(List.of(BucketStorage.values()));
+    stage.partitions = stage.storage == BucketStorage.MEMORY ? 1 : stage.partitions;
     stage.nodeOptions = node -> node.memoryBytes(2 << 20);
     stage.form();
     boolean isOnDisk = stage.storage != BucketStorage.MEMORY;
@@ -174,7 +175,8 @@ final class AvailabilityEpisodes {
       }
     }
     stage.ledger.valueBytes = 40_000;
-    Model model = stage.any(List.of(Model.values()));
+    boolean isFirst = stage.inTurn(List.of(true, true, true, false, false, false));
+    Model model = !isOnDisk && isFirst ? Model.CONDITIONAL : stage.any(List.of(Model.values()));
     List<Key> keys = new ArrayList<>();
     do {
       assertThat(keys).as("values that have been accepted").hasSizeLessThan(50);
@@ -185,6 +187,15 @@ final class AvailabilityEpisodes {
     assertThat(keys).as("values that have been accepted").hasSizeGreaterThan(3);
     String process = stage.any(stage.processes());
     keys.forEach(key -> stage.read(process, List.of(key)));
+    if (model == Model.CONDITIONAL) {
+      // Together, their proposals need more memory than a full node has left.
+      keys.stream()
+          .map(key ->
+              stage.nodes.begin(
+                  CLIENT, at -> at.conditional().compareAndDeleteAsync(key.name(), "other")))
+          .toList()
+          .forEach(stage::await);
+    }
     keys.forEach(key -> stage.write(process, List.of(key), Change.DELETE));
     stage.run(2_000);
     stage.write(process, List.of(stage.ledger.newKey(model)), Change.PUT);

@@ -34,6 +34,13 @@ final class ConditionalEpisodes {
     stage.run(1_000);
     stage.drawDelays(List.of(1, 1, 2, 5));
     String proposer = replicasOf(stage, "sum").get(0);
+    int id = stage.nodes.topology().member(proposer).id();
+    stage.simulation.always(
+        "only the first replica proposes",
+        () -> {
+          Cell cell = cellAt(stage, proposer, "sum");
+          return cell == null || (cell.ballot().writer() >>> Cell.MEMBER_SHIFT) == id;
+        });
     stage.delay(proposer, CLIENT, 150); // The new client reaches the other replicas first.
     stage.restart(CLIENT, CrashKind.PROCESS_KILL);
     List<String> processes = stage.processes();

@@ -147,7 +147,7 @@ enum Mutant {
       "page.undecided()",
       "java.util.List.<byte[]>of()"),
   STARTS_A_RIVAL_WHILE_CONNECTING(
-      episodic(Episode.CONTENTION, "UnknownOutcome"),
+      episodic(Episode.CONTENTION, "only the first replica"),
       "coordinator/QuorumOperation",
       "coordinator.isConnecting()",
       "false"),

@@ -143,8 +143,8 @@ public final class Coordinator {
   }
 
   /**
-   * Returns how long a proposal may take, which leaves its callers time to try another proposer. A
-   * caller's own deadline has no say, because it would then disturb the others.
+   * Returns how long a proposal may take, which usually leaves its callers time to try another
+   * proposer. A caller's own deadline has no say, because it would then disturb the others.
    */
   long proposalNanos() {
     return settings.timeout().toNanos() / 4 * 3;

@@ -1,5 +1,6 @@
 package io.ashlar.kv.coordinator;
 
+import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -72,7 +73,7 @@ final class Proposer {
     if (binding == null) {
       reject(sender, request.call, Rejection.OTHER_EPOCH, 0);
     } else if (coordinator.admission.tryGrow(0, bytes) != null) {
-      reject(sender, request.call, Rejection.FULL, 0);
+      reject(sender, request.call, Rejection.BUSY, 0);
     } else {
       Proposal.Call call = new Proposal.Call(sender, request.call, swap, bytes);
       Proposal running = proposals.get(ByteBuffer.wrap(key));
@@ -122,7 +123,9 @@ final class Proposer {
         reject(call, proposal, failure);
       }
     }
-    if (!again.isEmpty()) {
+    if (failure instanceof NotEnoughReplicasException) {
+      proposal.waiting.forEach(call -> reject(call, proposal, failure));
+    } else if (!again.isEmpty()) {
       begin(proposal.binding, proposal.key, again, proposal.waiting);
     } else if (!proposal.waiting.isEmpty()) {
       begin(proposal.binding, proposal.key, proposal.waiting, List.of());
@@ -150,7 +153,7 @@ final class Proposer {
       reject(call, reason, culprit == null ? 0 : culprit.id());
     } else {
       reject(
-          call, failure instanceof OverloadedException ? Rejection.FULL : Rejection.NO_QUORUM, 0);
+          call, failure instanceof OverloadedException ? Rejection.BUSY : Rejection.NO_QUORUM, 0);
     }
   }
 

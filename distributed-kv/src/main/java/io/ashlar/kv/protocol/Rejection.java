@@ -7,7 +7,7 @@ public enum Rejection {
   /** A cell may have been stored nevertheless, but the replica does not count for the quorum. */
   CATCHING_UP(true, "is catching up"),
 
-  BUSY(true, "has too many unsent responses"),
+  BUSY(true, "has too many unsent responses, or no memory left for calls"),
   BELOW_FLOOR(false, "has purged the tombstones of later writes"),
   FULL(false, "has reached its memory budget: delete values, add nodes or raise memoryBytes"),
   TOO_LARGE(
