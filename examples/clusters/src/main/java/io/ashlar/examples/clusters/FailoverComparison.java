@@ -66,7 +66,7 @@ public final class FailoverComparison {
           "| system | the leader is | median pause | shortest | longest | failed writes |");
       System.out.println("|---|---|--:|--:|--:|--:|");
       new FailoverComparison(hosts, new AshlarContender(), folder).run(Integer.parseInt(trials));
-      if (Stream.of(System.getenv("PATH").split(":", -1))
+      if (Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
           .anyMatch(path -> Files.isExecutable(Path.of(path, "etcd")))) {
         new FailoverComparison(hosts, new EtcdContender(), folder).run(Integer.parseInt(trials));
       } else {
@@ -142,7 +142,10 @@ public final class FailoverComparison {
     OptionalInt[] leader = {OptionalInt.empty()};
     Waits.until(
         "all members follow one leader",
-        () -> (leader[0] = contender.undisputedLeader()).isPresent());
+        () -> {
+          leader[0] = contender.undisputedLeader();
+          return leader[0].isPresent();
+        });
     return leader[0].getAsInt();
   }
 
