@@ -538,18 +538,19 @@ final class SimulatedCalls {
   }
 
   private void checkProgress() {
+    int count = sheds ? SHEDDER_LIMIT : 10; // The faults may have used up the retry budget.
     List<CompletableFuture<Receipt>> last = new ArrayList<>();
     simulation
         .node("client")
         .executor()
         .execute(() -> {
-          for (int i = 0; i < 10; i++) {
+          for (int i = 0; i < count; i++) {
             last.add(VALID.call(() -> ledger.read(UNCHECKED, new byte[0])));
           }
         });
     assertThat(
             simulation.runUntil(
-                () -> last.size() == 10 && last.stream().allMatch(CompletableFuture::isDone),
+                () -> last.size() == count && last.stream().allMatch(CompletableFuture::isDone),
                 Duration.ofSeconds(30)))
         .isTrue();
     assertThat(last).allSatisfy(call -> assertThat(call).isCompleted());

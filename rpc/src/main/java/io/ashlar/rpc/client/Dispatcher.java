@@ -193,8 +193,8 @@ final class Dispatcher implements ClientCall.Router {
             connection.enqueue(call);
           } else if (closed) {
             dispatch(call);
-          } else if (settings.failFast()
-              && links.values().stream().allMatch(EndpointLink::isDown)) {
+          } else if (call.nanosLeft() <= 0 || failsFast()) {
+            // An overdue call would otherwise wait for another tick each time that it is parked.
             call.onFailure(notConnected(), now());
           } else if (!call.hasEnded()) {
             waiting.add(call);
@@ -204,6 +204,10 @@ final class Dispatcher implements ClientCall.Router {
     if (!accepted) {
       call.abandon(Failure.rejected(StatusCode.CANCELLED, "the transport is closed"));
     }
+  }
+
+  private boolean failsFast() {
+    return settings.failFast() && links.values().stream().allMatch(EndpointLink::isDown);
   }
 
   /** Dispatches the calls that wait for a connection. Called by the control thread. */

@@ -492,7 +492,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
 
   // The following methods are called by the connection's thread.
 
-  /** Takes over a finished call. */
+  /** Makes the connection's thread the owner of a finished call. */
   public final void beginResponse() {
     state = State.RESPONDING;
     closeStreams();
@@ -528,7 +528,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     }
   }
 
-  /** Tells the handler that its result is not needed, and ends the calls that it has made. */
+  /** Notifies the handler that its result is not needed, and ends the calls that it has made. */
   void cancel(Failure reason) {
     response = NOTHING;
     markAbandoned();
