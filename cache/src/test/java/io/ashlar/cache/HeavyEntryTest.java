@@ -2,10 +2,13 @@ package io.ashlar.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A heavy entry would replace hundreds of others. It has to be worth them. The value of an entry is
@@ -85,5 +88,25 @@ class HeavyEntryTest {
 
     assertThat(cache.getIfPresent(-1)).isEqualTo(300);
     assertThat(requests).isBetween(2, 20);
+  }
+
+  /** A bound that was not a multiple of the weight used to switch off the admission filter. */
+  @ParameterizedTest
+  @ValueSource(ints = {80, 81, 82, 83})
+  void fewHeavyEntriesResistAScanWithAnyBound(int bound) {
+    LocalCache<Integer, Integer> chunks =
+        Cache.builder()
+            .maximumWeight(bound * 1_000L)
+            .weigher((Integer key, Integer value) -> 4_000)
+            .seed(1)
+            .build();
+    Random random = new Random(1);
+
+    for (int i = 1; i <= 20_000; i++) {
+      // Half of the requests are a scan, and the others follow Zipf's law over 400 chunks.
+      chunks.get(random.nextBoolean() ? -i : (int) Math.pow(400, random.nextDouble()), key -> key);
+    }
+
+    assertThat(chunks.stats().hitRate()).as("0.125 without the filter").isGreaterThan(0.2);
   }
 }

@@ -56,10 +56,11 @@ import org.jspecify.annotations.Nullable;
  * <h2>Heavy entries</h2>
  *
  * An entry that is heavier than the window may replace many others at once, before it has been
- * requested a second time. It may always replace one of them, as any new entry does. It is compared
- * with the rest together: it is added only if it was requested at least as often as they were, not
- * counting the first request of each (after Einziger, Eytan, Friedman and Manes 2022, "Lightweight
- * robust size aware cache management", ACM Transactions on Storage 18(3), "aggregated victims").
+ * requested a second time. It may always replace one of them, as any new entry does; that is the
+ * window's oldest, if there is one. It is compared with the rest together: it is added only if it
+ * was requested at least as often as they were, not counting the first request of each (after
+ * Einziger, Eytan, Friedman and Manes 2022, "Lightweight robust size aware cache management", ACM
+ * Transactions on Storage 18(3), "aggregated victims").
  *
  * <p>A lighter entry enters the window. When it leaves, it is compared with all entries that main
  * has to give up for it, too.
@@ -242,14 +243,14 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     int worth = requests - 1 + newcomer.uses();
     boolean first = true;
     long left = missing;
-    ClockQueue<N> queue = main;
+    ClockQueue<N> queue = window; // Its entries have to leave first, because the newcomer fills it.
     N node = queue.oldest();
     while (worth >= 0 && left > 0) {
       if (node == null) {
-        if (queue == window) {
+        if (queue == main) {
           break;
         }
-        queue = window;
+        queue = main;
         node = queue.oldest();
       } else {
         if (!node.isGone()) {
@@ -274,6 +275,9 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
       adapt();
     }
     steps = MAX_STEPS;
+    // The newcomer enters the window even if it is heavier than the window's target. If main could
+    // grow into that space, the candidate and then main's victim would both move without a contest.
+    long mainTarget = maximum - Math.max(windowTarget, newcomer);
     while (window.oldest() != null || main.oldest() != null) {
       // Includes the newcomer. Otherwise a window with space for only a part of it would count as
       // too small, and main would give up entries without a contest.
@@ -284,8 +288,8 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
           continue;
         }
         window.removeOldest(candidate);
-        if (main.weight() + candidate.weight() > maximum - windowTarget || --steps < 0) {
-          return contest(candidate);
+        if (main.weight() + candidate.weight() > mainTarget || --steps < 0) {
+          return contest(candidate, mainTarget);
         }
         main.add(candidate);
       } else {
@@ -299,14 +303,14 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     return null;
   }
 
-  private N contest(N candidate) {
+  private N contest(N candidate, long mainTarget) {
     N victim = unused(main, false);
     if (victim == null) {
       return candidate;
     }
     int wanted = sketch.frequency(candidate.hash());
     boolean wins =
-        wanted > requestsOfVictims(victim, candidate, wanted)
+        wanted > requestsOfVictims(victim, candidate, wanted, mainTarget)
             || (wanted >= WARM && (nextRandom() >>> 32) % LUCKY_ONE_IN == 0);
     if (!wins) {
       return candidate;
@@ -320,9 +324,9 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
    * Returns how often the entries were requested that main has to give up for a candidate: the
    * victim, and the next ones if the candidate is heavier. Stops counting at {@code enough}.
    */
-  private int requestsOfVictims(N victim, N candidate, int enough) {
+  private int requestsOfVictims(N victim, N candidate, int enough, long mainTarget) {
     int requests = sketch.frequency(victim.hash()) + victim.uses();
-    long room = Math.max(0, maximum - windowTarget - main.weight());
+    long room = Math.max(0, mainTarget - main.weight());
     long missing = (long) candidate.weight() - victim.weight() - room;
     N next = victim.link;
     while (next != null && missing > 0 && requests < enough && --steps > 0) {
