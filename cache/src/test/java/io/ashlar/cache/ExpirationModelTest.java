@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -172,6 +174,25 @@ class ExpirationModelTest {
       }
 
       cache.verify();
+      if (operation % 3 == 0) {
+        // This comes before size(), which would remove the expired entries.
+        Map<Integer, Value> live = new HashMap<>();
+        model.forEach((held, dated) -> {
+          if (dated.end - now[0] > 0) {
+            live.put(held, dated.value);
+          }
+        });
+        Map<Integer, Value> map = cache.asMap();
+        switch (serial % 3) {
+          case 0 ->
+              assertThat(iterate(map.keySet())).containsExactlyInAnyOrderElementsOf(live.keySet());
+          case 1 ->
+              assertThat(iterate(map.values())).containsExactlyInAnyOrderElementsOf(live.values());
+          default ->
+              assertThat(iterate(map.entrySet()))
+                  .containsExactlyInAnyOrderElementsOf(live.entrySet());
+        }
+      }
       if (operation % 5 == 0) {
         long size = cache.size();
         assertThat(model.values()).allSatisfy(d -> assertThat(d.end - now[0]).isPositive());
@@ -182,6 +203,13 @@ class ExpirationModelTest {
     now[0] += 1L << 50;
     assertThat(cache.size()).isZero();
     assertThat(model).isEmpty();
+  }
+
+  /** Copies a view without asking for its size. */
+  private static <T> List<T> iterate(Iterable<T> view) {
+    List<T> elements = new ArrayList<>();
+    view.iterator().forEachRemaining(elements::add);
+    return elements;
   }
 
   private static void use(@Nullable Dated dated, long now) {

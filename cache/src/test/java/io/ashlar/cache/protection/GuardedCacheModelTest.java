@@ -2,6 +2,7 @@ package io.ashlar.cache.protection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -44,7 +45,9 @@ class GuardedCacheModelTest {
     REFRESH_FAILS,
     REFRESH_IS_DISCARDED,
     REFRESH_FAILS_DURING_REVALIDATION,
-    CHANGE_DURING_LOAD
+    CHANGE_DURING_LOAD,
+    EXPIRY_DURING_REVALIDATION,
+    TOO_OLD_AFTER_A_FAILED_LOAD
   }
 
   private record State(@Nullable Integer value, long staleAt, long nextAttemptAt) {}
@@ -123,6 +126,10 @@ class GuardedCacheModelTest {
       if (overtaken != null) {
         failRefresh(overtaken);
       }
+      if (random.nextInt(3) == 0) {
+        now += TICK * random.nextInt(1, 5);
+        removeExpired();
+      }
       wasChangedDuringLoad = random.nextInt(5) == 0;
       if (wasChangedDuringLoad) {
         reached.add(Situation.CHANGE_DURING_LOAD);
@@ -157,9 +164,13 @@ class GuardedCacheModelTest {
           default -> get(random.nextInt(KEYS + 1));
         }
         assertThat(submitted).as("unexpected refreshes").isEmpty();
-        states.values().removeIf(state -> now >= expiresAt(state));
+        removeExpired();
         assertThat(cache.size()).isEqualTo(states.size());
       }
+    }
+
+    private void removeExpired() {
+      states.values().removeIf(state -> now >= expiresAt(state));
     }
 
     private long expiresAt(State state) {
@@ -211,12 +222,25 @@ class GuardedCacheModelTest {
 
     private void revalidate(int key, State state) {
       overtaken = random.nextBoolean() ? registered.get(key) : null;
-      if (isDown) {
-        expect(Situation.STALE_ON_ERROR, key, state.value, 1);
+      List<Integer> served = new ArrayList<>();
+      Throwable failure = catchThrowable(() -> served.add(cache.get(key)));
+      assertThat(loads).isOne();
+      boolean hasExpired = now >= expiresAt(state);
+      if (isDown && hasExpired) {
+        reached.add(Situation.TOO_OLD_AFTER_A_FAILED_LOAD);
+        assertThat(failure)
+            .isInstanceOf(CacheLoadException.class)
+            .hasCauseInstanceOf(IOException.class);
       } else {
-        expect(Situation.REVALIDATED, key, inStore, 1);
+        reached.add(isDown ? Situation.STALE_ON_ERROR : Situation.REVALIDATED);
+        assertThat(served).containsExactly(isDown ? state.value : inStore);
       }
-      endLoad(key);
+      if (hasExpired) {
+        // The load can replace only the state that it began with, as after an invalidation.
+        reached.add(Situation.EXPIRY_DURING_REVALIDATION);
+      } else {
+        endLoad(key);
+      }
     }
 
     private void miss(int key) {
