@@ -139,6 +139,8 @@
     <rocksdb.version>11.1.2</rocksdb.version>
     <concurrency-limits.version>0.5.4</concurrency-limits.version>
     <bucket4j.version>8.19.0</bucket4j.version>
+    <hibernate.version>6.6.53.Final</hibernate.version>
+    <h2.version>2.3.232</h2.version>
     <okhttp.version>5.5.1</okhttp.version>
     <reactor.version>3.8.9</reactor.version>
     <spymemcached.version>2.12.3</spymemcached.version>

@@ -56,6 +56,19 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The best-known host of a provider. -->
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-jcache</artifactId>
+      <version>${hibernate.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>${h2.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-conventions</artifactId>
       <version>${project.version}</version>

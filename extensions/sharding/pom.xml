@@ -20,7 +20,6 @@
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
     <!-- For the example tests: the versions that Spring Boot 3.5 manages. -->
     <flyway.version>11.7.2</flyway.version>
-    <hibernate.version>6.6.53.Final</hibernate.version>
     <jooq.version>3.19.27</jooq.version>
     <spring.version>6.2.19</spring.version>
   </properties>

@@ -23,9 +23,27 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>{@code Caching} finds this provider by itself. If there are others, select it by name: {@code
- * Caching.getCachingProvider("io.ashlar.cache.jcache.AshlarCachingProvider")}. The URI only
- * distinguishes managers. JSR-107 has no way to limit a cache's size, so set the manager property
- * {@code ashlar.maximumSize}, which applies to each of the manager's caches.
+ * Caching.getCachingProvider("io.ashlar.cache.jcache.AshlarCachingProvider")}. *
+ *
+ * <p>JSR-107 has no way to limit a cache's size, so a manager reads limits from a properties file
+ * in UTF-8. Its URI names that file if it ends with {@code .properties}, or has the scheme {@code
+ * file}, {@code jar} or {@code classpath}. Without a scheme, the file is a resource of the class
+ * loader. Any other URI only distinguishes managers.
+ *
+ * <pre>
+ * ashlar.maximumSize=10000
+ * ashlar.expireAfterWrite=10m
+ * ashlar.cache.users.expireAfterAccess=30s
+ * ashlar.cache.countries.expireAfterWrite=none
+ * </pre>
+ *
+ * <p>{@code ashlar.cache.NAME.OPTION} applies to one cache, and {@code ashlar.OPTION} to all others
+ * except Hibernate's region of update timestamps. The manager's own properties take the same keys,
+ * and override the file. An unreadable file, an unknown key or an invalid value fails {@code
+ * getCacheManager} with a {@link javax.cache.CacheException}.
+ *
+ * <p>If a cache also has an expiry policy, the earlier expiration applies. A read for which that
+ * policy returns a duration counts as a write.
  *
  * <p>Thread-safe.
  */

@@ -41,7 +41,7 @@ final class JCache<K, V> implements Cache<K, V> {
 
   private volatile boolean closed;
 
-  JCache(JCacheManager manager, String name, Settings<K, V> settings, long maximumSize) {
+  JCache(JCacheManager manager, String name, Settings<K, V> settings, CacheLimits limits) {
     this.manager = manager;
     this.name = name;
     this.settings = settings;
@@ -50,7 +50,7 @@ final class JCache<K, V> implements Cache<K, V> {
     UnaryOperator<Object> copier =
         settings.isStoreByValue() ? new Copier(manager.getClassLoader()) : UnaryOperator.identity();
     this.expirations = new Expirations(settings.getExpiryPolicyFactory().create());
-    this.slots = new JCacheEntryStore<>(this, maximumSize, expirations, listeners, copier);
+    this.slots = new JCacheEntryStore<>(this, limits, expirations, listeners, copier);
   }
 
   Settings<K, V> settings() {

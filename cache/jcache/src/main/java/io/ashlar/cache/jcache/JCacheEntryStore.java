@@ -1,6 +1,7 @@
 package io.ashlar.cache.jcache;
 
 import io.ashlar.cache.Cache;
+import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.CacheLoader;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
@@ -9,6 +10,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -70,7 +72,7 @@ final class JCacheEntryStore<K, V> {
 
   JCacheEntryStore(
       JCache<K, V> owner,
-      long maximumSize,
+      CacheLimits limits,
       Expirations expirations,
       Listeners<K, V> listeners,
       UnaryOperator<Object> copier) {
@@ -79,13 +81,14 @@ final class JCacheEntryStore<K, V> {
     this.listeners = listeners;
     this.copier = copier;
     sharedLoads = Cache.builder().name(owner.getName()).maximumSize(0).build();
-    this.entries =
+    CacheBuilder<K, ExpiringValue<V>> builder =
         Cache.builder()
             .name(owner.getName())
-            .maximumSize(maximumSize)
-            .timeToLive((K key, ExpiringValue<V> held) -> held.lifetime())
-            .removalListener(this::removed)
-            .build();
+            .maximumSize(limits.maximumSize())
+            .timeToLive((K key, ExpiringValue<V> held) -> limits.cap(held.lifetime()))
+            .removalListener(this::removed);
+    Optional.ofNullable(limits.expireAfterAccess()).ifPresent(builder::expireAfterAccess);
+    this.entries = builder.build();
   }
 
   /** Returns the underlying cache that holds the entries. */

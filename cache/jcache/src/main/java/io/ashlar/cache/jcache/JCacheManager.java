@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Manages the named caches that belong to one URI and class loader. */
 final class JCacheManager implements CacheManager {
-  private static final String MAXIMUM_SIZE = "ashlar.maximumSize";
 
   private final AshlarCachingProvider provider;
   private final URI uri;
   private final ClassLoader classLoader;
   private final Properties properties;
+  private final ManagerConfiguration limits;
   private final ConcurrentMap<String, JCache<?, ?>> caches = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
@@ -31,6 +31,7 @@ final class JCacheManager implements CacheManager {
     this.uri = uri;
     this.classLoader = classLoader;
     this.properties = properties;
+    this.limits = new ManagerConfiguration(uri, classLoader, properties);
   }
 
   @Override
@@ -39,18 +40,14 @@ final class JCacheManager implements CacheManager {
     requireOpen();
     Objects.requireNonNull(name, "name");
     Objects.requireNonNull(configuration, "configuration");
-    JCache<K, V> cache = new JCache<>(this, name, new Settings<>(configuration), maximumSize());
+    JCache<K, V> cache =
+        new JCache<>(this, name, new Settings<>(configuration), limits.limitsOf(name));
     if (caches.putIfAbsent(name, cache) != null) {
       cache.discard();
       throw new CacheException("name=" + name + ", a cache with this name already exists");
     }
     cache.showBeans();
     return cache;
-  }
-
-  private long maximumSize() {
-    Object size = properties.getOrDefault(MAXIMUM_SIZE, properties.getProperty(MAXIMUM_SIZE));
-    return size == null ? Long.MAX_VALUE : Long.parseLong(size.toString());
   }
 
   @Override

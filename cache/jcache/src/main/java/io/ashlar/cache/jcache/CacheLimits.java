@@ -1,0 +1,19 @@
+package io.ashlar.cache.jcache;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The size and the expiration times of one cache. A time is null if it is not limited.
+ *
+ * @param maximumSize the number of entries, or {@link Long#MAX_VALUE}
+ */
+record CacheLimits(
+    long maximumSize, @Nullable Duration expireAfterWrite, @Nullable Duration expireAfterAccess) {
+  /** Shortens the lifetime that an expiry policy has chosen to the time after a write. */
+  Duration cap(Duration lifetime) {
+    return expireAfterWrite == null || lifetime.compareTo(expireAfterWrite) < 0
+        ? lifetime
+        : expireAfterWrite;
+  }
+}

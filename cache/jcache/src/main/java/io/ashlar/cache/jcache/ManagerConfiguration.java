@@ -1,0 +1,135 @@
+package io.ashlar.cache.jcache;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.net.URI;
+import java.net.URL;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.cache.CacheException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The limits of a manager's caches, from the file that its URI names and from its properties.
+ * {@link AshlarCachingProvider} describes the format. Immutable.
+ */
+final class ManagerConfiguration {
+  private static final Pattern KEY =
+      Pattern.compile(
+          "ashlar\\.(?:cache\\.(.+)\\.)?(maximumSize|expireAfterWrite|expireAfterAccess)");
+  private static final Pattern FILE =
+      Pattern.compile("(?i)(file|jar|classpath):.*|.*\\.properties");
+  private static final Pattern DURATION = Pattern.compile("([1-9][0-9]{0,8}) ?(ms|s|m|h|d)");
+  private static final Map<String, ChronoUnit> UNITS =
+      Map.of(
+          "ms",
+          ChronoUnit.MILLIS,
+          "s",
+          ChronoUnit.SECONDS,
+          "m",
+          ChronoUnit.MINUTES,
+          "h",
+          ChronoUnit.HOURS,
+          "d",
+          ChronoUnit.DAYS);
+
+  /**
+   * Hibernate keeps the time of each table's last change in this region. If such an entry is lost,
+   * it takes outdated query results for current ones, so the defaults must not apply.
+   */
+  private static final String HIBERNATE_TIMESTAMPS = "default-update-timestamps-region";
+
+  /** The values that were set, by their full keys. All are valid. */
+  private final Map<String, String> values = new HashMap<>();
+
+  /**
+   * Reads and checks the configuration.
+   *
+   * @throws CacheException if the file cannot be read, or a key or a value is invalid
+   */
+  ManagerConfiguration(URI uri, ClassLoader classLoader, Properties properties) {
+    if (FILE.matcher(uri.toString()).matches()) {
+      read(uri, classLoader).forEach((key, value) -> add(key.toString(), value, uri));
+    }
+    Map<Object, Object> own = new HashMap<>(properties); // Its values need not be strings.
+    properties
+        .stringPropertyNames()
+        .forEach(key -> own.putIfAbsent(key, properties.getProperty(key)));
+    own.forEach((key, value) -> {
+      if (key.toString().startsWith("ashlar.")) {
+        add(key.toString(), value, "the manager's properties");
+      }
+    });
+  }
+
+  private static Properties read(URI uri, ClassLoader classLoader) {
+    try (Reader text = new InputStreamReader(locate(uri, classLoader).openStream(), UTF_8)) {
+      Properties file = new Properties();
+      file.load(text);
+      return file;
+    } catch (IOException | IllegalArgumentException e) {
+      throw new CacheException("cannot read the cache configuration " + uri + ": " + e, e);
+    }
+  }
+
+  private static URL locate(URI uri, ClassLoader classLoader) throws IOException {
+    if (uri.isAbsolute() && !"classpath".equals(uri.getScheme())) {
+      return uri.toURL();
+    }
+    URL resource = classLoader.getResource(uri.getSchemeSpecificPart().replaceFirst("^/+", ""));
+    if (resource == null) {
+      throw new FileNotFoundException("the class path has no such resource");
+    }
+    return resource;
+  }
+
+  private void add(String key, Object setting, Object source) {
+    String value = setting.toString().strip();
+    Matcher parts = KEY.matcher(key);
+    if (!parts.matches()) {
+      throw new CacheException(
+          "unknown key %s in %s; use ashlar.OPTION or ashlar.cache.NAME.OPTION, where OPTION is maximumSize, expireAfterWrite or expireAfterAccess"
+              .formatted(key, source));
+    }
+    boolean isSize = parts.group(2).equals("maximumSize");
+    if (!value.equals("none") && !value.matches(isSize ? "[0-9]{1,18}" : DURATION.pattern())) {
+      String expected = isSize ? "a number of entries" : "a time such as 500ms, 30s, 10m, 2h or 1d";
+      throw new CacheException(
+          "%s=%s in %s, must be %s, or none".formatted(key, value, source, expected));
+    }
+    values.put(key, value);
+  }
+
+  CacheLimits limitsOf(String cache) {
+    String size = valueOf(cache, "maximumSize");
+    return new CacheLimits(
+        size.equals("none") ? Long.MAX_VALUE : Long.parseLong(size),
+        duration(valueOf(cache, "expireAfterWrite")),
+        duration(valueOf(cache, "expireAfterAccess")));
+  }
+
+  private String valueOf(String cache, String option) {
+    String byDefault =
+        cache.endsWith(HIBERNATE_TIMESTAMPS)
+            ? "none"
+            : values.getOrDefault("ashlar." + option, "none");
+    return values.getOrDefault("ashlar.cache." + cache + "." + option, byDefault);
+  }
+
+  private static @Nullable Duration duration(String value) {
+    Matcher parts = DURATION.matcher(value);
+    return parts.matches()
+        ? Duration.of(Long.parseLong(parts.group(1)), requireNonNull(UNITS.get(parts.group(2))))
+        : null;
+  }
+}
