@@ -5,6 +5,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A function that is notified of every value that leaves the cache.
  *
+ * <p><b>Discarded loads.</b> The listener also gets each value that a loader has returned for a
+ * requested key and that is not stored, so that it can close it. The cause is {@link
+ * RemovalCause#REPLACED} if a write or a newer load came first, {@link RemovalCause#EXPIRED} if the
+ * key expired during a refresh and was loaded again, and {@link RemovalCause#EXPLICIT} after an
+ * invalidation, or if the weigher or an expiration function threw. An object is not reported in
+ * this way if the key has it, had it when its refresh began, or got it from the write that
+ * discarded the load. The callers of a discarded load still receive its value, which may be closed
+ * by then. An eviction listener does not get such values.
+ *
  * <p><b>When.</b> The listener is called after the removal and outside of any lock. It may
  * therefore use the cache, and the key may have a new value by then. With a single thread, removals
  * are reported before the operation that caused them returns. With several threads, removals are

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,7 @@ class CacheStressTest {
   }
 
   private final Map<Value, RemovalCause> removed = new ConcurrentHashMap<>();
+  private final LongAdder created = new LongAdder();
   private final AtomicInteger removedTwice = new AtomicInteger();
   private final AtomicInteger reporting = new AtomicInteger();
   private final AtomicInteger overlaps = new AtomicInteger();
@@ -101,12 +103,17 @@ class CacheStressTest {
     assertThat(stats.loadFailures()).isZero();
     assertThat(removedTwice).hasValue(0);
     assertThat(overlaps).hasValue(0);
-    assertThat(stats.puts()).isEqualTo(removed.size() + cache.size());
+    assertThat(created.sumThenReset()).isEqualTo(removed.size() + cache.size());
     assertThat(stats.evictions())
         .isEqualTo(removed.values().stream().filter(RemovalCause::wasEvicted).count());
   }
 
-  private static long work(LocalCache<Integer, Value> cache, SplittableRandom random) {
+  private Value newValue(int key, int weight) {
+    created.increment();
+    return new Value(key, weight);
+  }
+
+  private long work(LocalCache<Integer, Value> cache, SplittableRandom random) {
     long requests = 0;
     for (int i = 0; i < OPERATIONS; i++) {
       int key = random.nextInt(60);
@@ -118,9 +125,9 @@ class CacheStressTest {
       } else if (operation < 75) {
         requests++;
         int weight = random.nextInt(6);
-        assertThat(cache.get(key, k -> new Value(k, weight)).key).isEqualTo(key);
+        assertThat(cache.get(key, k -> newValue(k, weight)).key).isEqualTo(key);
       } else if (operation < 95) {
-        cache.put(key, new Value(key, random.nextInt(6)));
+        cache.put(key, newValue(key, random.nextInt(6)));
       } else if (operation < 99) {
         cache.invalidate(key);
       } else {

@@ -23,6 +23,12 @@ final class HeldBatch {
     /** The value that {@code reload} has received, if it was called. */
     @Nullable Integer oldValue;
 
+    /** When the value that a refresh should replace was written, if the key had one. */
+    @Nullable Long oldWrittenAt;
+
+    /** What has discarded this load, or null. */
+    @Nullable RemovalCause discardedBy;
+
     boolean hasEnded;
     boolean hasFailed;
     @Nullable Integer value;

@@ -187,7 +187,21 @@ class LoadingTest {
 
     assertThat(loaded).isEqualTo(1);
     assertThat(cache.getIfPresent("k")).isEqualTo(2);
-    assertThat(removed).isEmpty();
+    assertThat(removed).containsExactly("k=1 REPLACED");
+  }
+
+  @Test
+  void reportsAValueOnceIfItsLoaderHasAlsoPutIt() {
+    cache.get(
+        "k",
+        key -> {
+          Integer value = 1;
+          cache.put(key, value);
+          cache.invalidate(key);
+          return value;
+        });
+
+    assertThat(removed).containsExactly("k=1 EXPLICIT");
   }
 
   /** Red when {@code invalidate} leaves the flight attached. */
@@ -218,7 +232,7 @@ class LoadingTest {
         });
 
     assertThat(cache.size()).isZero();
-    assertThat(removed).containsExactly("other=1 EXPLICIT");
+    assertThat(removed).containsExactly("other=1 EXPLICIT", "k=1 EXPLICIT");
   }
 
   /**

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
@@ -102,6 +103,10 @@ class OverlapModelTest {
     MAXIMUM_CHANGES_WHILE_OWNED,
     CLEAR_DISCARDS_LOAD,
     WEIGHER_THROWS,
+    DISCARDED_AS_EXPLICIT,
+    DISCARDED_AS_REPLACED,
+    DISCARDED_AS_EXPIRED,
+    DISCARDED_LOAD_RETURNS_CACHED_VALUE,
     LISTENER_THROWS
   }
 
@@ -144,10 +149,14 @@ class OverlapModelTest {
     private final Map<Integer, Runnable> waitingWrites = new HashMap<>();
 
     private final Set<Integer> everStored = new HashSet<>();
+
+    /** The loaded values that are not stored, with the causes that the listener must get. */
+    private final Map<Integer, RemovalCause> discarded = new HashMap<>();
+
     private final Set<Integer> reportedAsEvicted = new HashSet<>();
     private final Set<Integer> seenByEvictionListener = new HashSet<>();
     private final List<Integer> evicted = new ArrayList<>();
-    private final Set<Integer> reported = new HashSet<>();
+    private final Map<Integer, RemovalCause> reported = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
     private final boolean isWeighted;
     private final boolean hasLifetimeRule;
@@ -248,7 +257,11 @@ class OverlapModelTest {
 
     /** The cache would only log a failed assertion of its listener. */
     private void onRemoval(Integer key, Integer value, RemovalCause cause) {
-      if (!reported.add(value) || owned.contains(key)) {
+      if (value == UNWEIGHABLE) {
+        return; // The loaders of several batches return this same object.
+      }
+      boolean isDiscarded = discarded.containsKey(value);
+      if (reported.put(value, cause) != null || (owned.contains(key) && !isDiscarded)) {
         violations.add(key + "=" + value + " " + cause + ", reported twice or while owned");
       }
       if (cause == RemovalCause.SIZE) {
@@ -274,7 +287,10 @@ class OverlapModelTest {
       assertThat(requests).isEmpty();
       assertThat(cache.loadsInFlight()).isZero();
       cache.invalidateAll();
-      assertThat(reported).isEqualTo(everStored);
+      assertThat(reported.entrySet()).containsAll(discarded.entrySet());
+      reported.keySet().removeAll(discarded.keySet());
+      assertThat(reported.keySet()).isEqualTo(everStored);
+      reportedAsEvicted.removeAll(discarded.keySet());
       assertThat(seenByEvictionListener).isEqualTo(reportedAsEvicted);
     }
 
@@ -321,12 +337,36 @@ class OverlapModelTest {
     private void store(int key, @Nullable Integer value, long submittedAt) {
       long writtenAt = hasLifetimeRule ? submittedAt : now;
       reachedIf(writtenAt < now, Situation.VALUE_AGES_WHILE_IT_WAITS);
-      registered.remove(key);
-      deferred.remove(key);
+      discardLoad(key, value == null ? RemovalCause.EXPLICIT : RemovalCause.REPLACED);
       if (value != null) {
         everStored.add(value);
       }
       values.compute(key, (same, old) -> value == null ? null : new Stored(value, writtenAt));
+    }
+
+    private void discardLoad(int key, RemovalCause cause) {
+      Load load = registered.remove(key);
+      if (load != null) {
+        load.discardedBy = cause;
+        if (deferred.remove(key) != null) {
+          expectReport(load, load.value);
+        }
+      }
+    }
+
+    /** The old value is reported when it leaves, and so is a value that the key has again. */
+    private void expectReport(Load load, @Nullable Integer value) {
+      if (value != null && value != UNWEIGHABLE && !everStored.contains(value)) {
+        RemovalCause cause = Objects.requireNonNullElse(load.discardedBy, RemovalCause.EXPLICIT);
+        reached.add(Situation.valueOf("DISCARDED_AS_" + cause));
+        discarded.put(value, cause);
+      }
+    }
+
+    private Load newRefresh(HeldBatch batch, int key) {
+      Load refresh = batch.add(key, true);
+      refresh.oldWrittenAt = live(key) == null ? null : values.get(key).writtenAt;
+      return refresh;
     }
 
     private void request() {
@@ -365,18 +405,21 @@ class OverlapModelTest {
       HeldBatch refreshes = request.usesExecutor() ? request.refreshes : request.own;
       if (request.method == Method.REFRESH) {
         reachedIf(known != null, Situation.REFRESH_JOINS_LOAD);
-        request.awaited.add(registered.computeIfAbsent(key, same -> refreshes.add(key, true)));
+        request.awaited.add(registered.computeIfAbsent(key, same -> newRefresh(refreshes, key)));
       } else if (live(key) != null) {
         request.present.put(key, live(key));
         if (known == null && now - values.get(key).writtenAt >= STALE_AFTER) {
           reachedIf(!request.awaited.isEmpty(), Situation.BATCH_HAS_LOADS_AND_REFRESHES);
-          registered.put(key, refreshes.add(key, true));
+          registered.put(key, newRefresh(refreshes, key));
         }
       } else if (isLoading(key)) {
         reached.add(request.isBlocking() ? Situation.THREAD_JOINS_LOAD : Situation.MISS_JOINS_LOAD);
         request.awaited.add(known);
       } else {
         reachedIf(known != null, Situation.MISS_REPLACES_REFRESH);
+        boolean hasExpired =
+            known != null && known.oldWrittenAt != null && now - known.oldWrittenAt >= LIFETIME;
+        discardLoad(key, hasExpired ? RemovalCause.EXPIRED : RemovalCause.REPLACED);
         registered.put(key, request.own.add(key, false));
         request.awaited.add(registered.get(key));
       }
@@ -424,6 +467,9 @@ class OverlapModelTest {
       long kept = batch.loads.stream().filter(registered::containsValue).count();
       reachedIf(kept > 0 && kept < batch.loads.size(), Situation.BATCH_IS_PARTLY_DISCARDED);
       reachedIf(fails, Situation.LOAD_FAILS);
+      if (failsInWeigher) {
+        batch.loads.forEach(load -> expectReport(load, loaded.get(load.key)));
+      }
       batch.loads.forEach(load -> recordEnd(load, fails ? null : loaded));
 
       batch.release(fails && !failsInWeigher ? null : loaded);
@@ -435,6 +481,14 @@ class OverlapModelTest {
       if (load.oldValue != null && random.nextBoolean()) {
         return load.oldValue; // the same object, which a conditional expression would unbox
       }
+      if (load.discardedBy != null
+          && load.batch.loads.size() == 1
+          && !owned.contains(load.key)
+          && live(load.key) != null
+          && random.nextBoolean()) {
+        reached.add(Situation.DISCARDED_LOAD_RETURNS_CACHED_VALUE);
+        return cache.peek(load.key);
+      }
       return ++lastValue;
     }
 
@@ -444,6 +498,7 @@ class OverlapModelTest {
       load.hasFailed = loaded == null;
       load.value = loaded == null ? null : loaded.get(load.key);
       if (!load.equals(registered.get(load.key))) {
+        expectReport(load, load.value);
         return;
       }
       long endedAt = now;
@@ -462,6 +517,7 @@ class OverlapModelTest {
       boolean hasLeft =
           load.value != null && load.value.equals(load.oldValue) && live(load.key) == null;
       reachedIf(hasLeft, Situation.RELOAD_RETURNS_REMOVED_VALUE);
+      registered.remove(load.key);
       store(load.key, hasLeft ? null : load.value, endedAt);
     }
 

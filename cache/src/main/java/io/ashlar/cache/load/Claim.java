@@ -2,6 +2,7 @@ package io.ashlar.cache.load;
 
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.RecursiveLoadException;
+import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.store.PreparedValue;
 import io.ashlar.cache.table.Entry;
 import java.util.Objects;
@@ -47,8 +48,20 @@ final class Claim<K, V> implements Ticket<K, V> {
   /** The thread that is running this claim, or null; see {@link WaitsForGraph}. */
   @Nullable Thread runner;
 
-  /** The value that was passed to {@code reload}, or null. */
+  /** The entry that the key had when this refresh was registered, or null. */
+  @Nullable Entry<K, V> oldEntry;
+
+  /** The value of that entry, which forgets it when it is removed. */
   @Nullable V oldValue;
+
+  /** What the loader has returned, even if the load has failed afterwards. */
+  @Nullable V loaded;
+
+  /** The cause to report for a loaded value that is not stored. Guarded by the cache's lock. */
+  RemovalCause discardCause = RemovalCause.EXPLICIT;
+
+  /** The value whose write has discarded this load, or null. Guarded by the cache's lock. */
+  @Nullable V replacement;
 
   private @Nullable PreparedValue<V> result;
   private @Nullable Throwable failure;
@@ -119,10 +132,16 @@ final class Claim<K, V> implements Ticket<K, V> {
     return result;
   }
 
-  /** Returns whether {@code reload} has returned the very object that it was given. */
+  /** Returns whether a refresh has returned the very object that the key had before. */
   @SuppressWarnings("ReferenceEquality")
   boolean hasKeptOldValue() {
-    return result != null && result.value() == oldValue;
+    return loaded != null && loaded == oldValue;
+  }
+
+  /** Returns whether the loader has returned an object that the key's own entries have not held. */
+  @SuppressWarnings("ReferenceEquality")
+  boolean hasLoadedNewValue() {
+    return loaded != null && loaded != oldValue && loaded != replacement;
   }
 
   @Nullable Throwable failure() {

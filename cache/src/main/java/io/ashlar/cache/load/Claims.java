@@ -1,5 +1,6 @@
 package io.ashlar.cache.load;
 
+import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.load.Claim.Kind;
 import io.ashlar.cache.store.EntryStore;
 import io.ashlar.cache.table.Entry;
@@ -59,10 +60,16 @@ public final class Claims<K, V> {
     return tableOf(claim).remove(claim.node);
   }
 
-  /** Keeps the result of a key's load or refresh from being stored. */
-  void discardLoad(K key, int hash) {
+  /**
+   * Keeps the result of a key's load or refresh from being stored.
+   *
+   * @param replacement the value that is written instead, or null if the key is removed
+   */
+  void discardLoad(K key, int hash, @Nullable V replacement) {
     Claim<K, V> load = loadOf(key, hash);
     if (load != null) {
+      load.replacement = replacement;
+      load.discardCause = replacement == null ? RemovalCause.EXPLICIT : RemovalCause.REPLACED;
       remove(load);
     }
   }

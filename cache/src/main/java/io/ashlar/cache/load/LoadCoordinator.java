@@ -4,6 +4,7 @@ import io.ashlar.cache.BulkLoader;
 import io.ashlar.cache.CacheLoader;
 import io.ashlar.cache.CacheStats;
 import io.ashlar.cache.LoadInterruptedException;
+import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.load.Claim.Kind;
 import io.ashlar.cache.store.EntryReader;
 import io.ashlar.cache.store.EntryStore;
@@ -31,8 +32,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Every load takes the same three steps. {@link #claim} registers it, or finds the claim to wait
  * for. The loader then runs without the lock. {@link #complete} stores the result if the load is
- * still registered, which it is unless the key was written or invalidated meanwhile. Blocking,
- * bulk, asynchronous and background loads differ only in who runs the loader.
+ * still registered, which it is unless the key was written or invalidated meanwhile. A result that
+ * is not stored goes to the removal listener. Blocking, bulk, asynchronous and background loads
+ * differ only in who runs the loader.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
@@ -77,7 +79,7 @@ public final class LoadCoordinator<K, V> {
       Entry<K, V> entry = store.findLive(key, hash, now);
       if (entry != null) {
         boolean refreshes = reader.isStale(entry, now) && claims.loadOf(key, hash) == null;
-        Claim<K, V> refresh = refreshes ? register(Kind.REFRESH, key, hash, start) : null;
+        Claim<K, V> refresh = refreshes ? register(Kind.REFRESH, key, hash, entry, start) : null;
         return new Ticket.Hit<>(Objects.requireNonNull(reader.use(entry, now)), refresh);
       }
       Claim<K, V> other = claims.blockerOf(key, hash);
@@ -85,16 +87,27 @@ public final class LoadCoordinator<K, V> {
         return new Ticket.Wait<>(other.expectWaiter());
       }
       // A refresh may be queued behind this very thread, or hang. So a miss never waits for one.
-      claims.discardLoad(key, hash);
-      return register(Kind.LOAD, key, hash, start);
+      discardRefresh(key, hash, now);
+      return register(Kind.LOAD, key, hash, null, start);
     } finally {
       store.lock.unlock();
     }
   }
 
-  private Claim<K, V> register(Kind kind, K key, int hash, long start) {
+  private void discardRefresh(K key, int hash, long now) {
+    Claim<K, V> refresh = claims.loadOf(key, hash);
+    if (refresh != null) {
+      boolean hasExpired = refresh.oldEntry != null && reader.hasExpired(refresh.oldEntry, now);
+      refresh.discardCause = hasExpired ? RemovalCause.EXPIRED : RemovalCause.REPLACED;
+      claims.remove(refresh);
+    }
+  }
+
+  private Claim<K, V> register(Kind kind, K key, int hash, @Nullable Entry<K, V> old, long start) {
     Claim<K, V> load = claims.add(kind, key, hash);
     load.startNanos = start;
+    load.oldEntry = old;
+    load.oldValue = old == null ? null : old.value();
     return load;
   }
 
@@ -153,15 +166,25 @@ public final class LoadCoordinator<K, V> {
       Claim<K, V> owner = load.kind == Kind.REFRESH ? claims.ownerOf(load.key, load.hash) : null;
       if (load.failure() != null) {
         claims.remove(load);
+        reportDiscarded(load);
       } else if (owner != null) {
         // The function either writes, which discards the refresh, or leaves the key to it.
         owner.future().thenRun(() -> storeLater(load, now));
-      } else if (claims.remove(load) && !revivesOldValue(load, now)) {
+      } else if (!claims.remove(load)) {
+        reportDiscarded(load);
+      } else if (!revivesOldValue(load, now)) {
         store.write(load.key, load.hash, load.result(), now);
       }
     } catch (RuntimeException | Error e) { // thrown by a key's equals, or for lack of memory
       claims.remove(load);
       load.fail(e);
+    }
+  }
+
+  /** An object that has been in the cache is left out, because it is reported when it leaves. */
+  private void reportDiscarded(Claim<K, V> load) {
+    if (load.hasLoadedNewValue()) {
+      store.discard(load.key, load.hash, Objects.requireNonNull(load.loaded), load.discardCause);
     }
   }
 
@@ -199,12 +222,12 @@ public final class LoadCoordinator<K, V> {
     }
     if (ticket.present() != null) {
       if (ticket.own() != null) {
-        submitRefresh(ticket.own(), ticket.present(), loader);
+        submitRefresh(ticket.own(), loader);
       }
       return ticket.present();
     }
     Claim<K, V> load = Objects.requireNonNull(ticket.own());
-    run(load, null, loader);
+    run(load, loader);
     return load.outcome();
   }
 
@@ -220,8 +243,8 @@ public final class LoadCoordinator<K, V> {
   }
 
   /** Runs a blocking loader in the calling thread. */
-  private void run(Claim<K, V> load, @Nullable V oldValue, CacheLoader<? super K, V> loader) {
-    load.oldValue = oldValue;
+  private void run(Claim<K, V> load, CacheLoader<? super K, V> loader) {
+    V oldValue = load.oldValue;
     try {
       succeed(load, oldValue == null ? loader.load(load.key) : loader.reload(load.key, oldValue));
     } catch (Throwable e) {
@@ -314,16 +337,15 @@ public final class LoadCoordinator<K, V> {
     int hash = reader.hash(key);
     store.removeIfExpired(key, hash);
     Claim<K, V> started = null;
-    V oldValue;
     CompletableFuture<Claim<K, V>> ended;
     long start = ticker.getAsLong();
     long now = store.lockAt(store.timeOf(start));
     try {
       Entry<K, V> entry = store.findLive(key, hash, now);
-      oldValue = entry == null ? null : entry.value();
+
       Claim<K, V> load = claims.loadOf(key, hash);
       if (load == null) {
-        started = register(Kind.REFRESH, key, hash, start);
+        started = register(Kind.REFRESH, key, hash, entry, start);
         load = started;
       }
       ended = load.future();
@@ -334,13 +356,12 @@ public final class LoadCoordinator<K, V> {
       return ended.thenCompose(
           other -> other.isShared() ? ended.thenApply(Claim::outcome) : refresh(key, loader));
     }
-    submitRefresh(started, oldValue, loader);
+    submitRefresh(started, loader);
     return ended.thenApply(Claim::outcome);
   }
 
-  private void submitRefresh(
-      Claim<K, V> refresh, @Nullable V oldValue, CacheLoader<? super K, V> loader) {
-    submit(List.of(refresh), () -> run(refresh, oldValue, loader));
+  private void submitRefresh(Claim<K, V> refresh, CacheLoader<? super K, V> loader) {
+    submit(List.of(refresh), () -> run(refresh, loader));
   }
 
   /** Submits refreshes to the executor. They are skipped if all are discarded before they start. */
@@ -380,12 +401,15 @@ public final class LoadCoordinator<K, V> {
 
   /** Records the result of a loader. Runs the weigher and the rules of expiration. */
   void succeed(Claim<K, V> load, @Nullable V value) {
+    load.loaded = value;
     load.succeed(value == null ? null : store.prepare(load.key, value));
   }
 
   void succeedAll(List<Claim<K, V>> batch, @Nullable Map<?, ? extends V> values) {
     Objects.requireNonNull(values, "what the loader returned");
-    batch.forEach(load -> succeed(load, values.get(load.key)));
+    // All values are recorded first, so that they are reported even if the weigher rejects one.
+    batch.forEach(load -> load.loaded = values.get(load.key));
+    batch.forEach(load -> succeed(load, load.loaded));
   }
 
   List<Claim<K, V>> ownClaims(Collection<Ticket<K, V>> tickets) {

@@ -89,7 +89,7 @@ public final class WriteCoordinator<K, V> {
     V before;
     long now = lockWhenFree(key, hash, Claims::ownerOf);
     try {
-      claims.discardLoad(key, hash);
+      claims.discardLoad(key, hash, value);
       before = store.write(key, hash, prepared, now);
     } finally {
       store.lock.unlock();
@@ -108,7 +108,7 @@ public final class WriteCoordinator<K, V> {
       if (entry != null) {
         return reader.use(entry, now);
       }
-      claims.discardLoad(key, hash);
+      claims.discardLoad(key, hash, value);
       store.write(key, hash, prepared, now);
     } finally {
       store.lock.unlock();
@@ -173,8 +173,9 @@ public final class WriteCoordinator<K, V> {
         store.unpin(entry);
       }
       if (owned.isSet()) {
-        claims.discardLoad(claim.key, claim.hash);
-        store.replace(entry, claim.key, claim.hash, owned.newValue(), now);
+        PreparedValue<V> next = owned.newValue();
+        claims.discardLoad(claim.key, claim.hash, next == null ? null : next.value());
+        store.replace(entry, claim.key, claim.hash, next, now);
       }
       store.tidy(now);
     } finally {

@@ -12,7 +12,8 @@
  * <tr><td>remapping function</td><td>waits</td><td>discards it if it writes</td><td>waits</td></tr>
  * </table>
  *
- * <p>A discarded load continues, and its callers get its result, but that is not stored.
+ * <p>A discarded load continues, and its callers get its result, but that is not stored. It goes to
+ * the removal listener instead.
  *
  * <p>{@link io.ashlar.cache.load.LoadCoordinator} implements the first row, and {@link
  * io.ashlar.cache.load.WriteCoordinator} the other two. {@code WaitsForGraph} detects deadlocks.

@@ -350,6 +350,15 @@ public final class EntryStore<K, V> {
     }
   }
 
+  /** Reports a loaded value that is not stored, unless the key already has that very object. */
+  @SuppressWarnings("ReferenceEquality")
+  public void discard(K key, int hash, V value, RemovalCause cause) {
+    Entry<K, V> entry = table.findUnderLock(key, hash);
+    if (entry == null || entry.value() != value) {
+      removalRecorder.discard(key, value, cause);
+    }
+  }
+
   /** Makes eviction and expiration pass over an entry, until {@link #unpin}. */
   public void pin(Entry<K, V> entry) {
     pinned.put(entry, false);

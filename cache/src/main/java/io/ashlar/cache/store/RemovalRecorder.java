@@ -56,6 +56,13 @@ public final class RemovalRecorder<K, V> {
     remove(key(entry), entry, cause);
   }
 
+  /** Records that a loaded value never got an entry. That is not an eviction. */
+  void discard(K key, V value, RemovalCause cause) {
+    if (removals != null) {
+      removals.add(key, value, cause);
+    }
+  }
+
   /**
    * Returns the key. Checks for a {@code WeakKey} only in caches that have them: a victim's key has
    * not been read for long, so reading its class would wait for memory.
