@@ -27,8 +27,15 @@ sealed interface Schedule {
   /**
    * A token bucket or a leaky bucket. A grant is one compare-and-set, and a rejection writes
    * nothing.
+   *
+   * <p>A thread that loses the race pauses before it tries again. Otherwise two busy threads would
+   * keep taking the state's cache line from each other, which costs more than a grant. During the
+   * pause, the winner makes many grants in a row.
    */
   final class OfBucket implements Schedule {
+    // Pauses are counted in calls of Thread.onSpinWait, of about 20 ns each.
+    private static final int FIRST_PAUSE = 128;
+    private static final int MAX_PAUSE = 1024;
     private final LongSupplier ticker;
     private final AtomicReference<Bucket> state;
 
@@ -44,7 +51,7 @@ sealed interface Schedule {
 
     @Override
     public long reserve(long permits, long maxWaitNanos) {
-      while (true) {
+      for (int pause = FIRST_PAUSE; ; pause = Math.min(2 * pause, MAX_PAUSE)) {
         Bucket bucket = bucket();
         long now = ticker.getAsLong();
         long wait = bucket.waitFor(permits, now);
@@ -54,6 +61,13 @@ sealed interface Schedule {
         if (state.compareAndSet(bucket, bucket.charge(permits, now))) {
           return wait;
         }
+        spin(pause);
+      }
+    }
+
+    private static void spin(int pause) {
+      for (int i = 0; i < pause; i++) {
+        Thread.onSpinWait();
       }
     }
 

@@ -1,5 +1,7 @@
 package io.ashlar.resilience.limiter;
 
+import static org.jetbrains.lincheck.datastructures.ManagedStrategyGuaranteeKt.forClasses;
+
 import io.ashlar.testkit.Tier;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -88,11 +90,16 @@ public class LimiterLincheckTest {
     return new Actor(method, List.of(arguments));
   }
 
+  /** Lincheck would take the pause after a lost race, which reads nothing, for an endless loop. */
+  private static ModelCheckingOptions modelChecking() {
+    return new ModelCheckingOptions()
+        .addGuarantee(forClasses(Schedule.OfBucket.class.getName()).methods("spin").ignore());
+  }
+
   /** Random scenarios seldom put two operations on the same limiter, so these pair them all. */
   @Test
   void eachPairOfOperationsOnOneLimiterIsLinearizable() {
-    ModelCheckingOptions options =
-        new ModelCheckingOptions().iterations(0).invocationsPerIteration(60);
+    ModelCheckingOptions options = modelChecking().iterations(0).invocationsPerIteration(60);
     for (List<Actor> pair :
         List.of(
             List.of(actor("tryAcquire", 2), actor("reserveInBucket", 2)),
@@ -109,7 +116,7 @@ public class LimiterLincheckTest {
 
   @Test
   void isLinearizable() {
-    new ModelCheckingOptions()
+    modelChecking()
         .iterations(SCENARIOS)
         .invocationsPerIteration(100)
         .threads(2)
