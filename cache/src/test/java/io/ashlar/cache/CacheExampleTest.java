@@ -1,13 +1,19 @@
 package io.ashlar.cache;
 
+import static io.ashlar.testkit.Eventually.eventually;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cache.policy.PolicyFactory;
 import java.io.FileNotFoundException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -200,5 +206,30 @@ class CacheExampleTest {
         .hasToString(
             "Cache[name=cache, policy=AdaptiveTinyLFU, size=1, weightedSize=301,"
                 + " maximumWeight=1000]");
+  }
+
+  @Test
+  void expiresByACoarseClock() {
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    try {
+      // snippet: coarse-clock
+      AtomicLong now = new AtomicLong(System.nanoTime());
+      var ticking =
+          timer.scheduleAtFixedRate(() -> now.set(System.nanoTime()), 10, 10, MILLISECONDS);
+      LocalCache<String, Integer> prices =
+          Cache.builder()
+              .maximumSize(10_000)
+              .expireAfterWrite(Duration.ofMillis(50))
+              .ticker(now::get)
+              .build();
+      // end
+
+      prices.put("tea", 3);
+
+      eventually(() -> assertThat(prices.getIfPresent("tea")).isNull());
+      ticking.cancel(false);
+    } finally {
+      timer.shutdown();
+    }
   }
 }

@@ -11,9 +11,14 @@ import java.util.function.UnaryOperator;
 final class AshlarCache implements MeasuredCache {
   private final LocalCache<Long, Long> cache;
 
-  AshlarCache(String library, int capacity, UnaryOperator<Long> loader) {
-    CacheBuilder<Object, Object> builder =
-        Cache.builder().maximumSize(capacity).expireAfterWrite(TIME_TO_LIVE);
+  AshlarCache(String library, int capacity, Expiration expiration, UnaryOperator<Long> loader) {
+    CacheBuilder<Object, Object> builder = Cache.builder().maximumSize(capacity);
+    if (expiration != Expiration.NONE) {
+      builder.expireAfterWrite(TIME_TO_LIVE);
+    }
+    if (expiration == Expiration.COARSE) {
+      builder.ticker(Expiration.newCoarseTicker());
+    }
     if (!library.equals("ashlar")) {
       builder.policy(library.equals("lru") ? PolicyFactory.LRU : PolicyFactory.LFU);
     }

@@ -11,13 +11,11 @@ import org.cache2k.Cache2kBuilder;
 final class Cache2kCache implements MeasuredCache {
   private final Cache<Long, Long> cache;
 
-  Cache2kCache(int capacity, UnaryOperator<Long> loader) {
+  Cache2kCache(int capacity, Expiration expiration, UnaryOperator<Long> loader) {
+    Cache2kBuilder<Long, Long> builder =
+        Cache2kBuilder.of(Long.class, Long.class).entryCapacity(capacity).loader(loader::apply);
     cache =
-        Cache2kBuilder.of(Long.class, Long.class)
-            .entryCapacity(capacity)
-            .expireAfterWrite(TIME_TO_LIVE)
-            .loader(loader::apply)
-            .build();
+        (expiration == Expiration.NONE ? builder : builder.expireAfterWrite(TIME_TO_LIVE)).build();
   }
 
   @Override

@@ -49,11 +49,14 @@ public class CacheBenchmark {
     @Param("10000")
     public int keys;
 
+    @Param("DEFAULT")
+    public Expiration expiration;
+
     MeasuredCache cache;
 
     @Setup
     public void fill(CacheBenchmark benchmark) {
-      cache = MeasuredCache.of(benchmark.library, 2 * keys, key -> key);
+      cache = MeasuredCache.of(benchmark.library, 2 * keys, expiration, key -> key);
       for (Long key : ZipfRequests.boxes(keys)) {
         cache.get(key);
       }

@@ -8,13 +8,15 @@ import java.util.function.UnaryOperator;
 final class CaffeineCache implements MeasuredCache {
   private final LoadingCache<Long, Long> cache;
 
-  CaffeineCache(int capacity, UnaryOperator<Long> loader) {
-    cache =
-        Caffeine.newBuilder()
-            .maximumSize(capacity)
-            .expireAfterWrite(TIME_TO_LIVE)
-            .recordStats()
-            .build(loader::apply);
+  CaffeineCache(int capacity, Expiration expiration, UnaryOperator<Long> loader) {
+    Caffeine<Object, Object> builder = Caffeine.newBuilder().maximumSize(capacity).recordStats();
+    if (expiration != Expiration.NONE) {
+      builder.expireAfterWrite(TIME_TO_LIVE);
+    }
+    if (expiration == Expiration.COARSE) {
+      builder.ticker(Expiration.newCoarseTicker()::getAsLong);
+    }
+    cache = builder.build(loader::apply);
   }
 
   @Override

@@ -12,10 +12,15 @@ interface MeasuredCache {
   Duration TIME_TO_LIVE = Duration.ofMinutes(10);
 
   static MeasuredCache of(String library, int capacity, UnaryOperator<Long> loader) {
+    return of(library, capacity, Expiration.DEFAULT, loader);
+  }
+
+  static MeasuredCache of(
+      String library, int capacity, Expiration expiration, UnaryOperator<Long> loader) {
     return switch (library) {
-      case "ashlar", "lru", "lfu" -> new AshlarCache(library, capacity, loader);
-      case "caffeine" -> new CaffeineCache(capacity, loader);
-      case "cache2k" -> new Cache2kCache(capacity, loader);
+      case "ashlar", "lru", "lfu" -> new AshlarCache(library, capacity, expiration, loader);
+      case "caffeine" -> new CaffeineCache(capacity, expiration, loader);
+      case "cache2k" -> new Cache2kCache(capacity, expiration, loader);
       default -> throw new IllegalArgumentException("unknown library: " + library);
     };
   }
