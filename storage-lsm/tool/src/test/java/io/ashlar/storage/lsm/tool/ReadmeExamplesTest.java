@@ -61,7 +61,10 @@ class ReadmeExamplesTest {
 
     String store = temporary.resolve("birds").toString();
     assertThat(tool("stats", store)).containsPattern("log +[1-9]\\d* +2");
-    assertThat(tool("dump-wal", store)).contains("put \"owl\"", "put \"lark\"");
+    String hydeInTheView = "put 0xff047365656e05487964650001";
+    assertThat(tool("dump-wal", store))
+        .contains(hydeInTheView + "056f776c0001") // owl
+        .contains(hydeInTheView + "056c61726b0001"); // lark
     assertReadable(store);
   }
 
