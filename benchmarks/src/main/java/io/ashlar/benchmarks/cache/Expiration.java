@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/** What a measured cache promises about expired values. */
+/** The expiration guarantee of a measured cache. */
 public enum Expiration {
   /**
    * Each library's default. Ashlar and Caffeine read the clock on every hit, and cache2k does not.

@@ -54,7 +54,7 @@ final class Claim<K, V> implements Ticket<K, V> {
   /** The value of that entry, which forgets it when it is removed. */
   @Nullable V oldValue;
 
-  /** What the loader has returned, even if the load has failed afterwards. */
+  /** The loader's result, even if the load has failed afterwards. */
   @Nullable V loaded;
 
   /** The cause to report for a loaded value that is not stored. Guarded by the cache's lock. */

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  *
  * <ol>
  *   <li>When flushable memtables fill three quarters of the space that the other memory leaves, the
- *       largest one is flushed. A store whose flush fails or hangs is thereby skipped, and the
+ *       largest one is flushed. A store whose flush fails or hangs is therefore skipped, and the
  *       other stores share the rest of the limit.
  *   <li>No more flushes are requested at a time than there are threads for them. The next memtable
  *       is chosen only when one of them ends, so a slow disk does not cause many tiny flushes.
