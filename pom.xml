@@ -407,11 +407,16 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- What every module has: null annotations that exist only at compile time, and the tests' tools. -->
+  <!-- What every module has: annotations for nulls and locks that only the compiler needs, and the tests' tools. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

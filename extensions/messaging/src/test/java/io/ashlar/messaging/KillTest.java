@@ -15,6 +15,7 @@ import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.kafka.KafkaServer;
 import io.ashlar.testkit.postgres.PostgresServer;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.random.SeedRange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -85,7 +86,7 @@ class KillTest {
 
   @Test
   void everyCommittedOrderIsBilledOnceAndInOrder() throws Exception {
-    long seed = Long.getLong("ashlar.seed", System.nanoTime());
+    long seed = SeedRange.selectOne(System.nanoTime());
     System.out.println("seed " + seed);
     Random random = new Random(seed);
     startServices();

@@ -11,6 +11,7 @@ import io.ashlar.sharding.Twins.Outcome;
 import io.ashlar.sharding.cluster.ShardMap;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +20,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -32,13 +32,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Compares random statements with one PostgreSQL database: their rows, labels, types and errors.
- * The soak tier takes a fresh seed, and {@code -Dashlar.sharding.seed} repeats one.
  */
 @Timeout(600)
 class EquivalenceTest {
-  private static final long SEED =
-      Long.getLong(
-          "ashlar.sharding.seed", Tier.current() == Tier.SOAK ? new Random().nextLong() : 1);
+  private static final long SEED = SeedRange.selectOne(1);
 
   private static final String PAUSED =
       "SELECT count(*) FROM pg_locks WHERE classid = 1634953324 AND objsubid = 2 AND mode = 'ExclusiveLock'";

@@ -55,13 +55,16 @@ public abstract class ModuleArchitecture {
    *
    * @param root the root package of the module
    * @param dependencies other packages on which it may depend, in ArchUnit's notation: {@code
-   *     "org.slf4j.."} includes subpackages. The JDK's packages {@code java..} and JSpecify are
-   *     always allowed.
+   *     "org.slf4j.."} includes subpackages. The JDK's packages {@code java..} and the annotations
+   *     of JSpecify and Error Prone are always allowed.
    */
   protected ModuleArchitecture(String root, String... dependencies) {
     this.root = Objects.requireNonNull(root, "root");
     this.dependencies =
-        Stream.concat(Stream.of("java..", "org.jspecify..", root + ".."), Stream.of(dependencies))
+        Stream.concat(
+                Stream.of(
+                    "java..", "org.jspecify..", "com.google.errorprone.annotations..", root + ".."),
+                Stream.of(dependencies))
             .toArray(String[]::new);
   }
 

@@ -21,9 +21,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * seed 0x1f0c...: replay with -Dtest=QueueTest#agreesWithTheModel -Dashlar.seed=0x1f0c...
  * }</pre>
  *
- * <p>System properties: {@code ashlar.seed} (hexadecimal with {@code 0x}, or decimal) runs that
- * seed alone; {@code ashlar.seeds} replaces the number of seeds; {@code ashlar.seeds.salt} (any
- * text) derives other seeds, so that long runs can explore new cases.
+ * <p>{@code -Dashlar.seed=fresh} derives other seeds, so that long runs can explore new cases.
+ * {@link SeedRange} describes the system properties.
  *
  * <p>This annotation is a test template rather than a {@code @ParameterizedTest}, so that it needs
  * only {@code junit-jupiter-api}.

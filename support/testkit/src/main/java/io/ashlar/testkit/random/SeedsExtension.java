@@ -17,10 +17,6 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 
 /** The JUnit extension behind {@link Seeds}; used through that annotation only. */
 public final class SeedsExtension implements TestTemplateInvocationContextProvider {
-  private static final String REPLAY = "ashlar.seed";
-  private static final String COUNT = "ashlar.seeds";
-  private static final String SALT = "ashlar.seeds.salt";
-
   /** Called by JUnit. */
   public SeedsExtension() {}
 
@@ -39,19 +35,16 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
   }
 
   private static LongStream seeds(Seeds seeds, String test) {
-    String replayed = System.getProperty(REPLAY);
-    if (replayed != null) {
-      return LongStream.of(SeedText.parse(replayed));
-    }
     int most = Tier.select(seeds.quick(), seeds.ci(), seeds.value());
-    int count = Integer.getInteger(COUNT, Math.min(most, seeds.value()));
-    if (count < 1) {
-      throw new IllegalArgumentException("seeds=" + count + " of " + test + ", must be >= 1");
+    SeedRange range = SeedRange.select(0, Math.min(most, seeds.value()));
+    if (SeedRange.isReplay()) {
+      return range.stream();
     }
-    SeededRandom root = SeededRandom.of(0).fork(test).fork(System.getProperty(SALT, ""));
+    // Any other label would change all the usual seeds, with which the tests are known to draw
+    // every case that they count. For the same reason, the package "generated" is left out.
+    SeededRandom root = SeededRandom.of(0).fork(test.replace(".generated.", ".")).fork("");
     return LongStream.concat(
-        LongStream.of(seeds.pinned()),
-        LongStream.range(0, count).map(index -> root.fork(index).seed()));
+        LongStream.of(seeds.pinned()), range.stream().map(index -> root.fork(index).seed()));
   }
 
   /**
@@ -92,7 +85,7 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
               "seed %s: replay with %s -D%s=%s",
               SeedText.format(seed),
               quoted("-Dtest=" + test.substring(test.lastIndexOf('.') + 1)),
-              REPLAY,
+              SeedRange.SEED_PROPERTY,
               SeedText.format(seed));
       System.err.println(line);
       throwable.addSuppressed(new SeedNote(line));

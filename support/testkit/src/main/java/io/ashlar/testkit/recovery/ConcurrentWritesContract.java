@@ -36,8 +36,8 @@ import java.util.stream.IntStream;
  * effect. Some rounds have an I/O error, and some close the store while it is in use. No call may
  * hang.
  *
- * <p>Beyond the quick tier, the test fails unless each kind of round has occurred. The soak tier
- * takes fresh seeds. A seed does not determine the schedule of the threads.
+ * <p>Beyond the quick tier, the test fails unless each kind of round has occurred. A seed does not
+ * determine the schedule of the threads.
  *
  * @param <T> the type of the store
  */
@@ -141,11 +141,10 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
   /**
    * Runs the rounds.
    *
-   * @param seeded the source of randomness
+   * @param random the source of randomness
    */
   @Seeds(1)
-  public void keepsWhatItAcknowledgesToConcurrentThreads(SeededRandom seeded) {
-    SeededRandom random = Tally.freshInSoak(seeded);
+  public void keepsWhatItAcknowledgesToConcurrentThreads(SeededRandom random) {
     tally.require("images", "rounds with a fault", "rounds closed early", "rounds fully synced");
     for (OperationKind kind : kindsOfOperations()) {
       tally.require("hanging " + kind);

@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  * changes a file, and reject a second opening.
  *
  * <p>Beyond the quick tier, the test fails unless it has drawn every operation, fault, crash policy
- * and pair of options. The soak tier takes fresh seeds. The store must do all its work on the
- * calling thread.
+ * and pair of options. The store must do all its work on the calling thread.
  *
  * @param <T> the type of the store
  * @param <S> the type of its content, which is never modified and has an {@code equals} method
@@ -264,7 +263,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
    */
   @Seeds(1)
   public void keepsItsPromisesThroughFaultsAndCrashes(SeededRandom seeded) {
-    random = Tally.freshInSoak(seeded);
+    random = seeded;
     faults = new DiskFaults(random, tally, trace, this::isFatal);
     for (CrashPolicy policy : CrashPolicy.values()) {
       tally.require(policy.name());

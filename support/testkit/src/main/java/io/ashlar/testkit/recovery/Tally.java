@@ -1,12 +1,10 @@
 package io.ashlar.testkit.recovery;
 
 import io.ashlar.testkit.Tier;
-import io.ashlar.testkit.random.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -23,16 +21,6 @@ final class Tally {
   /** One randomly generated run. */
   interface Round {
     void run() throws Exception;
-  }
-
-  /** Replaces the seed in the soak tier, unless a seed is being replayed. */
-  static SeededRandom freshInSoak(SeededRandom random) {
-    if (Tier.current() != Tier.SOAK || System.getProperty("ashlar.seed") != null) {
-      return random;
-    }
-    long seed = new SplittableRandom().nextLong();
-    System.out.printf("fresh seed: replay with -Dashlar.seed=0x%x%n", seed);
-    return SeededRandom.of(seed);
   }
 
   void require(String... names) {

@@ -1,5 +1,6 @@
 package io.ashlar.testkit.simulation;
 
+import io.ashlar.testkit.random.SeedRange;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -120,6 +121,9 @@ final class Sweep {
             && !reached.containsKey(RecordingClient.COMPLETED);
     if (unanswered || reached.getOrDefault(NO_RESPONSE, 0) == runs) {
       throw new AssertionError("no client ever got a response in " + result);
+    }
+    if (runs == 1 && SeedRange.isReplay()) {
+      return result; // One seed cannot be expected to reach every situation.
     }
     for (String situation : demanded) {
       if (!reached.containsKey(situation)) {

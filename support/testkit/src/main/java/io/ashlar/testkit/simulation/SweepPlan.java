@@ -1,5 +1,7 @@
 package io.ashlar.testkit.simulation;
 
+import io.ashlar.testkit.random.SeedRange;
+
 /**
  * The seeds of a sweep, and how many of them run at the same time.
  *
@@ -26,23 +28,18 @@ public record SweepPlan(long firstSeed, int seeds, int threads) {
   }
 
   /**
-   * {@return a plan that can be extended for soak testing} These system properties override its
-   * defaults:
+   * {@return a plan that system properties can change} {@link SeedRange} describes those for the
+   * seeds. {@code ashlar.threads} sets the number of threads, which is one for each processor by
+   * default.
    *
-   * <ul>
-   *   <li>{@code ashlar.seeds}: how many seeds
-   *   <li>{@code ashlar.seeds.skip}: how many seeds to leave out at the beginning, to continue a
-   *       run
-   *   <li>{@code ashlar.threads}: how many threads, by default one for each processor
-   * </ul>
-   *
-   * @param firstSeed the first seed if none is left out
+   * @param firstSeed the usual first seed
    * @param seeds how many seeds run by default, usually from {@link io.ashlar.testkit.Tier#select}
    */
   public static SweepPlan ofProperties(long firstSeed, int seeds) {
+    SeedRange range = SeedRange.select(firstSeed, seeds);
     return new SweepPlan(
-        firstSeed + Long.getLong("ashlar.seeds.skip", 0),
-        Integer.getInteger("ashlar.seeds", seeds),
+        range.first(),
+        range.count(),
         Integer.getInteger("ashlar.threads", Runtime.getRuntime().availableProcessors()));
   }
 }

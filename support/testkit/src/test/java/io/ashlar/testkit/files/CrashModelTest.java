@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.ashlar.testkit.random.SeedRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random workloads against a model that is too simple to be wrong: arrays of bytes, and every
- * version they ever had. Replay one seed by {@code -Dashlar.files.seed=N}.
+ * version they ever had. Replay one seed by {@code -Dashlar.seed=N}.
  */
 class CrashModelTest {
   private static final int STEPS = 300;
@@ -44,9 +45,8 @@ class CrashModelTest {
     return upTo(5_000);
   }
 
-  private static LongStream upTo(long count) {
-    Long replayed = Long.getLong("ashlar.files.seed");
-    return replayed == null ? LongStream.rangeClosed(1, count) : LongStream.of(replayed);
+  private static LongStream upTo(int count) {
+    return SeedRange.select(1, count).stream();
   }
 
   /** A file as the model knows it. */
@@ -131,7 +131,7 @@ class CrashModelTest {
         checkPossible(image);
       }
     } catch (AssertionError | IOException e) {
-      fail("seed %d, -Dashlar.files.seed=%d, after %s".formatted(seed, seed, history), e);
+      fail("seed %d, -Dashlar.seed=%d, after %s".formatted(seed, seed, history), e);
     }
   }
 

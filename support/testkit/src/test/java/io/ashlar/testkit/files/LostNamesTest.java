@@ -4,6 +4,7 @@ import static io.ashlar.testkit.files.CrashingDisk.DRAWS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.ashlar.testkit.random.SeedRange;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -23,8 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What a lost change of names takes along, so that a durable file is never without a name. Replay
- * one seed by {@code -Dashlar.files.seed=N}. A pitfall's comment says which one-line break turns
- * its test red.
+ * one seed by {@code -Dashlar.seed=N}. A pitfall's comment says which one-line break turns its test
+ * red.
  */
 @Tag("ci")
 class LostNamesTest {
@@ -33,8 +34,7 @@ class LostNamesTest {
   private final CrashingDisk disk = new CrashingDisk();
 
   static LongStream seeds() {
-    Long replayed = Long.getLong("ashlar.files.seed");
-    return replayed == null ? LongStream.rangeClosed(1, 12) : LongStream.of(replayed);
+    return SeedRange.select(1, 12).stream();
   }
 
   /** Red when LostNames.add does not note the directory that a lost change left a name in. */

@@ -3,6 +3,7 @@ package io.ashlar.testkit.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,15 +12,14 @@ import java.util.Random;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Generated histories of a few operations, judged by the checker and by trying every order.
  *
- * <p>A failure names its seed; {@code -Dashlar.history.seed=N} runs that one alone, {@code -Psoak}
- * many more.
+ * <p>A failure names its seed; {@code -Dashlar.seed=N} runs that one alone, {@code -Psoak} many
+ * more.
  */
 @Tag("jdk")
 @Tag("ci")
@@ -101,9 +101,7 @@ class CheckerAgreesWithDefinitionTest {
 
   private static <S, I, O> void compareOnAll(
       Model<S, I, O> model, Function<Random, I> inputs, BiFunction<Random, I, O> outputs) {
-    Long onlySeed = Long.getLong("ashlar.history.seed");
-    LongStream seeds =
-        onlySeed != null ? LongStream.of(onlySeed) : LongStream.rangeClosed(1, HISTORIES);
+    SeedRange seeds = SeedRange.select(1, HISTORIES);
     int[] found = new int[2];
     seeds.forEach(seed -> {
       List<Operation<I, O>> operations = generate(new Random(seed), model, inputs, outputs);
@@ -125,7 +123,7 @@ class CheckerAgreesWithDefinitionTest {
         requireEvidence(model, violation, seed);
       }
     });
-    if (onlySeed == null) {
+    if (!SeedRange.isReplay()) {
       assertThat(found[0]).as("violations among the histories").isGreaterThan(HISTORIES / 10);
       assertThat(found[1]).as("others among the histories").isGreaterThan(HISTORIES / 10);
     }

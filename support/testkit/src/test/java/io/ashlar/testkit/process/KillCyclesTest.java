@@ -3,6 +3,7 @@ package io.ashlar.testkit.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.testkit.random.SeedRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("jdk")
 @Tag("ci")
 class KillCyclesTest {
-  private final long seed = Long.getLong("ashlar.kill.seed", 1);
+  private final long seed = SeedRange.selectOne(1);
   private final Random random = new Random(seed);
 
   @TempDir private Path directory;

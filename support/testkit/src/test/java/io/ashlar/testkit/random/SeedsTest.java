@@ -15,6 +15,7 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -39,11 +40,11 @@ class SeedsTest {
     }
   }
 
+  @BeforeEach
   @AfterEach
   void clearProperties() {
     System.clearProperty("ashlar.seed");
     System.clearProperty("ashlar.seeds");
-    System.clearProperty("ashlar.seeds.salt");
     DRAWN.clear();
   }
 
@@ -95,12 +96,12 @@ class SeedsTest {
   }
 
   @Test
-  void aSaltDerivesOtherSeeds() {
-    String unsalted = invocations().get(1).getDisplayName(2);
+  void freshSeedsDifferFromTheUsualOnes() {
+    String usual = invocations().get(1).getDisplayName(2);
 
-    System.setProperty("ashlar.seeds.salt", "tonight");
+    System.setProperty("ashlar.seed", "fresh");
 
-    assertThat(invocations().get(1).getDisplayName(2)).isNotEqualTo(unsalted);
+    assertThat(invocations().get(1).getDisplayName(2)).isNotEqualTo(usual);
   }
 
   @Test

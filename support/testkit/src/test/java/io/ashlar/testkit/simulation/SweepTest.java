@@ -88,14 +88,14 @@ class SweepTest {
   @Test
   void propertiesSelectTheSeeds() {
     System.setProperty("ashlar.seeds", "60");
-    System.setProperty("ashlar.seeds.skip", "40");
+    System.setProperty("ashlar.seed", "45");
     System.setProperty("ashlar.threads", "3");
     try {
       assertThat(SweepPlan.ofProperties(5, Tier.select(20, 300, 100_000)))
           .isEqualTo(new SweepPlan(45, 60, 3));
     } finally {
       System.clearProperty("ashlar.seeds");
-      System.clearProperty("ashlar.seeds.skip");
+      System.clearProperty("ashlar.seed");
       System.clearProperty("ashlar.threads");
     }
     assertThatIllegalArgumentException().isThrownBy(() -> new SweepPlan(1, 1, 0));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.conventions.Fuzzing;
 import io.ashlar.loadbalancer.proxy.log.Json;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -50,7 +51,7 @@ public class DifferentialFuzzTest {
 
   @Test
   void acceptedRequestsMeanTheSameToNetty() {
-    long seed = Long.getLong("ashlar.seed", 50);
+    long seed = SeedRange.selectOne(50);
     Random random = new Random(seed);
     int accepted = 0;
     for (int round = Tier.select(3_000, 30_000, 1_000_000); round > 0; round--) {
