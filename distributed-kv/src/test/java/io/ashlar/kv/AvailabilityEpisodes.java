@@ -176,7 +176,7 @@ final class AvailabilityEpisodes {
     }
     stage.ledger.valueBytes = 40_000;
     boolean isFirst = stage.inTurn(List.of(true, true, true, false, false, false));
-    Model model = !isOnDisk && isFirst ? Model.CONDITIONAL : stage.any(List.of(Model.values()));
+    Model model = isFirst ? Model.CONDITIONAL : stage.any(List.of(Model.values()));
     List<Key> keys = new ArrayList<>();
     do {
       assertThat(keys).as("values that have been accepted").hasSizeLessThan(50);
@@ -188,7 +188,8 @@ final class AvailabilityEpisodes {
     String process = stage.any(stage.processes());
     keys.forEach(key -> stage.read(process, List.of(key)));
     if (model == Model.CONDITIONAL) {
-      // Together, their proposals need more memory than a full node has left.
+      // Together, their proposals need more memory than a full node has left. On disk, they rewrite
+      // all values in one batch, which leaves large files in the log.
       keys.stream()
           .map(key ->
               stage.nodes.begin(

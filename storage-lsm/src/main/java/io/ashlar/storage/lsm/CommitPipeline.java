@@ -417,6 +417,17 @@ final class CommitPipeline {
     return last;
   }
 
+  /** Frees the log's unused files. The lock protects the segment that a large batch has prepared. */
+  void deleteSpareSegments() {
+    lock.lock();
+    try {
+      requireUsable();
+      log.deleteSpares();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /**
    * Replaces the active memtable if it is the only one and contains any writes. Gives up if the
    * lock stays taken, because its holder may be waiting for the very flush that calls this method.

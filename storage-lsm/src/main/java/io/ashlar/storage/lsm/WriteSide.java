@@ -428,11 +428,16 @@ final class WriteSide implements AutoCloseable {
     flushedSequence = last;
   }
 
-  /** Waits until everything written before the call, within a range, is in the last level. */
+  /**
+   * Waits until everything written before the call, within a range, is in the last level. Also
+   * frees the log's unused files, which would otherwise keep the size of the largest batches.
+   */
   void compact(@Nullable KeyRange range) {
     try {
+      pipeline.deleteSpareSegments(); // The flush must not continue the log in a large file.
       flushUsingReserve();
       runWithFallback(() -> await(compactions.request(range)), this::compactStepwise);
+      pipeline.deleteSpareSegments();
     } finally {
       reserve.endPause();
     }

@@ -123,6 +123,21 @@ class DiskReserveTest {
     }
   }
 
+  /** The log's files were reused indefinitely, each at the size of its largest batch. */
+  @Test
+  void compactionFreesTheLogSpaceOfLargeBatches() {
+    try (LsmStore store = LsmStore.open(disk.getPath("/db"), options().reserveBytes(0).build())) {
+      for (int i = 0; i < 3; i++) {
+        store.put(key(i), new byte[50 << 10]);
+      }
+
+      store.deleteRange(key(0), null);
+      store.compact();
+
+      assertThat(used()).isLessThan(50 << 10);
+    }
+  }
+
   @Seeds(8)
   void fullDiskOfAnySizeCanBeFreedWithOrWithoutARestart(SeededRandom random) {
     capacity = random.nextInt(250 << 10, 500 << 10);

@@ -621,9 +621,20 @@ public final class WriteAheadLog implements AutoCloseable {
   public void setConservingSpace(boolean conserving) {
     isConservingSpace = conserving;
     if (conserving) {
-      discardPrepared();
-      files.deleteSpares();
+      deleteSpares();
     }
+  }
+
+  /**
+   * Deletes the files that wait to be reused, including the segment that {@link #prepare} has
+   * opened. Each of them is as large as the largest segment that it has ever held. Any thread may
+   * call this method.
+   *
+   * @throws StorageException if a file cannot be deleted
+   */
+  public void deleteSpares() {
+    discardPrepared();
+    files.deleteSpares();
   }
 
   /**
