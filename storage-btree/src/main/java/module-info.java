@@ -6,6 +6,7 @@
 module io.ashlar.storage.btree {
   requires org.slf4j;
   requires transitive io.ashlar.storage.log;
+  requires static com.google.errorprone.annotations;
   requires static micrometer.core;
   requires static org.jspecify;
 

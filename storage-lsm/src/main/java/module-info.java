@@ -9,6 +9,7 @@
 module io.ashlar.storage.lsm {
   requires org.slf4j;
   requires transitive io.ashlar.storage.log;
+  requires static com.google.errorprone.annotations;
   requires static com.github.luben.zstd_jni;
   requires static micrometer.core;
   requires static org.jspecify;

@@ -8,6 +8,7 @@
  * io.ashlar.storage.log.StorageCodec#recordValues}.
  */
 module io.ashlar.storage.log {
+  requires static com.google.errorprone.annotations;
   requires static io.ashlar.network.codec;
   requires static org.jspecify;
 

@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.WriteAheadLog;
@@ -76,31 +77,38 @@ final class CommitPipeline {
   /** Returns once all writes that have bypassed the log are in tables. */
   private final Runnable flushUnlogged;
 
-  /** Guards the end of the log and the fields below. */
+  /** Also guards the end of the log, and the writes of the volatile fields. */
   private final ReentrantLock lock = new ReentrantLock();
 
   /** The last sequence number assigned. */
+  @GuardedBy("lock")
   private long lastSequence;
 
   /** The tree's active memtable, which receives the writes. */
+  @GuardedBy("lock")
   private MemTable active;
 
   /** The last sequence number assigned before {@link #active} received its first write. */
+  @GuardedBy("lock")
   private long activeSince;
 
   /** The total size of all batches. */
+  @GuardedBy("lock")
   private long writtenBytes;
 
   /** The value of {@link #writtenBytes} at which the disk reserve is checked again. */
+  @GuardedBy("lock")
   private long nextSpaceCheck = DiskReserve.CHECK_INTERVAL_BYTES;
 
   /** A sequence number of the last batch that has bypassed the log, or 0. Read without the lock. */
   private volatile long lastUnlogged;
 
   /** The position after the last write in the log, or 0 if there is none. */
+  @GuardedBy("lock")
   private long lastPosition;
 
   /** The position after the last write that is acknowledged without an fsync, or 0. */
+  @GuardedBy("lock")
   private long lastBuffered;
 
   /** Also read without the lock. */
@@ -202,6 +210,7 @@ final class CommitPipeline {
   }
 
   /** Rejects all but deletions while the disk is full. */
+  @GuardedBy("lock")
   private void requireSpace(WriteBatch batch) {
     if (batch.onlyDeletes()) {
       return;
@@ -214,6 +223,7 @@ final class CommitPipeline {
     nextSpaceCheck = writtenBytes + DiskReserve.CHECK_INTERVAL_BYTES;
   }
 
+  @GuardedBy("lock")
   private boolean isFulfilled(BooleanSupplier condition) {
     publication.awaitVisible(lastSequence);
     return condition.getAsBoolean();
@@ -226,6 +236,7 @@ final class CommitPipeline {
    *
    * @return whether the write needs a new memtable
    */
+  @SuppressWarnings("GuardedBy") // It returns with the lock held, which the checker cannot follow.
   private boolean lockWhenThereIsRoom(boolean large, StallPolicy policy) {
     lock.lock();
     boolean needsMemTable = large || isFull();
@@ -246,6 +257,7 @@ final class CommitPipeline {
     return needsMemTable;
   }
 
+  @GuardedBy("lock")
   private boolean isFull() {
     // On a full disk, the log of the deletions must leave space for the flush that releases it.
     long limit =
@@ -307,6 +319,7 @@ final class CommitPipeline {
    * of its own. In the active memtable it would displace many other writes. The active memtable
    * would also keep the large amount of memory, because its memory is recycled.
    */
+  @GuardedBy("lock")
   private long commitAlone(WriteBatch batch, long last, Durability durability) {
     MemoryRun sorted = memTables.sort(batch.reader(), batch.sizeBytes());
     requireMemoryToFlush(batch);
@@ -324,6 +337,7 @@ final class CommitPipeline {
     return position;
   }
 
+  @GuardedBy("lock")
   private long append(WriteBatch batch, Durability durability) {
     if (durability == Durability.NONE) {
       lastUnlogged = lastSequence + 1;
@@ -417,7 +431,9 @@ final class CommitPipeline {
     return last;
   }
 
-  /** Frees the log's unused files. The lock protects the segment that a large batch has prepared. */
+  /**
+   * Frees the log's unused files. The lock protects the segment that a large batch has prepared.
+   */
   void deleteSpareSegments() {
     lock.lock();
     try {
@@ -455,10 +471,12 @@ final class CommitPipeline {
    * Freezes the tree's active memtable, whose last sequence number is given, and activates a new
    * one. If the disk has no space for a new log segment, nothing changes.
    */
+  @GuardedBy("lock")
   private void replaceActive(long last) {
     replaceActive(memTables.create(), last);
   }
 
+  @GuardedBy("lock")
   private void replaceActive(MemTable next, long last) {
     long segment = log.roll();
     tree.freeze(next, last, segment);
@@ -486,6 +504,7 @@ final class CommitPipeline {
    * them durable. Writes in the log are synced immediately. The others become durable when they are
    * flushed, so their memtable is frozen. If the store has failed, only the log is synced.
    */
+  @SuppressWarnings("GuardedBy") // The positions no longer change once the pipeline is closed.
   void close() {
     lock.lock();
     try {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * once the view or its store is closed, and {@link io.ashlar.storage.log.CorruptionException} if
  * they would otherwise return corrupted data.
  *
- * <p>Expiry is judged for each value at the moment when it is read. A value can therefore expire
+ * <p>Expiry is checked for each value at the moment when it is read. A value can therefore expire
  * within a snapshot, an iteration or a {@code getAll}.
  */
 public interface LsmView {

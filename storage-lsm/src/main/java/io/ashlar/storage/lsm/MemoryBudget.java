@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.lsm.state.BackgroundThreads;
 import io.ashlar.storage.lsm.state.MemTableQuota;
 import io.ashlar.storage.lsm.state.WorkBuffers;
@@ -61,16 +62,19 @@ public final class MemoryBudget {
   private final BackgroundThreads threads = new BackgroundThreads();
   private final WorkBuffers buffers = new WorkBuffers();
 
-  /** Guarded by this object, like the fields below and those of the shares. */
+  @GuardedBy("this")
   private int stores;
 
   /** The memory that the stores' memtables could take if there were no quota. */
+  @GuardedBy("this")
   private long wantedMemTableBytes;
 
   /** The memory used by filters, indexes and open iterators. */
+  @GuardedBy("this")
   private long otherBytes;
 
   /** The part of {@link #otherBytes} that filters use. */
+  @GuardedBy("this")
   private long filterBytes;
 
   private MemoryBudget(long bytes) {
@@ -111,15 +115,18 @@ public final class MemoryBudget {
   }
 
   /** A few stores cannot use all of the memtables' half, and leave the rest to the cache. */
+  @GuardedBy("this")
   private long memTableBytes() {
     return Math.min(wantedMemTableBytes, bytes / 2);
   }
 
   /** Returns the memory that is left for the cache. Negative if the others take too much. */
+  @GuardedBy("this")
   private long left() {
     return bytes - memTableBytes() - otherBytes - Math.max(0, stores - 1) * STORE_BYTES;
   }
 
+  @GuardedBy("this")
   private void resize() {
     cache.resize(Math.max(0, left()));
     quota.setReservedBytes(memTableBytes());
@@ -133,8 +140,14 @@ public final class MemoryBudget {
   /** The share of one store. */
   final class Share implements AutoCloseable {
     private final long ownMemTableBytes;
+
+    @GuardedBy("MemoryBudget.this")
     private long ownOtherBytes;
+
+    @GuardedBy("MemoryBudget.this")
     private long ownFilterBytes;
+
+    @GuardedBy("MemoryBudget.this")
     private boolean closed;
 
     private Share(long ownMemTableBytes) {

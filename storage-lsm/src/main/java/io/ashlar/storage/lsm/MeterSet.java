@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -15,7 +16,11 @@ final class MeterSet {
   private static final Logger LOG = LoggerFactory.getLogger(MeterSet.class);
 
   private final MeterRegistry registry;
+
+  @GuardedBy("this")
   private final Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  @GuardedBy("this")
   private boolean hasWarned;
 
   MeterSet(MeterRegistry registry) {
@@ -38,7 +43,11 @@ final class MeterSet {
 
   /** Removes the meters, except those that a successor has replaced. */
   synchronized void remove() {
-    registry.getMeters().stream().filter(own::contains).forEach(registry::remove);
+    for (Meter meter : registry.getMeters()) {
+      if (own.contains(meter)) {
+        registry.remove(meter);
+      }
+    }
     own.clear();
   }
 }

@@ -57,7 +57,7 @@ final class WriteSide implements AutoCloseable {
 
   private final Engine engine;
   private final WriteAheadLog log;
-  private final WriteThrottle pace;
+  private final WriteThrottle throttle;
   private final Flushes flushes;
   private final Maintenance maintenance;
   private final CommitPipeline pipeline;
@@ -108,7 +108,7 @@ final class WriteSide implements AutoCloseable {
     this.engine = engine;
     this.log = log;
     LsmOptions options = engine.options;
-    pace = new WriteThrottle(options.ticker, LockSupport::parkNanos);
+    throttle = new WriteThrottle(options.ticker, LockSupport::parkNanos);
     reserve =
         new DiskReserve(
             new SpaceReserve(engine.directory),
@@ -207,7 +207,7 @@ final class WriteSide implements AutoCloseable {
     maintenance.pause(nanos);
   }
 
-  private CompactionJob job(LsmOptions options, LongConsumer pace) {
+  private CompactionJob job(LsmOptions options, LongConsumer limiter) {
     return new CompactionJob(
         options.comparator,
         engine.files,
@@ -216,7 +216,7 @@ final class WriteSide implements AutoCloseable {
         options.mergeOperator,
         bytes -> {
           tableBytesWritten.add(bytes);
-          pace.accept(bytes);
+          limiter.accept(bytes);
         });
   }
 
@@ -234,7 +234,7 @@ final class WriteSide implements AutoCloseable {
    * repeatedly.
    */
   private void flushed(long memoryBytes, long tableBytes) {
-    pace.flushed(memoryBytes);
+    throttle.flushed(memoryBytes);
     LsmOptions options = engine.options;
     // Among many busy stores, the budget flushes memtables long before they are full.
     long usualBytes =
@@ -272,14 +272,14 @@ final class WriteSide implements AutoCloseable {
         return job == null
             ? null
             : cancelled -> {
-              pace.begin();
+              throttle.begin();
               try {
                 job.run(() -> {
                   giveWay();
                   return cancelled.getAsBoolean();
                 });
               } finally {
-                pace.end();
+                throttle.end();
               }
               adapt();
             };
@@ -296,7 +296,7 @@ final class WriteSide implements AutoCloseable {
    */
   @SuppressWarnings("ThreadPriorityCheck") // Only a hint: nothing depends on it.
   private void giveWay() {
-    if (!isBehind && !pace.isDelaying()) {
+    if (!isBehind && !throttle.isDelaying()) {
       Thread.yield();
     }
   }
@@ -311,7 +311,7 @@ final class WriteSide implements AutoCloseable {
   private void press() {
     ReadState state = engine.tree.enter();
     try {
-      pace.press(pressure.of(state));
+      throttle.press(pressure.of(state));
       isBehind = state.tables.version.level(0).size() > 2 * RUNS;
     } finally {
       state.leave();
@@ -366,7 +366,7 @@ final class WriteSide implements AutoCloseable {
       keyCheck.check(batch);
     }
     try {
-      pace.await(batch.sizeBytes(), options.onStall());
+      throttle.await(batch.sizeBytes(), options.onStall());
     } catch (WriteStallException e) {
       frozen(); // With an executor, only writes retry the failed work that causes the pressure.
       throw e;
@@ -400,7 +400,7 @@ final class WriteSide implements AutoCloseable {
         };
     boolean hasRoom = account.awaitRoom(requireUsable, policy.longestWaitNanos());
     if (policy.longestWaitNanos() > 0) {
-      pace.delayedSince(begin);
+      throttle.delayedSince(begin);
     }
     if (!hasRoom) {
       throw new WriteStallException(
@@ -498,8 +498,8 @@ final class WriteSide implements AutoCloseable {
         tableBytesWritten.sum(),
         strategy.debtBytes(state.tables.version),
         maintenance.tasks(),
-        pace.delayedWrites(),
-        pace.delayedNanos(),
+        throttle.delayedWrites(),
+        throttle.delayedNanos(),
         compactions.corruption());
   }
 
@@ -541,7 +541,7 @@ final class WriteSide implements AutoCloseable {
       if (!maintenance.stop(this::hasManySmallTables, longestWait)) {
         LOG.warn("{} is closed although a flush or compaction has not ended", engine.directory);
       }
-      pace.press(0); // Wakes delayed writers, which then find the store closed.
+      throttle.press(0); // Wakes delayed writers, which then find the store closed.
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -17,7 +18,7 @@ import java.util.function.LongSupplier;
  * the delay grows without bound, so the limit is approached but never reached. RocksDB instead
  * switches between full speed, a fixed lower rate and a complete stop.
  *
- * <p><b>The pace.</b> All writers share one timeline. Each writer reserves an interval in
+ * <p><b>The delays.</b> All writers share one timeline. Each writer reserves an interval in
  * proportion to the size of its write, and waits until the interval has passed. Short waits are
  * accumulated, because a thread that sleeps for less than a tenth of a millisecond oversleeps. When
  * the pressure falls, the reserved intervals shrink as well, so that a large batch does not delay
@@ -58,16 +59,16 @@ final class WriteThrottle {
   private final LongAdder delayedNanos = new LongAdder();
   private final LongAdder delayedWrites = new LongAdder();
 
-  /**
-   * The number of running flushes and compactions. Guarded by this object, like the next two
-   * fields.
-   */
+  /** The number of running flushes and compactions. */
+  @GuardedBy("this")
   private int jobs;
 
   /** The duration of their work since the last flush ended, in nanoseconds. */
+  @GuardedBy("this")
   private long workNanos;
 
   /** The time up to which their work has been counted. */
+  @GuardedBy("this")
   private long countedUntil;
 
   /**
@@ -105,6 +106,7 @@ final class WriteThrottle {
    * Counts work while it is in progress, so that the cost of a long compaction is spread over all
    * writes made meanwhile.
    */
+  @GuardedBy("this")
   private void count() {
     long now = nanoTime.getAsLong();
     workNanos += jobs * (now - countedUntil);

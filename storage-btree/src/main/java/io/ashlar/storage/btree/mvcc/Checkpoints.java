@@ -1,5 +1,6 @@
 package io.ashlar.storage.btree.mvcc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.btree.VerificationReport;
 import io.ashlar.storage.btree.cow.PageTree;
 import io.ashlar.storage.btree.cow.TreeCheck;
@@ -39,14 +40,24 @@ final class Checkpoints {
   private final Versions versions;
   private final long spillBytes;
 
-  /** Guards the fields below. A thread that needs the commit lock too takes that one first. */
+  /** A thread that needs the commit lock too takes that one first. */
   private final ReentrantLock lock = new ReentrantLock();
 
+  @GuardedBy("lock")
   private final PageWriter writer;
+
+  @GuardedBy("lock")
   private long unsyncedBytes;
+
+  @GuardedBy("lock")
   private long lastSyncPosition;
+
+  @GuardedBy("lock")
   private Version durable;
+
+  @GuardedBy("lock")
   private SpaceMapFormat.SpaceMap map;
+
   private volatile MetaPage meta;
   private volatile @Nullable Throwable failure;
 
@@ -82,6 +93,7 @@ final class Checkpoints {
     }
   }
 
+  @SuppressWarnings("GuardedBy") // The writer calls it, and is only used under the lock.
   private void written(int bytes) {
     unsyncedBytes += bytes;
     long syncPosition = versions.latest().syncPosition;
@@ -145,6 +157,7 @@ final class Checkpoints {
     }
   }
 
+  @GuardedBy("lock")
   private void commit(Version version, long logPosition) {
     BitSet listed = versions.addressesSince(version);
     map.pages().forEach(page -> listed.clear(page.address()));

@@ -2,6 +2,7 @@ package io.ashlar.storage.btree.mvcc;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.btree.page.Page;
 import io.ashlar.storage.btree.page.Pager;
 import io.ashlar.storage.log.StorageException;
@@ -137,6 +138,7 @@ final class Versions {
     }
   }
 
+  @GuardedBy("lock")
   private void unlink(Version version) {
     Version older = version.older;
     for (Page page : version.garbage) {

@@ -1,5 +1,6 @@
 package io.ashlar.storage.btree.page;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.BitSet;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -14,10 +15,13 @@ public final class FreeSpace {
 
   private final PageFile file;
 
-  /** Guards the fields below. */
+  /** Also guards the writes of the volatile fields. */
   private final ReentrantLock lock = new ReentrantLock();
 
+  @GuardedBy("lock")
   private final BitSet used;
+
+  @GuardedBy("lock")
   private int lowestFree;
 
   /** Volatile for statistics. */

@@ -39,7 +39,7 @@ public final class CompactionJob {
   private final Supplier<long[]> snapshots;
   private final LongSupplier clockMillis;
   private final @Nullable MergeOperator operator;
-  private final LongConsumer pace;
+  private final LongConsumer limiter;
 
   /**
    * Creates a job runner for a store's flushes and compactions.
@@ -50,7 +50,8 @@ public final class CompactionJob {
    *     read its number and enter this list in one atomic step
    * @param clockMillis the time that determines when values expire, in milliseconds since 1970
    * @param operator folds operands, or null if the store has no merge operator
-   * @param pace regularly receives the number of bytes written. It may block to slow down writing
+   * @param limiter regularly receives the number of bytes written. It may block to slow down
+   *     writing
    */
   public CompactionJob(
       KeyComparator order,
@@ -58,13 +59,13 @@ public final class CompactionJob {
       Supplier<long[]> snapshots,
       LongSupplier clockMillis,
       @Nullable MergeOperator operator,
-      LongConsumer pace) {
+      LongConsumer limiter) {
     this.order = order;
     this.tables = tables;
     this.snapshots = snapshots;
     this.clockMillis = clockMillis;
     this.operator = operator;
-    this.pace = pace;
+    this.limiter = limiter;
   }
 
   /**
@@ -157,7 +158,7 @@ public final class CompactionJob {
       BooleanSupplier cancelled) {
     RangeTombstones deleted = RangeTombstones.of(order, deletions);
     List<RangeTombstone> remaining = CompactionMerge.remainingDeletions(deleted, rules);
-    OutputTables output = new OutputTables(order, tables, remaining, target, pace);
+    OutputTables output = new OutputTables(order, tables, remaining, target, limiter);
     try {
       new CompactionMerge(order, deleted, rules, output)
           .run(new MergingCursor(order, sources), cancelled);

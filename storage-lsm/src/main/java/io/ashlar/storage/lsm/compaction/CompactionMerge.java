@@ -155,7 +155,7 @@ final class CompactionMerge {
         endKey();
         startKey(input);
       }
-      judge(input);
+      keepOrDrop(input);
       if (--patience == 0) {
         patience = PATIENCE;
         if (cancelled.getAsBoolean()) {
@@ -184,7 +184,7 @@ final class CompactionMerge {
     operand = null;
   }
 
-  private void judge(Cursor entry) {
+  private void keepOrDrop(Cursor entry) {
     long sequence = Trailer.sequence(entry.trailer());
     int stripe = rules.stripe(sequence);
     if (stripe == hiddenStripe) {

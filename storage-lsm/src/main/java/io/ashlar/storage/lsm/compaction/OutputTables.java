@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * be compacted on its own, with everything that concerns its keys. Not thread-safe.
  */
 final class OutputTables implements CompactionMerge.Output {
-  /** The number of bytes written between two calls of the pace. */
+  /** The number of bytes written between two calls of the limiter. */
   private static final long STEP = 64 << 10;
 
   private final KeyComparator order;
   private final TableAccess tables;
   private final List<RangeTombstone> deletions;
   private final Target target;
-  private final LongConsumer pace;
+  private final LongConsumer limiter;
   private final List<FileMetadata> finished = new ArrayList<>();
 
   /**
@@ -51,26 +51,26 @@ final class OutputTables implements CompactionMerge.Output {
    */
   private byte @Nullable [] from;
 
-  private long pacedBytes;
+  private long reportedBytes;
 
   /**
    * Creates the output. Tables are created only when there is something to write.
    *
    * @param deletions the range tombstones, in any order
    * @param target the destination of the tables
-   * @param pace receives the number of bytes written since its last call, and may block
+   * @param limiter receives the number of bytes written since its last call, and may block
    */
   OutputTables(
       KeyComparator order,
       TableAccess tables,
       List<RangeTombstone> deletions,
       Target target,
-      LongConsumer pace) {
+      LongConsumer limiter) {
     this.order = order;
     this.tables = tables;
     this.deletions = deletions;
     this.target = target;
-    this.pace = pace;
+    this.limiter = limiter;
   }
 
   @Override
@@ -87,9 +87,9 @@ final class OutputTables implements CompactionMerge.Output {
       byte[] next = Arrays.copyOfRange(key, offset, offset + length);
       endTable(next);
       from = next;
-    } else if (bytes - pacedBytes >= STEP) {
-      pace.accept(bytes - pacedBytes);
-      pacedBytes = bytes;
+    } else if (bytes - reportedBytes >= STEP) {
+      limiter.accept(bytes - reportedBytes);
+      reportedBytes = bytes;
     }
     return table();
   }
@@ -111,7 +111,7 @@ final class OutputTables implements CompactionMerge.Output {
   private TableOutput table() {
     if (table == null) {
       table = tables.create(target.isLast());
-      pacedBytes = 0;
+      reportedBytes = 0;
     }
     return table;
   }
@@ -129,7 +129,7 @@ final class OutputTables implements CompactionMerge.Output {
       FileMetadata file = table.finish();
       finished.add(file);
       table = null;
-      pace.accept(Math.max(0, file.sizeBytes() - pacedBytes));
+      limiter.accept(Math.max(0, file.sizeBytes() - reportedBytes));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.memtable;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +15,14 @@ public final class ChunkPool {
   /** The size of each chunk in bytes. */
   static final int CHUNK_BYTES = 1 << 17;
 
-  private long maximumIdleBytes; // Guarded by this.
-  private final Deque<byte[]> bytes = new ArrayDeque<>(); // Guarded by this.
-  private final Deque<long[]> words = new ArrayDeque<>(); // Guarded by this.
+  @GuardedBy("this")
+  private long maximumIdleBytes;
+
+  @GuardedBy("this")
+  private final Deque<byte[]> bytes = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private final Deque<long[]> words = new ArrayDeque<>();
 
   /**
    * Creates an empty pool.
@@ -44,11 +50,13 @@ public final class ChunkPool {
     return (long) CHUNK_BYTES * (bytes.size() + words.size());
   }
 
+  @SuppressWarnings("GuardedBy") // It only passes the queues to take, which locks.
   byte[] takeBytes() {
     byte[] idle = take(bytes, words);
     return idle != null ? idle : new byte[CHUNK_BYTES];
   }
 
+  @SuppressWarnings("GuardedBy") // It only passes the queues to take, which locks.
   long[] takeWords() {
     long[] idle = take(words, bytes);
     return idle != null ? idle : new long[CHUNK_BYTES / Long.BYTES];
@@ -78,6 +86,7 @@ public final class ChunkPool {
     return chunk;
   }
 
+  @GuardedBy("this")
   private boolean hasRoom() {
     return idleBytes() + CHUNK_BYTES <= maximumIdleBytes;
   }

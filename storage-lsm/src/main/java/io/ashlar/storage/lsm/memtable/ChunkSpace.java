@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.memtable;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
@@ -48,7 +49,8 @@ final class ChunkSpace {
   /** The total length of all chunks. Written under the lock. */
   private volatile long allocated;
 
-  private int chunks; // Guarded by this.
+  @GuardedBy("this")
+  private int chunks;
 
   /**
    * Creates a space without chunks.

@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.memtable;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class RangeDeletions {
   private static final int OVERHEAD = 80;
 
-  private final List<RangeTombstone> added = new ArrayList<>(); // Guarded by this.
+  @GuardedBy("this")
+  private final List<RangeTombstone> added = new ArrayList<>();
+
   private volatile @Nullable List<RangeTombstone> copy = List.of(); // Written under the lock.
   private volatile long bytes; // Written under the lock.
 

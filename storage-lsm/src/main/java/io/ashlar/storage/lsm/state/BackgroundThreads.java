@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.state;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -31,9 +32,11 @@ public final class BackgroundThreads {
   /** The compaction threads in addition to those that one store may occupy. */
   private static final int SPARE_COMPACTION_THREADS = 1;
 
-  /** Null while no store uses the threads. Guarded by this object, like the next field. */
+  /** Null while no store uses the threads. */
+  @GuardedBy("this")
   private @Nullable Pools pools;
 
+  @GuardedBy("this")
   private int leases;
 
   /** Adds a store, which runs at most so many compactions concurrently. */
@@ -58,7 +61,7 @@ public final class BackgroundThreads {
   private static final class Pool {
     final ScheduledThreadPoolExecutor executor;
 
-    /** Guarded by this object. */
+    @GuardedBy("this")
     private int size;
 
     Pool(String name) {
@@ -116,13 +119,14 @@ public final class BackgroundThreads {
     private final Pools shared;
     private final long closeTimeoutNanos;
 
-    /** Guards the next two fields. */
     private final ReentrantLock lock = new ReentrantLock();
 
     /** The pool of each task that is running. */
+    @GuardedBy("lock")
     private final List<Pool> running = new ArrayList<>();
 
     /** Whether the pools have replaced the threads of the running tasks. */
+    @GuardedBy("lock")
     private boolean isAbandoned;
 
     private final Condition taskEnded = lock.newCondition();
@@ -219,12 +223,15 @@ public final class BackgroundThreads {
     private void awaitOrAbandonTasks() throws InterruptedException {
       lock.lock();
       try {
-        for (long left = closeTimeoutNanos; left > 0 && !running.isEmpty(); ) {
-          left = taskEnded.awaitNanos(left);
+        try {
+          for (long left = closeTimeoutNanos; left > 0 && !running.isEmpty(); ) {
+            left = taskEnded.awaitNanos(left);
+          }
+        } finally {
+          isAbandoned = true;
+          running.forEach(pool -> pool.addThreads(1));
         }
       } finally {
-        isAbandoned = true;
-        running.forEach(pool -> pool.addThreads(1));
         lock.unlock();
       }
     }

@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.state;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.WriteAheadLog;
 import io.ashlar.storage.log.file.SpaceReserve;
 import java.util.concurrent.TimeUnit;
@@ -42,10 +43,12 @@ public final class DiskReserve {
   private final long maxAutomaticBytes;
   private final LongSupplier nanoTime;
 
-  /** Guards writes of the fields below. */
+  /** Also guards the writes of {@link #isShort}. */
   private final ReentrantLock lock = new ReentrantLock();
 
+  @GuardedBy("lock")
   private long pausedUntilNanos;
+
   private volatile boolean isShort;
 
   public DiskReserve(
@@ -130,6 +133,7 @@ public final class DiskReserve {
     return isShort;
   }
 
+  @GuardedBy("lock")
   private void setShort(boolean value) {
     if (isShort != value) {
       isShort = value;

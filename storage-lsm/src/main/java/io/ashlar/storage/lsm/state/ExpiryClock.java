@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.state;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,7 +23,7 @@ import java.util.function.LongSupplier;
  */
 public final class ExpiryClock {
   private static final long SMALL_STEP_MILLIS = 60_000;
-  private static final long PROBATION_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final long CONFIRMATION_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final InstantSource source;
   private final LongSupplier nanoTime;
@@ -30,18 +31,20 @@ public final class ExpiryClock {
   /** The latest time returned so far, or since the last large step backwards. */
   private final AtomicLong latestMillis = new AtomicLong(Long.MIN_VALUE);
 
-  /**
-   * The last confirmed time, and when it was read. Guarded by this object, like the fields below.
-   */
+  /** The last confirmed time, and when it was read. */
+  @GuardedBy("this")
   private long confirmedMillis;
 
+  @GuardedBy("this")
   private long confirmedNanos;
 
   /**
    * Whether the system clock has made a step forwards that is not confirmed yet, and since when.
    */
+  @GuardedBy("this")
   private boolean isAhead;
 
+  @GuardedBy("this")
   private long aheadSinceNanos;
 
   public ExpiryClock(InstantSource source, LongSupplier nanoTime) {
@@ -80,7 +83,7 @@ public final class ExpiryClock {
     if (isAhead && !wasAhead) {
       aheadSinceNanos = nanos;
     }
-    if (isAhead && nanos - aheadSinceNanos < PROBATION_NANOS) {
+    if (isAhead && nanos - aheadSinceNanos < CONFIRMATION_NANOS) {
       return expected;
     }
     isAhead = false;

@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.state;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.table.BloomFilter;
 import io.ashlar.storage.lsm.table.ReadBuffer;
@@ -22,7 +23,7 @@ public final class FilterMemory {
   /** Held while filters are loaded and dropped. */
   private final ReentrantLock fitting = new ReentrantLock();
 
-  /** Guarded by {@link #fitting}. */
+  @GuardedBy("fitting")
   private boolean hasWarned;
 
   /**

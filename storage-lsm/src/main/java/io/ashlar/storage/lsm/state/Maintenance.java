@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.state;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.StorageException;
 import java.util.Arrays;
 import java.util.List;
@@ -76,13 +77,13 @@ public final class Maintenance {
   private final Health health;
   private final Work[] kinds;
 
-  /** Guards the fields below. */
   private final ReentrantLock lock = new ReentrantLock();
 
   /** Signalled whenever a job or a task ends, successfully or not. */
   private final Condition progress = lock.newCondition();
 
   /** The number of running jobs, by kind. */
+  @GuardedBy("lock")
   private final int[] running;
 
   /** Written under the lock. Jobs poll it. */
@@ -189,6 +190,7 @@ public final class Maintenance {
     }
   }
 
+  @GuardedBy("lock")
   private boolean mayBegin(int kind) {
     return running[kind] < kinds[kind].mostAtOnce() && !stopped && health.failure() == null;
   }
@@ -306,6 +308,7 @@ public final class Maintenance {
     }
   }
 
+  @GuardedBy("lock")
   private boolean isBusy() {
     return Arrays.stream(running).anyMatch(jobs -> jobs > 0);
   }

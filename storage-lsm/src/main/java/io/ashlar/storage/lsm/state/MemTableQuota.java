@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.state;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.memtable.ChunkPool;
 import java.util.ArrayList;
@@ -59,14 +60,21 @@ public final class MemTableQuota {
 
   private final long limitBytes;
 
-  /** Guards the fields below and those of all accounts. Volatile ones are also read without it. */
+  /** Also guards the writes of the volatile fields, here and in all accounts. */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Condition memoryFreed = lock.newCondition();
   private final List<Account> accounts = new CopyOnWriteArrayList<>();
+
+  @GuardedBy("lock")
   private long reservedBytes;
+
+  @GuardedBy("lock")
   private long flushableBytes;
+
+  @GuardedBy("lock")
   private int requestedFlushes;
+
   private volatile long usedBytes;
 
   public MemTableQuota(long limitBytes) {
@@ -94,7 +102,8 @@ public final class MemTableQuota {
     return usedBytes;
   }
 
-  /** Chooses the memtables to flush, and returns their accounts. The caller holds the lock. */
+  /** Chooses the memtables to flush, and returns their accounts. */
+  @GuardedBy("lock")
   private List<Account> requestFlushes() {
     List<Account> chosen = new ArrayList<>();
     while (accounts.size() > 1
@@ -182,6 +191,8 @@ public final class MemTableQuota {
       chosen.forEach(account -> account.wake.run());
     }
 
+    @SuppressWarnings(
+        "GuardedBy") // Called under the lock, also from lambdas and for other accounts.
     private void set(long nextUsed, long nextFlushable, boolean isRequested) {
       usedBytes = usedBytes + nextUsed - used;
       flushableBytes += nextFlushable - flushable;

@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.state;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -16,7 +17,8 @@ import java.util.function.LongSupplier;
 public final class SnapshotList {
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The number of snapshots for each sequence number. Guarded by the lock. */
+  /** The number of snapshots for each sequence number. */
+  @GuardedBy("lock")
   private final TreeMap<Long, Integer> counts = new TreeMap<>();
 
   /** Adds a snapshot of everything that is visible now, and returns its sequence number. */

@@ -1,25 +1,34 @@
 package io.ashlar.storage.lsm.table;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * One part of the {@link BlockCache}, with its own lock, size limit and queues. Its lock is needed
  * only to add or remove blocks, and is never held while waiting.
  *
  * <p>The eviction policy is S3-FIFO (Yang et al., "FIFO Queues are All You Need for Cache
- * Eviction", SOSP 2023). A new block starts on probation, in a short queue with a tenth of the
- * space. If it has been used again by the time it reaches the end, it moves to the main queue.
- * Otherwise it is evicted. A scan therefore passes through that tenth and leaves the rest
- * untouched. In the main queue, a block goes round once more for each use, up to three. A block
- * that is needed again soon after its eviction was evicted too early, and goes directly to the main
- * queue. The paper remembers such blocks in a third queue. Here the number of the eviction is
- * stored in the file's array.
+ * Eviction", SOSP 2023). A new block starts in the small queue, which has a tenth of the space. If
+ * it has been used again by the time it reaches the end, it moves to the main queue. Otherwise it
+ * is evicted. A scan therefore passes through that tenth and leaves the rest untouched. In the main
+ * queue, a block goes round once more for each use, up to three. A block that is needed again soon
+ * after its eviction was evicted too early, and goes directly to the main queue. The paper
+ * remembers such blocks in a third queue. Here the number of the eviction is stored in the file's
+ * array.
  */
 final class CacheShard {
-  /** The fraction of the capacity for blocks on probation is one part in this many. */
-  private static final int PROBATION_PART = 10;
+  /** The fraction of the capacity for the small queue is one part in this many. */
+  private static final int SMALL_QUEUE_PART = 10;
 
-  private final BlockQueue probation = new BlockQueue();
+  @GuardedBy("this")
+  private final BlockQueue small = new BlockQueue();
+
+  @GuardedBy("this")
   private final BlockQueue main = new BlockQueue();
+
+  @GuardedBy("this")
   private long capacityBytes;
+
+  @GuardedBy("this")
   private int drops;
 
   CacheShard(long capacityBytes) {
@@ -27,7 +36,7 @@ final class CacheShard {
   }
 
   synchronized long usedBytes() {
-    return probation.bytes() + main.bytes();
+    return small.bytes() + main.bytes();
   }
 
   synchronized void resize(long newCapacityBytes) {
@@ -45,7 +54,7 @@ final class CacheShard {
     makeRoom(block.memoryBytes());
     int droppedAt = home.droppedAt[index];
     boolean missed = droppedAt != 0 && drops - droppedAt < main.size();
-    (missed ? main : probation).add(block);
+    (missed ? main : small).add(block);
     home.set(index, block);
   }
 
@@ -57,16 +66,17 @@ final class CacheShard {
     }
   }
 
+  @GuardedBy("this")
   private void makeRoom(int bytes) {
     while (usedBytes() + bytes > capacityBytes) {
-      boolean onProbation = probation.bytes() > capacityBytes / PROBATION_PART || main.bytes() == 0;
-      Block block = (onProbation ? probation : main).oldest();
+      boolean isFromSmall = small.bytes() > capacityBytes / SMALL_QUEUE_PART || main.bytes() == 0;
+      Block block = (isFromSmall ? small : main).oldest();
       if (block.takeUse()) {
         block.queue().remove(block);
         main.add(block);
         continue;
       }
-      if (onProbation) {
+      if (isFromSmall) {
         drops++;
         block.home().droppedAt[block.homeIndex()] = drops;
       }

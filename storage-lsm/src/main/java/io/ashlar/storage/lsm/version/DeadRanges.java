@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.version;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
@@ -187,16 +188,15 @@ public final class DeadRanges {
   public final class Search implements AutoCloseable {
     private final byte[] from;
 
-    /**
-     * The smallest key at or after {@link #from} that was written since the search began. Guarded
-     * by the lock.
-     */
+    /** The smallest key at or after {@link #from} that was written since the search began. */
+    @GuardedBy("lock")
     private byte @Nullable [] firstWritten;
 
     private Search(byte[] from) {
       this.from = from;
     }
 
+    @SuppressWarnings("GuardedBy") // Its caller holds the lock, which the checker cannot relate.
     private void written(byte[] key) {
       if (!isLess(key, from) && (firstWritten == null || isLess(key, firstWritten))) {
         firstWritten = key;
@@ -235,7 +235,8 @@ public final class DeadRanges {
     }
   }
 
-  /** Records a range, and merges it with those that it touches. The caller holds the lock. */
+  /** Records a range, and merges it with those that it touches. */
+  @GuardedBy("lock")
   private void note(Range range) {
     Range merged = range;
     List<Range> next = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.version;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.StorageException;
@@ -56,25 +57,32 @@ public final class Manifest implements AutoCloseable {
 
   private final StoreDirectory directory;
 
-  /** Held while an edit is written to the disk. Guards all fields except {@link #state}. */
+  /** Held while an edit is written to the disk. Also guards the writes of the volatile fields. */
   private final ReentrantLock writing = new ReentrantLock();
 
   private volatile ManifestState state;
 
+  @GuardedBy("writing")
   private @Nullable AppendableFile file;
+
+  @GuardedBy("writing")
   private @Nullable RecordWriter records;
+
+  @GuardedBy("writing")
   private @Nullable Throwable failure;
 
   /**
    * The next number to issue. It is below {@link ManifestState#nextFileNumber}, or must be reserved
    * first.
    */
+  @GuardedBy("writing")
   private long nextNumber;
 
   /** See {@link #logEnd}. Read without the lock by every synced write. */
   private volatile long logEnd;
 
   /** The size at which a new file is started. */
+  @GuardedBy("writing")
   private long limit;
 
   private Manifest(StoreDirectory directory, ManifestState state) {
@@ -141,6 +149,7 @@ public final class Manifest implements AutoCloseable {
         : open(directory, found, order, mergeOperatorName);
   }
 
+  @SuppressWarnings("GuardedBy") // No other thread can see the manifest yet.
   private static Manifest open(
       StoreDirectory directory,
       ManifestState found,
@@ -351,6 +360,7 @@ public final class Manifest implements AutoCloseable {
     }
   }
 
+  @GuardedBy("writing")
   private void requireWritable() {
     if (records == null) {
       throw new IllegalStateException("the manifest in " + directory + " is closed or read-only");
@@ -360,6 +370,7 @@ public final class Manifest implements AutoCloseable {
     }
   }
 
+  @GuardedBy("writing")
   private void store(VersionEdit edit) {
     VersionEdit complete = edit.toBuilder().nextFileNumber(nextNumber + RESERVED_NUMBERS).build();
     ManifestState next = state.apply(complete);
@@ -393,6 +404,7 @@ public final class Manifest implements AutoCloseable {
    * Creates the next files. If that is impossible at the moment, returns null, and the old manifest
    * grows further.
    */
+  @GuardedBy("writing")
   private @Nullable NewFiles createNext() {
     try {
       return create();
@@ -411,6 +423,7 @@ public final class Manifest implements AutoCloseable {
   }
 
   /** Creates both files at once, so that no later step needs a file descriptor. */
+  @GuardedBy("writing")
   private NewFiles create() {
     AppendableFile current = CurrentFile.createNext(directory);
     try {
@@ -425,6 +438,7 @@ public final class Manifest implements AutoCloseable {
    * Fills a new file with one edit that contains the complete state, and makes it the current
    * manifest.
    */
+  @GuardedBy("writing")
   private void begin(ManifestState next, NewFiles created) {
     long number = nextNumber++;
     ManifestState reserved =
@@ -451,6 +465,7 @@ public final class Manifest implements AutoCloseable {
   /**
    * Deletes files that do not belong to the store. Must be called before any new table is created.
    */
+  @GuardedBy("writing")
   private void deleteStrangers() {
     Set<Path> known =
         current().files().stream()

@@ -2,6 +2,7 @@ package io.ashlar.storage.log;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
@@ -44,12 +45,14 @@ final class ControlFile implements AutoCloseable {
   private final Path file;
   private final ReentrantLock writing = new ReentrantLock();
 
-  /** Guarded by {@link #writing}, like {@link #durable}. */
+  @GuardedBy("writing")
   private ReleasedRange released = ReleasedRange.before(1);
 
+  @GuardedBy("writing")
   private long durable;
 
-  /** Whether the last attempt to write the second copy failed. Guarded by {@link #writing}. */
+  /** Whether the last attempt to write the second copy failed. */
+  @GuardedBy("writing")
   private boolean secondCopyMayBeTorn;
 
   /** The highest segment number that earlier runs are known to have used, or 0. */
@@ -82,6 +85,7 @@ final class ControlFile implements AutoCloseable {
     }
   }
 
+  @SuppressWarnings("GuardedBy") // Only used while the log opens, in one thread.
   private boolean read() {
     ByteBuffer bytes = ByteBuffer.wrap(ReadableFile.readAll(file, BYTES));
     if (bytes.capacity() != BYTES) {
@@ -102,6 +106,7 @@ final class ControlFile implements AutoCloseable {
   }
 
   /** Writes the valid copy again, because its fsync may have failed, and then the other one. */
+  @SuppressWarnings("GuardedBy") // Only used while the log opens, in one thread.
   private void repair(int valid) {
     if (SegmentFiles.isLinkedElsewhere(file)) {
       return; // The next change replaces the whole file.
@@ -115,6 +120,7 @@ final class ControlFile implements AutoCloseable {
   }
 
   /** Returns what had been released when the log was opened. */
+  @SuppressWarnings("GuardedBy") // Only used while the log opens, in one thread.
   ReleasedRange released() {
     return released;
   }
@@ -122,6 +128,7 @@ final class ControlFile implements AutoCloseable {
   /**
    * Returns the position up to which the log was known to be durable when the log was opened, or 0.
    */
+  @SuppressWarnings("GuardedBy") // Only used while the log opens, in one thread.
   long durable() {
     return durable;
   }
@@ -166,6 +173,7 @@ final class ControlFile implements AutoCloseable {
    * Stores durably that the log may end at a position, and that the segment numbers up to the given
    * one must not be used again. Called while opening, before any segment is deleted.
    */
+  @SuppressWarnings("GuardedBy") // Only used while the log opens, in one thread.
   void endAt(long position, long lastUsed) {
     boolean hasGap = lastUsed > Math.max(LogPosition.segment(position), released.below() - 1);
     if (position < durable || hasGap) {
@@ -174,6 +182,7 @@ final class ControlFile implements AutoCloseable {
     }
   }
 
+  @GuardedBy("writing")
   private void store(ReleasedRange nextReleased, long nextDurable, boolean durably) {
     directory.verifyIdentity();
     byte[] copy = encode(nextReleased, nextDurable);
@@ -195,6 +204,7 @@ final class ControlFile implements AutoCloseable {
     durable = nextDurable;
   }
 
+  @GuardedBy("writing")
   private void writeSecondCopy(UninterruptibleChannel channel, byte[] copy) {
     secondCopyMayBeTorn = true;
     channel.write(ByteBuffer.wrap(copy), SECOND_COPY);

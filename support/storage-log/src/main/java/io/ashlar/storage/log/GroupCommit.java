@@ -1,5 +1,6 @@
 package io.ashlar.storage.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Iterator;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -52,6 +53,7 @@ final class GroupCommit {
   private volatile boolean closed;
 
   /** The value of {@link #calls} when the last fsync began. */
+  @GuardedBy("forcing")
   private long servedCalls;
 
   /** An estimate of {@link #calls} once each thread of the last fsync has called again. */
@@ -156,6 +158,7 @@ final class GroupCommit {
     }
   }
 
+  @GuardedBy("forcing")
   private void forceGroup() {
     long served = calls.get();
     long durable = force.getAsLong();

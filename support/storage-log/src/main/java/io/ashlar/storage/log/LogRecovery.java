@@ -145,7 +145,7 @@ final class LogRecovery {
       previous = number;
       replayed++;
     }
-    return new RecoveryResult(records, judge(clean));
+    return new RecoveryResult(records, classifyEnd(clean));
   }
 
   private void take(long number, RecordReader reader, PositionedRecordConsumer receiver) {
@@ -164,7 +164,7 @@ final class LogRecovery {
    * Classifies the end of the valid records by what lies after it: a clean end, a torn tail or
    * corruption.
    */
-  private @Nullable String judge(boolean clean) {
+  private @Nullable String classifyEnd(boolean clean) {
     long synced = durable;
     boolean followed = false;
     for (int i = Math.max(0, replayed - 1); i < numbers.size(); i++) {

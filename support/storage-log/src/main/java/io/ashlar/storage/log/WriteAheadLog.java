@@ -1,5 +1,6 @@
 package io.ashlar.storage.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
@@ -82,9 +83,8 @@ public final class WriteAheadLog implements AutoCloseable {
   /** Held while any thread opens a segment. */
   private final ReentrantLock opening = new ReentrantLock();
 
-  /**
-   * The segment after the current one, if it was opened in advance. Guarded by {@link #opening}.
-   */
+  /** The segment after the current one, if it was opened in advance. */
+  @GuardedBy("opening")
   private @Nullable Segment prepared;
 
   private final LogEnd end = new LogEnd();

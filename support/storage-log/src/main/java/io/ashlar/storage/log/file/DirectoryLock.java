@@ -1,5 +1,6 @@
 package io.ashlar.storage.log.file;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -35,8 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class DirectoryLock implements AutoCloseable {
   /**
    * The real paths of the directories locked by this process, by file system. Stores that are never
-   * closed must not keep a file system alive, such as one in memory for a test. Guarded by itself.
+   * closed must not keep a file system alive, such as one in memory for a test.
    */
+  @GuardedBy("itself")
   private static final Map<FileSystem, Set<String>> HELD = new WeakHashMap<>();
 
   /**

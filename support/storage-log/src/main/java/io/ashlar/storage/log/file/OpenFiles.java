@@ -1,5 +1,6 @@
 package io.ashlar.storage.log.file;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -15,7 +16,8 @@ import java.util.Set;
 public final class OpenFiles {
   private final int limit;
 
-  /** In the order of opening. Guarded by this object. */
+  /** In the order of opening. */
+  @GuardedBy("this")
   private final Set<UninterruptibleChannel> open = new LinkedHashSet<>();
 
   /**

@@ -1,5 +1,6 @@
 package io.ashlar.storage.log.file;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -22,10 +23,12 @@ public final class SpaceReserve {
 
   private final StoreDirectory directory;
 
-  /** Guards the file and the fields below. */
+  /** Also guards the file. */
   private final ReentrantLock lock = new ReentrantLock();
 
   private volatile long heldBytes = UNKNOWN;
+
+  @GuardedBy("lock")
   private @Nullable FileStore volume;
 
   /** Creates the reserve of a locked directory, without touching the file. */
@@ -52,6 +55,7 @@ public final class SpaceReserve {
     }
   }
 
+  @GuardedBy("lock")
   private void resize(Path file, long bytes) {
     try {
       boolean exists = StoreDirectory.exists(file);

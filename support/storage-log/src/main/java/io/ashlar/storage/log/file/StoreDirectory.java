@@ -1,5 +1,6 @@
 package io.ashlar.storage.log.file;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -59,7 +60,8 @@ public final class StoreDirectory implements AutoCloseable {
    */
   private final ReentrantLock forcing = new ReentrantLock();
 
-  /** The first failure of an fsync. Guarded by {@link #forcing}. */
+  /** The first failure of an fsync. */
+  @GuardedBy("forcing")
   private @Nullable Throwable forceFailure;
 
   private StoreDirectory(Path path, @Nullable DirectoryLock lock, boolean readOnly) {

@@ -1,5 +1,6 @@
 package io.ashlar.storage.log.file;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -59,24 +60,26 @@ public final class UninterruptibleChannel implements AutoCloseable {
   private final @Nullable OpenFiles bound;
 
   /** The second channel, or null if the file is only read. */
-  private final @Nullable FileChannel witness;
+  private final @Nullable FileChannel secondChannel;
 
-  /** Guards the fields below, except that {@link #channel} may be read without it. */
+  /** Also guards the writes of {@link #channel}. */
   private final ReentrantLock opening = new ReentrantLock();
 
   private volatile FileChannel channel;
+
+  @GuardedBy("opening")
   private boolean closed;
 
   private UninterruptibleChannel(
       FileIdentity identity,
       FileChannel channel,
-      @Nullable FileChannel witness,
+      @Nullable FileChannel secondChannel,
       @Nullable OpenFiles bound,
       StandardOpenOption... options) {
     this.identity = identity;
     this.path = identity.path();
     this.channel = channel;
-    this.witness = witness;
+    this.secondChannel = secondChannel;
     this.bound = bound;
     this.options = options;
   }
@@ -136,12 +139,12 @@ public final class UninterruptibleChannel implements AutoCloseable {
   private static UninterruptibleChannel openTwice(Path path, StandardOpenOption... options) {
     try {
       FileIdentity identity = FileIdentity.read(path);
-      FileChannel witness = FileChannel.open(path, options);
+      FileChannel secondChannel = FileChannel.open(path, options);
       try {
         return new UninterruptibleChannel(
-            identity, FileChannel.open(path, options), witness, null, options);
+            identity, FileChannel.open(path, options), secondChannel, null, options);
       } catch (Throwable e) {
-        witness.close();
+        secondChannel.close();
         throw e;
       }
     } catch (IOException e) {
@@ -326,7 +329,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
     try {
       requireOpen();
       if (!channel.isOpen()) {
-        if (witness != null) {
+        if (secondChannel != null) {
           verifyIdentity(); // Writes must not continue in a file that has taken this one's place.
         }
         channel = FileChannel.open(path, options);
@@ -348,6 +351,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
     }
   }
 
+  @GuardedBy("opening")
   private void requireOpen() {
     if (closed) {
       throw new IllegalStateException(path + " is closed");
@@ -370,7 +374,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
   public void force(boolean metaData) {
     boolean interrupted = Thread.interrupted();
     try {
-      FileChannel second = Objects.requireNonNull(witness, "only opened to read");
+      FileChannel second = Objects.requireNonNull(secondChannel, "only opened to read");
       requireStillOpen();
       try {
         channel.force(metaData);
@@ -430,8 +434,8 @@ public final class UninterruptibleChannel implements AutoCloseable {
         bound.closed(this);
       }
       channel.close();
-      if (witness != null) {
-        witness.close();
+      if (secondChannel != null) {
+        secondChannel.close();
       }
     } catch (IOException e) {
       throw new StorageException("cannot close " + path, e);
