@@ -82,6 +82,7 @@ class BackgroundCheckpointTest {
    * of the log or of the memory, and no further. A commit that then waits for longer than {@code
    * maxWait} writes nothing.
    */
+  @Tag("generated")
   @Seeds(value = 8, quick = 2)
   void commitsContinueUpToTheLimitsAndNoFurther(SeededRandom random) throws Exception {
     boolean isMemoryTheLimit = random.nextBoolean();
@@ -191,6 +192,7 @@ class BackgroundCheckpointTest {
   }
 
   /** Whoever has started the checkpoint, and whoever waits for it, every kind of commit ends. */
+  @Tag("generated")
   @Seeds(3)
   void commitsContinueWhateverWaitsForACheckpoint(SeededRandom random) throws Exception {
     List<Consumer<BTreeStore>> calls =

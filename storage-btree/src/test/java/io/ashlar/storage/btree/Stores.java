@@ -14,10 +14,10 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /** Stores with tiny pages, so that a few hundred entries split, evict and checkpoint many times. */
-final class Stores {
+public final class Stores {
   private Stores() {}
 
-  static BTreeOptionsBuilder tiny() {
+  public static BTreeOptionsBuilder tiny() {
     return BTreeOptions.builder()
         .pageBytes(256)
         .memoryBytes(16 << 10)
@@ -26,42 +26,42 @@ final class Stores {
         .executor(Runnable::run);
   }
 
-  static Path directory(CrashFileSystem disk) {
+  public static Path directory(CrashFileSystem disk) {
     return disk.getPath("/store");
   }
 
-  static BTreeStore open(CrashFileSystem disk) {
+  public static BTreeStore open(CrashFileSystem disk) {
     return BTreeStore.open(directory(disk), tiny().build());
   }
 
-  static BTreeStore inMemory() {
+  public static BTreeStore inMemory() {
     return open(CrashFileSystem.create());
   }
 
-  static Tree<Integer, String> tree(Transaction tx) {
+  public static Tree<Integer, String> tree(Transaction tx) {
     return tx.tree("t", StorageCodec.ints(), StorageCodec.strings());
   }
 
-  static TreeReader<Integer, String> reader(ReadView view) {
+  public static TreeReader<Integer, String> reader(ReadView view) {
     return view.tree("t", StorageCodec.ints(), StorageCodec.strings());
   }
 
-  static void put(BTreeStore store, int from, int to, String value) {
+  public static void put(BTreeStore store, int from, int to, String value) {
     store.update(tx -> IntStream.range(from, to).forEach(key -> tree(tx).put(key, value)));
   }
 
-  static <K, V> Map<K, V> toMap(TreeReader<K, V> tree) {
+  public static <K, V> Map<K, V> toMap(TreeReader<K, V> tree) {
     Map<K, V> entries = new LinkedHashMap<>();
     tree.entries(null, null).forEach(entry -> entries.put(entry.getKey(), entry.getValue()));
     return entries;
   }
 
-  static Map<Integer, String> content(BTreeStore store) {
+  public static Map<Integer, String> content(BTreeStore store) {
     return store.read(view -> toMap(reader(view)));
   }
 
   /** Returns the content after a crash now, and checks the recovered store. */
-  static Map<Integer, String> afterCrash(CrashFileSystem disk, CrashPolicy policy) {
+  public static Map<Integer, String> afterCrash(CrashFileSystem disk, CrashPolicy policy) {
     try (BTreeStore store = open(disk.crash(policy, new SplittableRandom(disk.operationCount())))) {
       assertThat(store.verify().snapshotPages()).isZero();
       return content(store);
@@ -69,7 +69,7 @@ final class Stores {
   }
 
   /** Runs tasks on a thread each, and rethrows the first failure. */
-  static void inParallel(int threads, IntConsumer task) {
+  public static void inParallel(int threads, IntConsumer task) {
     CompletableFuture.allOf(
             IntStream.range(0, threads)
                 .mapToObj(i -> inThread(() -> task.accept(i)))
@@ -77,7 +77,7 @@ final class Stores {
         .join();
   }
 
-  static CompletableFuture<Void> inThread(Runnable task) {
+  public static CompletableFuture<Void> inThread(Runnable task) {
     return CompletableFuture.runAsync(task, runnable -> new Thread(runnable).start());
   }
 }

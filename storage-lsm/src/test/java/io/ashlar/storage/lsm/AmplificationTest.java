@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("ci")
 class AmplificationTest {
-  private static final int KEYS = Integer.getInteger("ashlar.lsm.keys", 10_000);
+  private static final int KEYS = 10_000;
   private static final int VALUE = 100;
 
   private final CrashFileSystem disk = CrashFileSystem.create();

@@ -83,10 +83,7 @@ class CompactionRaceTest {
     return IntStream.range(0, KEYS).boxed().toList();
   }
 
-  /**
-   * Fjall's lsm-tree, pull request 320: the store was of no use afterwards. Red when a second
-   * compaction may take the tables of the first.
-   */
+  /** Fjall's lsm-tree, pull request 320: the store was of no use afterwards. */
   @Test
   void clearingTheStoreDuringACompactionClearsIt() {
     fill();
@@ -105,7 +102,6 @@ class CompactionRaceTest {
     assertThat(keys(store)).containsExactly(7);
   }
 
-  /** Red when a compaction begins that would write where another one does: the store fails then. */
   @Test
   void aTableIsNotMovedBetweenTwoTablesThatAreBeingMerged() {
     for (int key : List.of(100, 900)) {
@@ -126,7 +122,6 @@ class CompactionRaceTest {
     assertThat(keys(store)).containsExactly(100, 500, 501, 502, 503, 504, 600, 900);
   }
 
-  /** Red when a compaction enters the state that readers do: it may take minutes. */
   @Test
   void aCompactionKeepsNoMemtableThatIsFlushedMeanwhile() {
     fill();
@@ -145,7 +140,6 @@ class CompactionRaceTest {
     assertThat(kept[0]).isZero();
   }
 
-  /** Red when a backup lets go of the tables before it has linked them. */
   @Test
   void aBackupHasTheTablesThatACompactionReplacesMeanwhile() throws InterruptedException {
     fill();
@@ -162,7 +156,6 @@ class CompactionRaceTest {
     }
   }
 
-  /** Red when no edit can be made while a backup is: to another disk it may take an hour. */
   @Test
   void writesContinueDuringABackup() throws InterruptedException {
     fill();
@@ -190,7 +183,6 @@ class CompactionRaceTest {
     }
   }
 
-  /** Red when a compaction is not told to stop, or is not waited for. */
   @Test
   void closeCancelsACompactionAndDeletesItsOutput() throws Exception {
     fill();

@@ -50,7 +50,6 @@ class ConditionalWriteTest {
           store -> store.deleteRange(new byte[] {4}, new byte[] {6}),
           store -> store.put(KEY, new byte[3000])); // Gets a memtable of its own.
 
-  /** Red when range tombstones do not count, or only memtables are searched. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aBatchIsWrittenUnlessAKeyHasChanged(boolean flushed) {
@@ -75,7 +74,6 @@ class ConditionalWriteTest {
     }
   }
 
-  /** Red when the sequence numbers of two stores are compared: the change is overlooked. */
   @Test
   void rejectsASnapshotOfAnotherStore() {
     WriteBatch batch = new WriteBatch().put(KEY, NEW);
@@ -103,7 +101,6 @@ class ConditionalWriteTest {
     assertThat(store.putIfAbsent(KEY, NEW)).isTrue();
   }
 
-  /** Red when the condition is checked before the lock is held: increments are lost. */
   @Test
   void updatesOfSeveralThreadsAreNotLost() {
     LsmStore threaded = LsmStore.open(disk.getPath("/threads"));
@@ -189,7 +186,6 @@ class ConditionalWriteTest {
     }
   }
 
-  /** Red when the deletion begins again whenever a greater key was added. */
   @Test
   void deletesARangeWithoutAnUpperBoundWhileKeysAreAppended() {
     BusyOrder order = new BusyOrder();
@@ -295,7 +291,6 @@ class ConditionalWriteTest {
     assertThat(numbers.get(5L)).isNull();
   }
 
-  /** Red when a codec reads the first half of a longer number: the count would be 0. */
   @Test
   void aNumberOfAnotherTypeIsRejectedAndNotMisread() {
     store.typed("t", StorageCodec.strings(), StorageCodec.longs()).put("count", 7L);

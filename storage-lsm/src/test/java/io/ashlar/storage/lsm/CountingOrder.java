@@ -3,7 +3,7 @@ package io.ashlar.storage.lsm;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 
 /** The default order, without heads, so that every comparison is seen. For one thread. */
-final class CountingOrder implements KeyComparator {
+public final class CountingOrder implements KeyComparator {
   private long comparisons;
 
   @Override
@@ -18,11 +18,11 @@ final class CountingOrder implements KeyComparator {
   }
 
   /** Comparisons since the last {@link #reset}. */
-  long comparisons() {
+  public long comparisons() {
     return comparisons;
   }
 
-  void reset() {
+  public void reset() {
     comparisons = 0;
   }
 }

@@ -138,6 +138,7 @@ class DiskReserveTest {
     }
   }
 
+  @Tag("generated")
   @Seeds(8)
   void fullDiskOfAnySizeCanBeFreedWithOrWithoutARestart(SeededRandom random) {
     capacity = random.nextInt(250 << 10, 500 << 10);
@@ -163,6 +164,7 @@ class DiskReserveTest {
   }
 
   /** The documented procedure frees a part of the data, on a disk on which every byte counts. */
+  @Tag("generated")
   @Seeds(value = 3, quick = 1, pinned = 0x25405fb0044e23bcL)
   void deletingAPartAndCompactingFreesAFullDisk(SeededRandom random) throws IOException {
     boolean isAutomatic = random.nextInt(3) == 0;
@@ -281,7 +283,6 @@ class DiskReserveTest {
     return deletions;
   }
 
-  /** Red when the reserve is freed only after the log was begun. */
   @Test
   void aStoreOpensThoughOtherFilesHaveFilledTheDisk() {
     try (LsmStore store = LsmStore.open(disk.getPath("/db"), options().build())) {
@@ -297,7 +298,6 @@ class DiskReserveTest {
     }
   }
 
-  /** Red when any deletion that fails frees the reserve: for a while nothing can be put then. */
   @Test
   void aDeletionThatWouldHaveToWaitDoesNotFreeTheReserve() {
     Queue<Runnable> neverRun = new ArrayDeque<>();

@@ -73,7 +73,7 @@ class FullDiskTest {
     return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
   }
 
-  /** Red when a flush is not tried again. */
+  @Tag("generated")
   @Seeds(10)
   @Tag("ci")
   void resumesWhenSpaceIsFreed(SeededRandom random) {
@@ -110,7 +110,6 @@ class FullDiskTest {
     }
   }
 
-  /** Red when the pause is waited for. */
   @Test
   void flushesImmediatelyWhenAskedTo() {
     try (LsmStore store = LsmStore.open(disk.getPath("/db"), options(SeededRandom.of(1)))) {
@@ -161,7 +160,6 @@ class FullDiskTest {
     }
   }
 
-  /** Red when the segment behind the batch is opened after that is in the log. */
   @Test
   void aLargeBatchThatCannotRollTheLogDoesNotFailTheStore() {
     try (LsmStore store = LsmStore.open(disk.getPath("/db"), options(SeededRandom.of(1)))) {
@@ -181,7 +179,6 @@ class FullDiskTest {
     }
   }
 
-  /** Red when only a write that succeeds has the memtable flushed that it found full. */
   @Test
   void flushesAFullMemTableThoughTheNextWriteFindsNoSpace() {
     try (LsmStore store = openForLongValues()) {
@@ -202,7 +199,6 @@ class FullDiskTest {
     }
   }
 
-  /** Red when the log is fsynced only if there is space for what is not in it. */
   @Test
   void closeSyncsTheLogEvenOnAFullDisk() {
     LsmStore store = LsmStore.open(disk.getPath("/db"), options(SeededRandom.of(1)));

@@ -53,7 +53,6 @@ class GetAllTest {
     }
   }
 
-  /** Red when the value of any entry is returned, or that of a table though a memtable has one. */
   @Test
   void returnsWhatSingleLookupsReturn() {
     LsmOptions options =

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.lsm.generated.StoreModel;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.state.Maintenance;
 import io.ashlar.testkit.files.CrashFileSystem;
@@ -96,10 +97,6 @@ class LifeCycleTest {
     }
   }
 
-  /**
-   * Red when only tables count: what is in the log is then taken for the log of a new store, and
-   * deleted if it does not begin with the first segment.
-   */
   @Test
   void doesNotCreateAStoreOverALogWithoutAManifest() throws IOException {
     LsmStore.open(directory, small().build()).close();
@@ -160,11 +157,6 @@ class LifeCycleTest {
     }
   }
 
-  /**
-   * Red when a writer's time begins again whenever others have taken the space that a flush has
-   * made. All happens while a small write holds the lock of the log: the flush, and then the others
-   * queue up for the lock before the writer does.
-   */
   @Test
   void stalledWriteTimesOutDespiteIntermittentProgress() throws Exception {
     AtomicLong passed = new AtomicLong();
@@ -279,7 +271,6 @@ class LifeCycleTest {
     }
   }
 
-  /** Red when the interrupt ends the wait for the last flush. */
   @Test
   void keepsUnloggedWritesWhenAnInterruptedThreadClosesIt() {
     AtomicBoolean isClosed = new AtomicBoolean();
@@ -324,10 +315,7 @@ class LifeCycleTest {
     LsmStore.open(directory, options).close();
   }
 
-  /**
-   * They look like any other {@code *.log}: a backup leaves them out, a user tidies up. Red when
-   * the manifest does not say how much of a log a closed store has.
-   */
+  /** They look like any other {@code *.log}: a backup leaves them out, a user tidies up. */
   @Test
   void detectsTheMissingLogOfAClosedStore() throws IOException {
     try (LsmStore store = LsmStore.open(directory, small().build())) {
@@ -355,7 +343,6 @@ class LifeCycleTest {
     }
   }
 
-  /** Red when an empty batch is not written at all. */
   @Test
   void anEmptyBatchMakesEarlierWritesDurable() {
     try (LsmStore store = LsmStore.open(directory, small().build())) {
@@ -442,7 +429,6 @@ class LifeCycleTest {
     engine.close();
   }
 
-  /** Red when a memtable that is begun in between is left out, though the number covers it. */
   @Test
   void anIteratorSeesAllWritesUpToItsSequenceNumber() {
     Engine engine = new Engine(directory, small().build());

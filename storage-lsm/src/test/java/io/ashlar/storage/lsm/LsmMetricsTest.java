@@ -10,7 +10,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LsmMetricsTest {
-  /** Red when a lookup counts nothing, or all that it passes by. */
   @Test
   void reportsBloomFilterEffectiveness() {
     LsmOptions options = LsmOptions.builder().memoryBytes(8 << 20).executor(Runnable::run).build();
@@ -30,7 +29,6 @@ class LsmMetricsTest {
     }
   }
 
-  /** Red when only keys that are looked up one by one count. */
   @Test
   void countsTablesThatGetAllSkips() {
     LsmOptions options = LsmOptions.builder().memoryBytes(8 << 20).executor(Runnable::run).build();

@@ -60,7 +60,6 @@ class LsmOptionsTest {
         .isThrownBy(() -> StallPolicy.maxWait(Duration.ofMillis(-1)));
   }
 
-  /** Red when a store is made with an order whose name no caller can give again. */
   @Test
   void rejectsAnUnnamedComparatorOrMergeOperator() {
     assertThatIllegalArgumentException()
@@ -88,7 +87,6 @@ class LsmOptionsTest {
     }
   }
 
-  /** Red when blocks are written that are read by another codec of the same number. */
   @Test
   void rejectsACustomCodecWithABuiltInId() {
     assertThatIllegalArgumentException()

@@ -66,8 +66,7 @@ class LsmStorePitfallsTest {
    */
   @Test
   void aTombstoneIsNotDroppedAboveOlderData() {
-    int keys =
-        Integer.getInteger("ashlar.lsm.issue178.keys", Tier.select(20_000, 20_000, 1_100_000));
+    int keys = Tier.select(20_000, 20_000, 1_100_000);
     store.close();
     store =
         LsmStore.open(
@@ -124,10 +123,6 @@ class LsmStorePitfallsTest {
     }
   }
 
-  /**
-   * Red when a batch that is too large for a memtable is not copied: the next one is written into
-   * the same array.
-   */
   @Test
   void aCallerMayChangeTheArraysAfterwards() {
     store.close();
@@ -143,7 +138,6 @@ class LsmStorePitfallsTest {
     assertThat(store.get(new byte[] {7})).isEqualTo(new byte[3000]);
   }
 
-  /** Red when an iterator on its way back takes what the operator returned for its own buffer. */
   @Test
   void aMergeOperatorMayReturnASharedArray() {
     byte[] shared = {1, 2, 3};
@@ -332,7 +326,6 @@ class LsmStorePitfallsTest {
     assertThat(store.get(KEY)).isEqualTo(OLD);
   }
 
-  /** Red when a compaction that finds no space ends all writing: there may be some for that. */
   @Test
   void aCompactionThatFindsNoSpaceStopsNoWriter() {
     store.put(KEY, OLD);
@@ -370,10 +363,7 @@ class LsmStorePitfallsTest {
     assertThat(store.get(KEY)).isEqualTo(NEW);
   }
 
-  /**
-   * Queues are emptied from the front; RocksDB's issue 10300 tells of seeks 600 times slower. Red
-   * when iterators note nothing.
-   */
+  /** Queues are emptied from the front; RocksDB's issue 10300 tells of seeks 600 times slower. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aSeekDoesNotWalkThroughDeletedKeysTwice(boolean flushed) {
@@ -411,7 +401,6 @@ class LsmStorePitfallsTest {
     assertThat(firstKey()).as("a key written again is seen").isEqualTo(key(1717));
   }
 
-  /** Red when a memtable is flushed only when it is full. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aSeekDoesNotScanADeletedRangeIndefinitely(boolean isWritten) {
@@ -507,7 +496,6 @@ class LsmStorePitfallsTest {
     }
   }
 
-  /** Red when a range is merged from top to bottom at once: nearly all files overlap some other. */
   @Test
   void aSmallRangeIsCompactedWithoutTheRestOfTheStore() {
     store.close();

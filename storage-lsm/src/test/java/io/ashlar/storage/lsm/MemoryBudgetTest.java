@@ -50,7 +50,6 @@ class MemoryBudgetTest {
     return stats.memTableBytes() + stats.indexBytes();
   }
 
-  /** Red when each store makes a cache of its own. */
   @Test
   void twoStoresTakeNoMoreThanOneBudget() {
     try (LsmStore one = open("one");
@@ -81,7 +80,6 @@ class MemoryBudgetTest {
     }
   }
 
-  /** Red when what iterators keep is not counted: a flushed memtable, and what they read ahead. */
   @Test
   void theCacheShrinksForOpenIterators() {
     try (LsmStore store = open("one")) {

@@ -65,7 +65,6 @@ class RepairTest {
     }
   }
 
-  /** Red when a table of which nothing is left ends the repair. */
   @Test
   void recoversTheOtherTablesWhenOneIsDestroyed() throws IOException {
     Path lost = table();

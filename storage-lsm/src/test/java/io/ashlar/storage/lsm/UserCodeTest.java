@@ -90,7 +90,6 @@ class UserCodeTest {
     return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
   }
 
-  /** Red when a key is not compared before it is in the log: no caller can open the store again. */
   @Test
   void aKeyThatTheComparatorCannotCompareIsRejected() {
     LsmOptions options = small().comparator(new ByNumber()).build();
@@ -110,7 +109,6 @@ class UserCodeTest {
     }
   }
 
-  /** Red when the store takes the user's word for it: a flush then drops one of them. */
   @Test
   void differentKeysThatCompareAsEqualStayDistinct() {
     LsmOptions options = small().comparator(new IgnoringCase()).build();
@@ -131,7 +129,6 @@ class UserCodeTest {
     }
   }
 
-  /** Red when a write that fails behind the log is not told of: the next one waits for it. */
   @Test
   @Timeout(60)
   void aThrowingComparatorLeavesNoWriterWaiting() {
@@ -154,7 +151,6 @@ class UserCodeTest {
     }
   }
 
-  /** Red when what an operator throws ends a flush, and with it all writing. */
   @Test
   void anInvalidOperandAffectsOnlyItsOwnKey() {
     LsmOptions options = small().mergeOperator(SUM).build();

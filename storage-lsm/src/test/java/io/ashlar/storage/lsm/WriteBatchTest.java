@@ -12,6 +12,7 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.time.Instant;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WriteBatchTest {
@@ -82,6 +83,7 @@ class WriteBatchTest {
   /**
    * The reader is also used on what a log holds; a wrong length must not make it read elsewhere.
    */
+  @Tag("generated")
   @Seeds(200)
   void neverReadsBeyondACorruptedBatch(SeededRandom random) {
     WriteBatch batch = new WriteBatch();

@@ -13,15 +13,15 @@ class WriteThrottleTest {
   private static final int MILLISECOND = 1_000_000;
 
   private long now = 1_000_000_000;
-  private final WriteThrottle pace = new WriteThrottle(() -> now, nanos -> now += nanos);
+  private final WriteThrottle throttle = new WriteThrottle(() -> now, nanos -> now += nanos);
 
   /** Makes a byte of background work cost a nanosecond. */
   private void learnTheCost() {
     for (int i = 0; i < 100; i++) {
-      flush(pace);
+      flush(throttle);
     }
-    pace.press(0.5);
-    pace.await(MILLISECOND, StallPolicy.block()); // Takes what is left of the time before.
+    throttle.press(0.5);
+    throttle.await(MILLISECOND, StallPolicy.block()); // Takes what is left of the time before.
   }
 
   private void flush(WriteThrottle told) {
@@ -33,10 +33,10 @@ class WriteThrottleTest {
 
   /** How long a large write would have to wait for each of its bytes. */
   private double nanosForAByte() {
-    pace.press(0.5);
+    throttle.press(0.5);
     int bytes = 1000 * MEGABYTE;
     return catchThrowableOfType(
-                WriteStallException.class, () -> pace.await(bytes, StallPolicy.failFast()))
+                WriteStallException.class, () -> throttle.await(bytes, StallPolicy.failFast()))
             .retryAfter()
             .toNanos()
         / (double) bytes;
@@ -44,14 +44,14 @@ class WriteThrottleTest {
 
   private long nanosToWrite(int bytes) {
     long begin = now;
-    pace.await(bytes, StallPolicy.block());
+    throttle.await(bytes, StallPolicy.block());
     return now - begin;
   }
 
   @Test
   void stallsNoWriterWithoutPressure() {
     learnTheCost();
-    pace.press(0);
+    throttle.press(0);
 
     assertThat(nanosToWrite(MEGABYTE)).isZero();
   }
@@ -59,7 +59,7 @@ class WriteThrottleTest {
   @Test
   void throttlesWritersToTheBackgroundRateAtHalfPressure() {
     learnTheCost();
-    pace.press(0.5);
+    throttle.press(0.5);
 
     assertThat((double) nanosToWrite(MEGABYTE)).isCloseTo(MEGABYTE, within(MEGABYTE / 100.0));
   }
@@ -69,7 +69,7 @@ class WriteThrottleTest {
     learnTheCost();
     long last = 0;
     for (double pressure = 0.05; pressure < 1.2; pressure += 0.05) {
-      pace.press(pressure);
+      throttle.press(pressure);
       long next = nanosToWrite(10 * MEGABYTE);
 
       assertThat(next).isGreaterThanOrEqualTo(last);
@@ -81,7 +81,7 @@ class WriteThrottleTest {
   @Test
   void accumulatesShortDelays() {
     learnTheCost();
-    pace.press(0.5);
+    throttle.press(0.5);
     long begin = now;
 
     int waited = 0;
@@ -91,11 +91,10 @@ class WriteThrottleTest {
 
     assertThat(waited).isBetween(1, 20);
     assertThat((double) now - begin).isCloseTo(1_000_000, within(100_000.0));
-    assertThat(pace.delayedWrites()).isEqualTo(waited);
-    assertThat(pace.delayedNanos()).isEqualTo(now - begin);
+    assertThat(throttle.delayedWrites()).isEqualTo(waited);
+    assertThat(throttle.delayedNanos()).isEqualTo(now - begin);
   }
 
-  /** Red when what was reserved under pressure stays reserved when that is gone. */
   @Test
   void stallsNoWriterLongerThanThePressureLasts() {
     WriteThrottle[] self = new WriteThrottle[1];
@@ -134,34 +133,29 @@ class WriteThrottleTest {
     assertThat((double) now - begin).isCloseTo(10_000_000, within(200_000.0));
   }
 
-  /** Red when a compaction counts as a whole where it ends: writers were slowed down 60 times. */
   @Test
   void spreadsTheCostOfALongCompactionOverConcurrentWriters() {
     learnTheCost();
-    pace.begin();
+    throttle.begin();
     for (int i = 0; i < 100; i++) {
-      flush(pace);
+      flush(throttle);
     }
     assertThat(nanosForAByte()).isCloseTo(2, within(0.01));
 
-    pace.end();
-    flush(pace);
+    throttle.end();
+    flush(throttle);
 
     assertThat(nanosForAByte()).isLessThan(2);
   }
 
-  /**
-   * Red when the first thread that writes after a long compaction of an idle store has to pay for
-   * it.
-   */
   @Test
   void idleCompactionsBarelyAffectTheCostEstimate() {
     learnTheCost();
-    pace.begin();
+    throttle.begin();
     now += 1000L * MEGABYTE;
-    pace.end();
+    throttle.end();
 
-    flush(pace);
+    flush(throttle);
 
     assertThat(nanosForAByte()).isLessThan(2);
   }
@@ -169,10 +163,10 @@ class WriteThrottleTest {
   @Test
   void rejectsAWriteThatWouldWaitTooLong() {
     learnTheCost();
-    pace.press(0.5);
+    throttle.press(0.5);
     StallPolicy policy = StallPolicy.maxWait(Duration.ofNanos(MEGABYTE / 2));
 
-    assertThatThrownBy(() -> pace.await(MEGABYTE, policy))
+    assertThatThrownBy(() -> throttle.await(MEGABYTE, policy))
         .isInstanceOfSatisfying(
             WriteStallException.class,
             e -> assertThat(e.retryAfter()).isBetween(Duration.ofMillis(1), Duration.ofMillis(2)));

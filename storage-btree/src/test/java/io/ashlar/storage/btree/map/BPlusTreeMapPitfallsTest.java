@@ -365,7 +365,6 @@ class BPlusTreeMapPitfallsTest {
     lenient.verify();
   }
 
-  // Red when BPlusTreeMap.remove does not clear the map after its last key.
   @Test
   void emptiedMapAcceptsKeysOfAnotherClass() {
     BPlusTreeMap<Object, Integer> map = new BPlusTreeMap<>();

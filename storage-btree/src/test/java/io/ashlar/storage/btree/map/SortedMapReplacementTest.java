@@ -33,7 +33,6 @@ class SortedMapReplacementTest {
     keys.subList(0, 4_000).forEach(map::remove);
   }
 
-  /** Red when entries are looked up again by their keys: the test does not end. */
   @Test
   void allOperationsTerminateWithAnInconsistentComparator() {
     NavigableMap<Integer, Integer> map = new BPlusTreeMap<>(OVERFLOWING);
@@ -76,7 +75,6 @@ class SortedMapReplacementTest {
     }
   }
 
-  /** Red when a stream begins by counting its elements. */
   @Test
   void theFirstElementOfARangeTakesNoLongerInALargeMap() {
     Counting comparator = new Counting();
@@ -128,7 +126,6 @@ class SortedMapReplacementTest {
     }
   }
 
-  /** Red when an exclusive end of a view is not allowed as the exclusive end of a view of it. */
   @Test
   void viewsOfViewsHaveTheBoundsOfATreeMap() {
     NavigableMap<Integer, Integer> expected = new TreeMap<>();

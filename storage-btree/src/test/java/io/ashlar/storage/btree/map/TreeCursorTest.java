@@ -22,7 +22,6 @@ class TreeCursorTest {
     return map;
   }
 
-  // Red when a cursor expects the modifications of now instead of those of its span.
   @Test
   void failsWhenTheMapChangesAfterASplitOfItsSpliterator() {
     BPlusTreeMap<Integer, Integer> map = mapOf(1_000);
@@ -37,7 +36,6 @@ class TreeCursorTest {
         .isInstanceOf(ConcurrentModificationException.class);
   }
 
-  // Red when forEachRemaining looks for modifications once a leaf.
   @Test
   void failsWhenAnActionRemovesUnvisitedEntries() {
     for (int entries : new int[] {2, 20, 64, 500}) {
@@ -48,7 +46,6 @@ class TreeCursorTest {
     }
   }
 
-  // Red when remove() looks for the next key with the comparator.
   @Test
   void iteratorStaysConsistentWhenTheComparatorThrowsDuringRemove() {
     for (int comparisons = 0; comparisons < 12; comparisons++) {

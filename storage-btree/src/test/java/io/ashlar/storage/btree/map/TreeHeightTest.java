@@ -2,6 +2,8 @@ package io.ashlar.storage.btree.map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -14,8 +16,10 @@ class TreeHeightTest {
     int records = 200 * 200 * 199;
     BPlusTreeMap<Integer, String> map =
         BPlusTreeMap.builder().order(200).leafCapacity(199).compact().build();
+    Iterable<Map.Entry<Integer, String>> ascending =
+        () -> IntStream.range(0, records).mapToObj(key -> Map.entry(key, "")).iterator();
 
-    map.bulkLoad(BPlusTreeMapExampleTest.ascending(records), 1);
+    map.bulkLoad(ascending, 1);
 
     assertThat(map).hasSize(7_960_000);
     assertThat(map.tree.height).isEqualTo(3);

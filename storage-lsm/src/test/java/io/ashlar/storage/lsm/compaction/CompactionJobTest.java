@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class CompactionJobTest {
   private final MemoryTables tables = new MemoryTables();
   private final List<Long> snapshots = new ArrayList<>();
-  private final List<Long> pace = new ArrayList<>();
+  private final List<Long> reported = new ArrayList<>();
   private Version version = Version.empty(4, Entry.ORDER);
 
   private final CompactionJob job =
@@ -30,7 +30,7 @@ class CompactionJobTest {
           () -> snapshots.stream().mapToLong(Long::longValue).toArray(),
           () -> 7,
           null,
-          pace::add);
+          reported::add);
 
   private void add(int level, FileMetadata... files) {
     VersionEdit.Builder edit = VersionEdit.builder();
@@ -72,7 +72,6 @@ class CompactionJobTest {
     assertThat(job.flush(List.of(), List.of(), () -> false).build().added()).isEmpty();
   }
 
-  /** Red when a file may end between two versions of a key. */
   @Test
   void oneUserKeyIsNeverSplitOverTwoFiles() {
     snapshots.addAll(IntStream.range(0, 20).mapToObj(Long::valueOf).toList());
@@ -86,7 +85,6 @@ class CompactionJobTest {
     assertThat(entries(1, 1)).containsExactly(put("c", 21, ""));
   }
 
-  /** Red when each file gets the whole range. */
   @Test
   void rangeTombstoneIsTruncatedToFileBounds() {
     add(2, tables.add(List.of(put("b", 1, ""), put("n", 2, ""), put("y", 3, ""))));
@@ -109,7 +107,6 @@ class CompactionJobTest {
     return Entry.text(key, 0, key.length);
   }
 
-  /** Red when the job reads the list of snapshots when it is made, or before it has its files. */
   @Test
   void snapshotsAreReadAfterTheInputIsFixed() {
     add(0, tables.add(List.of(put("a", 1, ""))), tables.add(List.of(put("a", 9, ""))));
@@ -186,8 +183,8 @@ class CompactionJobTest {
 
     merge(0, 1, 1, 150_000);
 
-    assertThat(pace).hasSize(4);
-    assertThat(pace.stream().mapToLong(Long::longValue).sum()).isEqualTo(version.bytes());
+    assertThat(reported).hasSize(4);
+    assertThat(reported.stream().mapToLong(Long::longValue).sum()).isEqualTo(version.bytes());
   }
 
   @Test

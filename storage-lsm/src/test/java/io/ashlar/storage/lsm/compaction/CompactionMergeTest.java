@@ -150,7 +150,6 @@ class CompactionMergeTest {
         .containsExactly(put("a", 7, ""), put("a", 5, ""), put("a", 2, ""));
   }
 
-  /** Red when the tombstone is not held against what lies outside of the merge. */
   @Test
   void tombstoneIsNotDroppedAboveOlderData() {
     assertThat(merging().olderEverywhere().of(delete("a", 3), put("a", 1, "")))
@@ -198,7 +197,6 @@ class CompactionMergeTest {
         .containsExactly("a-z@5", "c-p@3");
   }
 
-  /** Red when a value that has ended is dropped and leaves nothing behind. */
   @Test
   void expiredValueDoesNotResurrectAnOlderValue() {
     assertThat(merging().olderEverywhere().at(100).of(putUntil("a", 3, 100, "short")))
@@ -209,7 +207,6 @@ class CompactionMergeTest {
         .containsExactly(putUntil("a", 3, 100, "short"));
   }
 
-  /** Red when an ended value is kept as it was, or dropped, instead of being deleted. */
   @Test
   void clockGoingBackResurrectsNothing() {
     Entry[] onceEnded =
@@ -285,7 +282,6 @@ class CompactionMergeTest {
     assertThat(left).hasSizeLessThan(2000);
   }
 
-  /** Red when only deeper levels are looked at. */
   @Test
   void olderEntriesMayLieInTheSameLevelAndInLevelZero() {
     Version version =

@@ -27,9 +27,10 @@ import org.junit.jupiter.api.Tag;
  * A store in small: random writes, flushes, snapshots and compactions by every strategy, compared
  * after each compaction with the history of all writes, which forgets nothing. Values are unique,
  * so that an older one never passes for the right one. Up to three compactions are in progress at a
- * time, and end in any order. Red when a strategy does not ask which files are busy.
+ * time, and end in any order.
  */
 @Tag("ci")
+@Tag("generated")
 class CompactionModelTest {
   private static final int KEYS = 24;
   private static final int STEPS = 400;

@@ -116,7 +116,6 @@ class StrategyTest {
     assertThat(tree.version().level(0)).hasSizeLessThan(SHAPE.runs());
   }
 
-  /** Red when small files in lower levels are left alone, as those of an older version of ours. */
   @Test
   void leveledMergesSmallNeighboursWithinALevel() {
     VersionEdit.Builder edit = VersionEdit.builder();
@@ -134,7 +133,7 @@ class StrategyTest {
     assertThat(new Leveled(SHAPE).pick(version, file -> file.number() % 4 == 0)).isNull();
   }
 
-  /** While compactions lag behind and levels come and go. Red when debt counts whole levels. */
+  /** While compactions lag behind and levels come and go. */
   @ParameterizedTest
   @ValueSource(strings = {"leveled", "tiered"})
   void pendingBytesDoNotJump(String name) {
@@ -234,10 +233,6 @@ class StrategyTest {
     assertThat(new Leveled(SHAPE).pick(version, file -> file.number() == 3)).isNull();
   }
 
-  /**
-   * Red when a file that overlaps nothing is always renamed: its tombstones would stay
-   * indefinitely.
-   */
   @Test
   void filesWithTombstonesAreNotTriviallyMovedToTheLastLevel() {
     FileMetadata deletes = SomeFiles.file(1, 1, file(1, "a", "b").keys(), 100, 0);

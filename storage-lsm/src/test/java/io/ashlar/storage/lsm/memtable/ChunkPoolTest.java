@@ -32,7 +32,6 @@ class ChunkPoolTest {
     assertThat(pool.idleBytes()).isEqualTo(ChunkPool.CHUNK_BYTES);
   }
 
-  /** Red when what writes of another kind have left stays alongside all that is in use now. */
   @Test
   void dropsAPooledChunkForEachNewAllocation() {
     ChunkPool pool = new ChunkPool(1 << 20);

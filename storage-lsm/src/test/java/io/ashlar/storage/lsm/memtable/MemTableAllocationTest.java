@@ -41,7 +41,6 @@ class MemTableAllocationTest {
     assertThat(allocated).isLessThan(ENTRIES);
   }
 
-  /** Red when a lookup makes anything, such as a path to the entry. */
   @Test
   void getsWithoutGarbage() {
     MemTable table = new MemTable(KeyComparator.bytewise(), allocator);

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 
+@Tag("generated")
 class MemTableFilterTest {
   private static final int KEYS = 60_000;
 
@@ -38,7 +40,6 @@ class MemTableFilterTest {
     assertThat(random.longs(KEYS).filter(keys::mayContain).count()).isLessThan(KEYS / 50);
   }
 
-  /** Red when a recycled chunk is not cleared. */
   @Seeds(1)
   void startsEmptyInRecycledMemory(SeededRandom random) {
     MemTableFilter first = new MemTableFilter(allocator, 0);

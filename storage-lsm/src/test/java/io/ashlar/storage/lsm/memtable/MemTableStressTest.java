@@ -25,11 +25,12 @@ import org.junit.jupiter.api.Tag;
  * bytes.
  */
 @Tag("jdk")
+@Tag("generated")
 class MemTableStressTest {
   private static final KeyComparator ORDER = KeyComparator.bytewise();
   private static final int WRITERS = 3;
-  private static final int ENTRIES = Integer.getInteger("ashlar.memtable.entries", 15_000);
-  private static final int GENERATIONS = Integer.getInteger("ashlar.memtable.generations", 300);
+  private static final int ENTRIES = 15_000;
+  private static final int GENERATIONS = 300;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -68,10 +69,7 @@ class MemTableStressTest {
     assertThat(walked).isEqualTo(WRITERS * ENTRIES);
   }
 
-  /**
-   * Tables come and go, all in the same few chunks, while readers look at them. Red when a retired
-   * table's memory is recycled although a reader has acquired it.
-   */
+  /** Tables come and go, all in the same few chunks, while readers look at them. */
   @Seeds(1)
   void readsNoOtherTablesBytesWhileChunksAreRecycled(SeededRandom random)
       throws InterruptedException, ExecutionException {

@@ -117,7 +117,6 @@ class MemTableTest {
     assertThat(forwards(table)).containsExactly("k@1=v");
   }
 
-  /** A pitfall. Red when heads or links are compared as signed numbers. */
   @Test
   void comparesBytesAsUnsigned() {
     byte[] keys = {(byte) 0xFF, 0x7F, (byte) 0x80, 0x00};
@@ -200,7 +199,6 @@ class MemTableTest {
     assertThat(table.bytes()).isGreaterThanOrEqualTo(ChunkPool.CHUNK_BYTES);
   }
 
-  /** Red when a filter is never smaller than a chunk: such a table would be full from the start. */
   @Test
   void smallTableKeepsMostOfItsMemoryForEntries() {
     long size = 64 << 10;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
  * so that heads and links seldom decide alone.
  */
 @Tag("ci")
+@Tag("generated")
 class MemoryRunModelTest {
   private static final byte[] BYTES = {0, 1, 0x7F, (byte) 0x80, (byte) 0xFF};
   private static final int KEYS = 300;

@@ -7,6 +7,7 @@ import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PartialKeysTest {
@@ -22,7 +23,7 @@ class PartialKeysTest {
     assertThat(of(partialKeys, "zebra")).isEqualTo(-1);
   }
 
-  /** Red when a key that lacks the prefix is treated as one that has it. */
+  @Tag("generated")
   @Seeds(3)
   void neverContradictTheOrderOfKeys(SeededRandom random) {
     for (int i = 0; i < 2_000; i++) {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Param(name = "trailer", gen = IntGen.class, conf = "1:9")
 @Isolated("Lincheck changes the code of classes that others use.")
 @Tag("ci")
+@Tag("generated")
 public class SkipListLincheckTest {
   private final SkipList list =
       new SkipList(KeyComparator.bytewise(), new MemTableAllocator(new ChunkPool(0)));

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyComparatorTest {
   private final KeyComparator order = KeyComparator.bytewise();
 
+  @Tag("generated")
   @Seeds(3)
   void headsAreConsistentWithTheKeyOrder(SeededRandom random) {
     for (int i = 0; i < 1_000; i++) {
@@ -28,6 +30,7 @@ class KeyComparatorTest {
   }
 
   /** Keys of every length, from below a word to beyond the JDK's vectors, inside larger arrays. */
+  @Tag("generated")
   @Seeds(3)
   void ordersLikeTheJdk(SeededRandom random) {
     for (int i = 0; i < 20_000; i++) {

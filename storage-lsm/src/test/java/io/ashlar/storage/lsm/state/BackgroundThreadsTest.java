@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class BackgroundThreadsTest {
-  /** Red when one failure ends all further runs: an idle store would never be merged again. */
   @Test
   void repeatingTaskRunsAgainAfterAFailure() throws InterruptedException {
     CountDownLatch runs = new CountDownLatch(3);

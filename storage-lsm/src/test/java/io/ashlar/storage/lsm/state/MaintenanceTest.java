@@ -107,7 +107,6 @@ class MaintenanceTest {
     assertThat(done).containsExactly("later", "urgent", "urgent");
   }
 
-  /** Red when the thread that takes up a job does not have another task look for more. */
   @Test
   void runsAsManyConcurrentJobsOfAKindAsItAllows() {
     later.left = 5;
@@ -147,7 +146,6 @@ class MaintenanceTest {
         .hasMessageContaining("no space");
   }
 
-  /** Red when a task that found no memory is still counted: soon no other one is submitted. */
   @Test
   void looksForWorkAgainAfterAShortageOfMemory() {
     urgent.left = 1;

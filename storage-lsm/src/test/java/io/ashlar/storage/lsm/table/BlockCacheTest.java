@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -170,6 +171,7 @@ class BlockCacheTest {
   }
 
   /** Four threads read, close and reopen files while a fifth watches the bound. */
+  @Tag("generated")
   @Seeds(3)
   void neverExceedsItsBoundUnderFourThreads(SeededRandom random) throws Exception {
     long capacity = 9 << 20;

@@ -9,6 +9,7 @@ import io.ashlar.storage.lsm.entry.KeyHash;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BloomFilterTest {
@@ -51,6 +52,7 @@ class BloomFilterTest {
     return rate;
   }
 
+  @Tag("generated")
   @Seeds(10)
   void hasNoFalseNegativesAtAnySize(SeededRandom random) {
     long[] hashes = random.longs(random.nextInt(1, 3000)).toArray();

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Our decoder against that of lz4-java. */
@@ -21,6 +22,7 @@ class Lz4DecoderTest {
   /** Bytes around the target that must not change. */
   private static final int MARGIN = 9;
 
+  @Tag("generated")
   @Seeds(10)
   void decompressesTheOutputOfEveryCompressor(SeededRandom random) {
     for (int i = 0; i < CASES / 10; i++) {
@@ -37,6 +39,7 @@ class Lz4DecoderTest {
    * What the reference rejects is rejected. The reverse does not hold: it lets a match point at
    * itself (distance 0), which the format forbids.
    */
+  @Tag("generated")
   @Seeds(10)
   void corruptInputIsRejectedOrDecodedLikeTheReference(SeededRandom random) {
     for (int i = 0; i < CASES; i++) {

@@ -32,6 +32,7 @@ class Lz4EncoderTest {
     assertThat(unpack(packed, source.length)).isEqualTo(source);
   }
 
+  @Tag("generated")
   @Seeds(10)
   void isReadByEveryDecoder(SeededRandom random) {
     for (int i = 0; i < CASES / 10; i++) {
@@ -47,6 +48,7 @@ class Lz4EncoderTest {
     }
   }
 
+  @Tag("generated")
   @Seeds(10)
   void compressedSizeIsWithinTenPercentOfTheReference(SeededRandom random) {
     int own = 0;
@@ -60,7 +62,7 @@ class Lz4EncoderTest {
     assertThat(own).isLessThan(reference + reference / 10);
   }
 
-  /** A distance has two bytes. Red when a match may lie further away. */
+  /** A distance has two bytes. */
   @Test
   void ignoresMatchesBeyondTheMaximumDistance() {
     byte[] phrase = "the quick brown fox jumps over the lazy dog".getBytes(UTF_8);

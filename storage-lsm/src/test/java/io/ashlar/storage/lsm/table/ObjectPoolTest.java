@@ -20,7 +20,6 @@ class ObjectPoolTest {
     assertThat(spares.take()).isNull();
   }
 
-  /** Red when threads look at their own places only: each virtual thread would leave an object. */
   @Test
   void givesAnObjectToAnotherThread() throws InterruptedException {
     Object object = new Object();

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Whatever happens to a file, a table returns the correct value or reports that it is corrupted.
  */
 @Tag("ci")
+@Tag("generated")
 class TableCorruptionTest {
   private static final TableOptions OPTIONS =
       SampleTable.options().withBlockBytes(256).withUniqueId(0xABCDL);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tables of random shape and content against a sorted list of the same entries. */
 @Tag("ci")
+@Tag("generated")
 class TableModelTest {
   private static final int TABLES = Tier.select(2, 3, 200);
   private static final CompressionCodec[] CODECS = {Codecs.none(), Codecs.lz4(), Codecs.zstd(1)};

@@ -243,7 +243,6 @@ class TableTest {
     }
   }
 
-  /** Red when buffers are kept whatever their size. */
   @Test
   void leavesNoLargeBuffersToTheNextTable() {
     TableBuffers buffers = new TableBuffers();

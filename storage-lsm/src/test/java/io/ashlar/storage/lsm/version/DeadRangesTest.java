@@ -7,6 +7,7 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeadRangesTest {
@@ -58,7 +59,6 @@ class DeadRangesTest {
     assertThat(around("b", 9)).isNull();
   }
 
-  /** Red when writers do not tell searches. */
   @Test
   void endsASearchBeforeAKeyWrittenMeanwhile() {
     DeadRanges.Search search = dead.search(Entry.bytes("b"));
@@ -103,6 +103,7 @@ class DeadRangesTest {
     assertThat(around("b", 9)).isEqualTo("b-g");
   }
 
+  @Tag("generated")
   @Seeds(50)
   void neverHidesAValue(SeededRandom random) {
     DeadRanges ranges = new DeadRanges(Entry.ORDER, 5);

@@ -118,6 +118,7 @@ class ManifestTest {
    * appended, without the fsync of the manifest, and without that of the directory after CURRENT
    * was replaced.
    */
+  @Tag("generated")
   @Seeds(3)
   @Tag("ci")
   void manifestNeverNamesATableBeforeItAndItsNameAreDurable(SeededRandom random) {
@@ -172,7 +173,6 @@ class ManifestTest {
     }
   }
 
-  /** Red when numbers go on from the greatest one that an edit or a file in the directory has. */
   @Test
   void fileNumberIsNotReusedAfterACrash() {
     Manifest manifest = Manifest.create(directory, Entry.ORDER, null);
@@ -333,7 +333,6 @@ class ManifestTest {
     }
   }
 
-  /** Red when the new CURRENT file is created only after the old manifest was closed. */
   @Test
   void staysUsableIfTheNextCurrentFileCannotBeCreated() {
     String longKey = "z".repeat(60_000);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MergingCursorTest {
@@ -46,7 +47,6 @@ class MergingCursorTest {
     assertThat(merged.isValid()).isFalse();
   }
 
-  /** Red when the other sources do not seek where the cursor turns around. */
   @Test
   void iteratorDirectionSwitchShowsNoOtherVersion() {
     Cursor newer = new ListCursor(List.of(put("b", 9, "new"), put("d", 8, "")));
@@ -103,7 +103,6 @@ class MergingCursorTest {
     }
   }
 
-  /** Red when what was written meanwhile is taken for what lies before. */
   @Test
   void seeksBackwardCorrectlyDuringConcurrentWrites() {
     List<Entry> before = List.of(put("b", 1, ""), put("e", 2, ""));
@@ -194,6 +193,7 @@ class MergingCursorTest {
     return new LevelCursor(Entry.ORDER, files, file -> new ListCursor(contents.get(file.number())));
   }
 
+  @Tag("generated")
   @Seeds(100)
   void walksLikeASortedListInBothDirections(SeededRandom random) {
     List<Source> sources = sources(random);
@@ -205,6 +205,7 @@ class MergingCursorTest {
     walk(merged, model, random);
   }
 
+  @Tag("generated")
   @Seeds(200)
   void hidesEntriesCoveredByVisibleRangeTombstones(SeededRandom random) {
     List<Source> sources = sources(random);

@@ -11,6 +11,7 @@ import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RangeTombstonesTest {
@@ -70,6 +71,7 @@ class RangeTombstonesTest {
     return tombstones.newestCoveringAll(KeyRange.closed(Entry.bytes(from), Entry.bytes(to)));
   }
 
+  @Tag("generated")
   @Seeds(50)
   void agreesWithAScanOfAllTombstones(SeededRandom random) {
     List<RangeTombstone> all = new ArrayList<>();
@@ -107,6 +109,7 @@ class RangeTombstonesTest {
         .isEqualTo(tombstones.fragments());
   }
 
+  @Tag("generated")
   @Seeds(50)
   void incrementalConstructionMatchesBulkConstruction(SeededRandom random) {
     List<RangeTombstone> all = new ArrayList<>();

@@ -10,6 +10,7 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class VersionTest {
@@ -107,6 +108,7 @@ class VersionTest {
   }
 
   /** Heads are equal for long common beginnings, and for all keys where the order knows none. */
+  @Tag("generated")
   @Seeds(20)
   void findsTheOnlyFileThatMayContainAKey(SeededRandom random) {
     KeyComparator order = random.nextInt(2) == 0 ? Entry.ORDER : new Headless();

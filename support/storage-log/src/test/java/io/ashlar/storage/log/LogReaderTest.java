@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.SeedRange;
 import io.ashlar.testkit.random.SeededRandom;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -64,7 +65,7 @@ class LogReaderTest {
   @ValueSource(booleans = {false, true})
   void followsALogThatGrowsRollsAndIsReopened(boolean mapped) {
     LogOptions options = mapped ? MAPPED : SMALL;
-    long seed = Long.getLong("ashlar.log.seed", 1);
+    long seed = SeedRange.selectOne(1);
     SeededRandom random = SeededRandom.of(seed);
     List<Integer> found = new ArrayList<>();
     int appended = 0;
@@ -116,7 +117,6 @@ class LogReaderTest {
     }
   }
 
-  /** Red when the segment of the position must exist, although no record after it was released. */
   @ParameterizedTest
   @ValueSource(ints = {0, 2})
   void continuesAfterAReleaseIfItHasCaughtUp(int spares) {
@@ -135,7 +135,6 @@ class LogReaderTest {
     }
   }
 
-  /** Red when the reader opens its file again, which then stays open. */
   @Test
   void rejectsReadsAfterClose() {
     try (WriteAheadLog log = open(SMALL)) {
@@ -186,7 +185,6 @@ class LogReaderTest {
     }
   }
 
-  /** Red when segments remain if the process ends before a release has deleted them. */
   @Test
   void beginsWithTheOldestRecordAfterAnInterruptedRelease() {
     Path path = disk.getPath("/log");
@@ -207,10 +205,7 @@ class LogReaderTest {
 
   // While other threads use the log
 
-  /**
-   * A record is appended during each operation of the reader in turn. Red when the reader looks for
-   * the end of the log first, and takes a record beyond that end for corruption.
-   */
+  /** A record is appended during each operation of the reader in turn. */
   @Test
   void findsARecordAppendedDuringNext() {
     LogOptions spacious = new LogOptions(false, 4096, 2); // No file grows.
@@ -239,10 +234,7 @@ class LogReaderTest {
     assertThat(operations).isGreaterThan(5);
   }
 
-  /**
-   * The reader has read the place of the record when the record is appended. Red when the reader
-   * then continues in the new segment, and takes the record for corruption.
-   */
+  /** The reader has read the place of the record when the record is appended. */
   @Test
   void findsARecordWhenTheLogRollsDuringNext() {
     try (WriteAheadLog log = open(disk.getPath("/log"), SMALL);
@@ -259,7 +251,7 @@ class LogReaderTest {
     }
   }
 
-  /** All segments end at the same offset. Red when the reader compares nothing else. */
+  /** All segments end at the same offset. */
   @Test
   void doesNotSilentlySkipConcurrentlyReleasedSegments() {
     try (WriteAheadLog log = open(disk.getPath("/log"), SMALL);
@@ -279,9 +271,7 @@ class LogReaderTest {
     }
   }
 
-  /**
-   * The file of a released segment is truncated if it is not reused. Red when that is corruption.
-   */
+  /** The file of a released segment is truncated if it is not reused. */
   @Test
   void rejectsARecordThatIsReleasedWhileItReadsTheSegment() {
     try (WriteAheadLog log = open(new LogOptions(false, 512, 0));
@@ -298,7 +288,7 @@ class LogReaderTest {
     }
   }
 
-  /** The whole record reaches the disk. Red when the reader returns it from memory. */
+  /** The whole record reaches the disk. */
   @Test
   void returnsNoRecordWhoseAppendHasFailed() {
     try (WriteAheadLog log = open(disk.getPath("/log"), SMALL);

@@ -12,16 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Logs whose records are texts. */
-final class Logs {
+public final class Logs {
   private Logs() {}
 
-  static long append(WriteAheadLog log, String record) {
+  public static long append(WriteAheadLog log, String record) {
     byte[] bytes = record.getBytes(UTF_8);
     return log.append(bytes, 0, bytes.length);
   }
 
   /** Returns a length with which the next record ends within a few bytes of the end of a block. */
-  static int lengthToEndOfBlock(WriteAheadLog log, SeededRandom random) {
+  public static int lengthToEndOfBlock(WriteAheadLog log, SeededRandom random) {
     int left =
         LogLayout.BLOCK_BYTES - (int) (LogPosition.offset(log.written()) % LogLayout.BLOCK_BYTES);
     int length = left - LogLayout.HEADER_BYTES - random.nextInt(-2, LogLayout.HEADER_BYTES + 3);
@@ -29,12 +29,12 @@ final class Logs {
   }
 
   /** Recovers a log that may be open: nothing in its directory is changed. */
-  static List<String> look(Path directory, long oldest, RecoveryMode mode) {
+  public static List<String> look(Path directory, long oldest, RecoveryMode mode) {
     return replay(StoreDirectory.readOnly(directory), oldest, mode);
   }
 
   /** Reads a log, and asserts that it does not even have a torn tail. */
-  static List<String> lookAtIntact(Path directory, long oldest) {
+  public static List<String> lookAtIntact(Path directory, long oldest) {
     RecoveryResult result =
         StoreLog.replay(
             StoreDirectory.readOnly(directory),
@@ -46,11 +46,11 @@ final class Logs {
     return look(directory, oldest, RecoveryMode.POINT_IN_TIME);
   }
 
-  static List<String> look(Path directory) {
+  public static List<String> look(Path directory) {
     return look(directory, 1, RecoveryMode.POINT_IN_TIME);
   }
 
-  static List<String> replay(StoreDirectory directory, long oldest, RecoveryMode mode) {
+  public static List<String> replay(StoreDirectory directory, long oldest, RecoveryMode mode) {
     List<String> records = new ArrayList<>();
     StoreLog.replay(
         directory,

@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class RecordKeysTest {
   private final StorageCodec<MessageKey> messages = StorageCodec.recordKeys(MessageKey.class);
   private final MessageKey message = new MessageKey("ann", Instant.ofEpochSecond(1, 2), -1);
 
+  @Tag("generated")
   @Seeds(value = 50, ci = 3, quick = 1)
   void bytesAgreeWithAComparatorForRandomShapes(SeededRandom random, @TempDir Path directory)
       throws Exception {

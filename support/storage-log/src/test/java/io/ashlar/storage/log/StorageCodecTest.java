@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 
 /** The codecs for numbers restore each value, and their bytes sort like the values. */
+@Tag("generated")
 class StorageCodecTest {
   @Seeds(1)
   void numbersKeepTheirOrder(SeededRandom random) {

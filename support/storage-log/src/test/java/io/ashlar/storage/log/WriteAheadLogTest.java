@@ -60,7 +60,6 @@ class WriteAheadLogTest {
 
   // Positions and sizes
 
-  /** Red when the position is not checked: the caller then fsyncs in an endless loop. */
   @Test
   @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void rejectsASyncBeyondTheLastRecord() {
@@ -71,7 +70,6 @@ class WriteAheadLogTest {
     }
   }
 
-  /** Red when each segment keeps its two descriptors until it is released. */
   @Test
   @EnabledOnOs(OS.LINUX)
   void durableSegmentsKeepNoFileOpen(@TempDir Path real) throws IOException {
@@ -373,7 +371,6 @@ class WriteAheadLogTest {
     }
   }
 
-  /** Red when a recovery takes what the file has of its earlier incarnation for records. */
   @Test
   void preparedSegmentIsNotPartOfTheLog() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {

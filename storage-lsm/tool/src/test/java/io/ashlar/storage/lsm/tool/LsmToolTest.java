@@ -131,7 +131,6 @@ class LsmToolTest {
     assertThat(picture).content().contains(">empty<").doesNotContain("NaN");
   }
 
-  /** Red when only tables count: a new store and an empty one look the same then. */
   @Test
   void showsEntriesThatAreOnlyInTheLog() {
     Path empty = temporary.resolve("empty");
@@ -141,9 +140,6 @@ class LsmToolTest {
     assertThat(run(0, "stats", directory.toString())).containsPattern("log +[1-9]\\d* +3");
   }
 
-  /**
-   * Red when the operator must be on the class path, which those of the README's examples are not.
-   */
   @Test
   void readsAStoreWhoseMergeOperatorIsUnknown() {
     MergeOperator last =
@@ -222,7 +218,6 @@ class LsmToolTest {
     }
   }
 
-  /** Red when the tool knows our own codecs only: such a store could not be repaired. */
   @Test
   void readsTablesCompressedWithACustomCodec() {
     Path packed = temporary.resolve("packed");

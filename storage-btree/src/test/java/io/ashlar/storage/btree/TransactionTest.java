@@ -1,0 +1,155 @@
+package io.ashlar.storage.btree;
+
+import static io.ashlar.storage.btree.Stores.tree;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.log.StorageException;
+import io.ashlar.testkit.files.CrashFileSystem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a transaction does with failing functions, misuse and its limits. */
+@Timeout(120)
+class TransactionTest {
+  private final CrashFileSystem disk = CrashFileSystem.create();
+  private final Path directory = Stores.directory(disk);
+
+  @Test
+  void anythingThatTheFunctionThrowsRollsBackAndIsNotRetried() {
+    try (BTreeStore store = Stores.open(disk)) {
+      for (Throwable thrown :
+          List.of(new IOException(), new StackOverflowError(), new ConflictException("own"))) {
+        assertThatThrownBy(() ->
+                store.update(tx -> {
+                  tree(tx).put(1, "x");
+                  TransactionTest.<RuntimeException>sneak(thrown);
+                }))
+            .isSameAs(thrown);
+      }
+
+      assertThat(store.<String>updateAndGet(tx -> null)).isNull();
+      assertThat(Stores.content(store)).isEmpty();
+      assertThat(store.stats().openReaders() + store.stats().exclusiveRuns()).isZero();
+    }
+  }
+
+  @SuppressWarnings("unchecked")
+  private static <X extends Throwable> void sneak(Throwable thrown) throws X {
+    throw (X) thrown;
+  }
+
+  @Test
+  void commitTimeoutNamesTheExclusiveTransactionThatBlocksIt() {
+    try (BTreeStore store =
+        BTreeStore.open(directory, Stores.tiny().maxWait(Duration.ofMillis(50)).build())) {
+      assertThatThrownBy(() ->
+              store.update(tx -> {
+                String next = tree(tx).getOrDefault(1, "") + "x";
+                tree(tx).put(2, next);
+                Stores.inThread(() -> Stores.put(store, 1, 2, next)).join();
+              }))
+          .hasMessageContaining(Thread.currentThread().getName(), "maxWait");
+    }
+  }
+
+  @Test
+  void misuseIsRejectedWithAMessageThatSuggestsAFix() {
+    BTreeStore store = Stores.open(disk);
+    assertThatThrownBy(() -> store.update(tx -> store.update(inner -> {})))
+        .hasMessageContaining("nested");
+    assertThatThrownBy(() -> store.update(Transaction::commit))
+        .hasMessageContaining("update commits");
+    assertThatThrownBy(() -> store.updateAndGet(Stores::tree).get(1))
+        .hasMessageContaining("has ended");
+    assertThatThrownBy(() -> store.read(Stores::reader).size())
+        .hasMessageContaining("snapshot is closed");
+    assertThatThrownBy(() -> store.read(view -> view.tree(""))).hasMessageContaining("1 to 254");
+    assertThatThrownBy(() -> store.read(view -> view.tree("x".repeat(255))))
+        .hasMessageContaining("1 to 254");
+    assertThatThrownBy(() -> Stores.open(disk)).hasMessageContaining("is open in this process");
+    assertThatThrownBy(() -> store.backup(directory)).isInstanceOf(StorageException.class);
+    store.close();
+    store.close();
+    assertThatThrownBy(store::snapshot).hasMessageContaining("is closed");
+    assertThatThrownBy(store::compact).hasMessageContaining("is closed");
+    assertThat(store).hasToString("BTreeStore[btree, /store]");
+  }
+
+  @Test
+  void oversizedKeysAndTransactionsAreRejectedWithTheirLimitAndCannotCommit() {
+    try (BTreeStore store =
+        BTreeStore.open(directory, Stores.tiny().maxTransactionBytes(2_000).build())) {
+      store.update(tx -> tx.tree("t").put(new byte[62], new byte[0]));
+      assertThatThrownBy(() -> store.update(tx -> tx.tree("t").put(new byte[63], new byte[0])))
+          .hasMessageContaining("key length 63 exceeds the maximum of 62");
+
+      Transaction tx = store.begin(Isolation.SERIALIZABLE);
+      assertThatThrownBy(() -> tree(tx).put(1, "x".repeat(2_000)))
+          .hasMessageContaining("maxTransactionBytes=2000");
+      assertThatThrownBy(tx::commit).hasMessageContaining("rolled back");
+    }
+  }
+
+  @Test
+  void readsBeyondTheLimitAreStillValidated() {
+    try (BTreeStore store =
+        BTreeStore.open(directory, Stores.tiny().maxTransactionBytes(2_000).build())) {
+      Transaction tx = store.begin(Isolation.SERIALIZABLE);
+      for (int key = 0; key < 100; key++) {
+        tree(tx).put(-1, tree(tx).getForUpdate(key) + " " + tree(tx).countRange(key, key + 1));
+      }
+      Stores.put(store, 50, 51, "x");
+
+      assertThatThrownBy(tx::commit).isInstanceOf(ConflictException.class);
+    }
+  }
+
+  @Test
+  void arraysOfTheCallerAreNeverShared() {
+    try (BTreeStore store = Stores.open(disk)) {
+      store.update(tx -> {
+        byte[] bytes = {1};
+        tx.tree("t").put(bytes, bytes);
+        bytes[0] = 2;
+        tx.tree("t").get(new byte[] {1})[0] = 3;
+        tx.tree("t").entries(null, null).iterator().next().getValue()[0] = 4;
+      });
+
+      assertThat(store.<byte[]>read(view -> view.tree("t").get(new byte[] {1}))).containsExactly(1);
+    }
+  }
+
+  /** Guards against this pitfall: an interrupt closes the file. */
+  @Test
+  void interruptedThreadCanUseTheStoreAndKeepsItsFlag(@TempDir Path real) {
+    Thread.currentThread().interrupt();
+    try (BTreeStore store = BTreeStore.open(real, Stores.tiny().build())) {
+      Stores.put(store, 0, 1_000, "value");
+      store.compact();
+      assertThat(Stores.content(store)).hasSize(1_000);
+    } finally {
+      assertThat(Thread.interrupted()).isTrue();
+    }
+  }
+
+  @Test
+  void codecThatReturnsNullIsNamed() {
+    StorageCodec<String> broken = StorageCodec.of(text -> null, bytes -> null);
+    try (BTreeStore store = Stores.open(disk)) {
+      Stores.put(store, 0, 1, "value");
+
+      assertThatThrownBy(
+              () -> store.read(view -> view.tree("t", StorageCodec.ints(), broken).get(0)))
+          .hasMessageContaining("codec of tree t");
+      assertThatThrownBy(() -> store.update(tx -> tx.tree("t", broken, broken).delete("")))
+          .hasMessageContaining("codec of tree t");
+    }
+  }
+}

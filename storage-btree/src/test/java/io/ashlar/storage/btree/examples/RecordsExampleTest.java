@@ -1,0 +1,166 @@
+package io.ashlar.storage.btree.examples;
+
+import static io.ashlar.storage.log.StorageCodec.bytes;
+import static io.ashlar.storage.log.StorageCodec.longs;
+import static io.ashlar.storage.log.StorageCodec.recordValues;
+import static io.ashlar.storage.log.StorageCodec.strings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.network.codec.Default;
+import io.ashlar.storage.btree.BTreeStore;
+import io.ashlar.storage.btree.Cursor;
+import io.ashlar.storage.btree.ReadView;
+import io.ashlar.storage.btree.Snapshot;
+import io.ashlar.storage.btree.Transaction;
+import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.log.StorageCodec;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Records as composite keys and as values. */
+class RecordsExampleTest {
+  // snippet: codecs
+  record JobKey(Instant dueAt, long id) {}
+
+  record Job(String command) {}
+
+  static final StorageCodec<JobKey> JOB_KEYS = StorageCodec.recordKeys(JobKey.class);
+  static final StorageCodec<Job> JOBS = StorageCodec.recordValues(Job.class);
+
+  // end
+
+  // snippet: due
+  static List<Job> takeDueJobs(BTreeStore store, Instant now) {
+    return store.updateAndGet(tx -> {
+      Tree<JobKey, Job> jobs = tx.tree("jobs", JOB_KEYS, JOBS);
+      List<Job> due = new ArrayList<>();
+      for (Map.Entry<JobKey, Job> entry : jobs.entries(null, null)) {
+        if (entry.getKey().dueAt().isAfter(now)) {
+          break; // all remaining jobs are due later
+        }
+        due.add(entry.getValue());
+        jobs.delete(entry.getKey());
+      }
+      return due;
+    });
+  }
+
+  // end
+
+  // snippet: by city
+  record CityEntry(String city, long userId) {}
+
+  static final StorageCodec<CityEntry> BY_CITY = StorageCodec.recordKeys(CityEntry.class);
+
+  static void setCity(Transaction tx, long userId, String city) {
+    Tree<Long, String> cities = tx.tree("cities", longs(), strings());
+    Tree<CityEntry, byte[]> index = tx.tree("users by city", BY_CITY, bytes());
+    String previous = cities.get(userId);
+    if (previous != null) {
+      index.delete(new CityEntry(previous, userId));
+    }
+    cities.put(userId, city);
+    index.put(new CityEntry(city, userId), new byte[0]); // the key says everything
+  }
+
+  static List<Long> usersIn(ReadView view, String city) {
+    List<Long> userIds = new ArrayList<>();
+    for (var entry : view.tree("users by city", BY_CITY, bytes()).entriesWithPrefix(city)) {
+      userIds.add(entry.getKey().userId());
+    }
+    return userIds;
+  }
+
+  // end
+
+  private BTreeStore store;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    store = BTreeStore.open(directory);
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  @Test
+  void schedulerFindsAllDueJobsInOrder() {
+    Instant now = Instant.parse("2030-01-01T12:00:00Z");
+    store.update(tx -> {
+      for (long id = 1; id <= 400; id++) {
+        Instant dueAt = now.plusMillis(1_500 * (id - 200));
+        tx.tree("jobs", JOB_KEYS, JOBS).put(new JobKey(dueAt, id), new Job("job " + id));
+      }
+    });
+
+    assertThat(takeDueJobs(store, now))
+        .isEqualTo(LongStream.rangeClosed(1, 200).mapToObj(id -> new Job("job " + id)).toList());
+    assertThat(takeDueJobs(store, now)).isEmpty();
+  }
+
+  @Test
+  void valueSurvivesReorderedFieldsAndANewFieldWithADefault() {
+    record Product(int price, int stock) {}
+    record LaterProduct(int stock, int price, @Default("EUR") String currency) {}
+    store.update(tx ->
+        tx.tree("products", strings(), recordValues(Product.class))
+            .put("tea", new Product(450, 3)));
+
+    LaterProduct tea =
+        store.read(
+            view -> view.tree("products", strings(), recordValues(LaterProduct.class)).get("tea"));
+
+    assertThat(tea.price()).isEqualTo(450);
+    assertThat(tea.stock()).isEqualTo(3);
+    assertThat(tea.currency()).isEqualTo("EUR");
+  }
+
+  @Test
+  void secondaryIndexMatchesWholeComponents() {
+    store.update(tx -> {
+      setCity(tx, 1, "Bern");
+      setCity(tx, 2, "Bernau");
+      setCity(tx, 3, "Oslo");
+      setCity(tx, 3, "Bern");
+    });
+
+    try (Snapshot snapshot = store.snapshot()) {
+      assertThat(usersIn(snapshot, "Bern")).containsExactly(1L, 3L);
+      assertThat(usersIn(snapshot, "Oslo")).isEmpty();
+    }
+  }
+
+  @Test
+  void prefixIsScannedBackwardCountedAndDeleted() {
+    record OrderKey(long customerId, int number) {}
+    StorageCodec<OrderKey> keys = StorageCodec.recordKeys(OrderKey.class);
+
+    store.update(tx -> {
+      Tree<OrderKey, String> orders = tx.tree("orders", keys, strings());
+      orders.put(new OrderKey(254, 1), "tea");
+      orders.put(new OrderKey(255, 1), "milk");
+      orders.put(new OrderKey(255, 2), "bread");
+      orders.put(new OrderKey(256, 1), "salt");
+
+      Cursor<OrderKey, String> newest = orders.cursorWithPrefix(255);
+      newest.seekToLast();
+      assertThat(newest.value()).isEqualTo("bread");
+      assertThat(orders.countPrefix(255)).isEqualTo(2);
+
+      orders.deletePrefix(255);
+      assertThat(orders.entries(null, null))
+          .extracting(Map.Entry::getValue)
+          .containsExactly("tea", "salt");
+    });
+  }
+}

@@ -1,0 +1,207 @@
+package io.ashlar.storage.btree.generated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.storage.btree.BTreeOptions;
+import io.ashlar.storage.btree.BTreeOptionsBuilder;
+import io.ashlar.storage.btree.BTreeStore;
+import io.ashlar.storage.btree.ConflictException;
+import io.ashlar.storage.btree.Isolation;
+import io.ashlar.storage.btree.Snapshot;
+import io.ashlar.storage.btree.Stores;
+import io.ashlar.storage.btree.Transaction;
+import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.btree.TreeReader;
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.Durability;
+import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.log.StorageException;
+import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.recovery.ConcurrentWritesContract;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+
+/** Transactions conflict on a shared total, while checkpoints run in the background. */
+@Tag("generated")
+class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
+  private static final int TOTAL = WRITERS;
+
+  ConcurrentStoreTest() {
+    require("conflict");
+  }
+
+  private static Tree<Integer, Integer> counters(Transaction tx) {
+    return tx.tree("counters", StorageCodec.ints(), StorageCodec.ints());
+  }
+
+  @Override
+  protected int rounds() {
+    return Tier.select(2, 12, 1_000);
+  }
+
+  @Override
+  protected BTreeStore open(Path directory, SeededRandom random) {
+    BTreeOptionsBuilder options =
+        BTreeOptions.builder()
+            .pageBytes(256)
+            .memoryBytes(16L << 10 << random.nextInt(4))
+            .logBytes(4_096L << random.nextInt(3))
+            .reserveBytes(0);
+    return BTreeStore.open(directory, options.build());
+  }
+
+  /** Writers 0 and 1 share the total, so the others commit without conflicts. */
+  @Override
+  protected void write(BTreeStore store, int writer, int count, boolean isSynced) {
+    boolean isInterrupted = count % 7 == 0;
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+    store.update(
+        count % 2 == 0 ? Isolation.SERIALIZABLE : Isolation.REPEATABLE_READ,
+        tx -> {
+          tx.setDurability(isSynced ? Durability.SYNC : Durability.OS_BUFFERED);
+          Tree<Integer, Integer> counters = counters(tx);
+          assertThat(counters.getOrDefault(writer, 0)).isEqualTo(count - 1);
+          counters.put(writer, count);
+          if (writer < 2) {
+            counters.put(TOTAL, counters.getOrDefault(TOTAL, 0) + 1);
+          }
+          Stores.tree(tx).put(count * WRITERS + writer, "v".repeat(count % 9 == 0 ? 400 : 60));
+        });
+    assertThat(Thread.interrupted()).isEqualTo(isInterrupted);
+  }
+
+  @Override
+  protected int[] read(BTreeStore store) {
+    return store.read(view -> {
+      TreeReader<Integer, Integer> counters =
+          view.tree("counters", StorageCodec.ints(), StorageCodec.ints());
+      int[] counts = IntStream.range(0, WRITERS).map(i -> counters.getOrDefault(i, 0)).toArray();
+      assertThat(Stores.toMap(Stores.reader(view))).hasSize(IntStream.of(counts).sum());
+      assertThat(counters.getOrDefault(TOTAL, 0)).isEqualTo(counts[0] + counts[1]);
+      return counts;
+    });
+  }
+
+  @Override
+  protected void maintain(BTreeStore store, SeededRandom random) {
+    switch (random.nextInt(30)) {
+      case 0 -> store.compact();
+      case 1 -> store.verify();
+      case 2 -> store.checkpoint();
+      case 3 -> {
+        Path backup = CrashFileSystem.create().getPath("/backup");
+        int[] before = read(store);
+        store.backup(backup);
+        try (BTreeStore copy = open(backup, random)) {
+          assertThat(IntStream.of(read(copy)).sum())
+              .isGreaterThanOrEqualTo(IntStream.of(before).sum());
+        }
+      }
+      case 4, 5, 6, 7 -> loseAConflict(store);
+      default -> read(store);
+    }
+  }
+
+  /** A conflict makes the commit of the winner visible, which may still wait for its fsync. */
+  private void loseAConflict(BTreeStore store) {
+    try (Transaction tx = store.begin(Isolation.SERIALIZABLE)) {
+      tx.setDurability(Durability.OS_BUFFERED);
+      IntStream.range(0, WRITERS).forEach(counters(tx)::get);
+      counters(tx).put(TOTAL + 1, 0);
+      read(store);
+      tx.commit();
+    } catch (ConflictException e) {
+      count("conflict");
+    }
+    read(store);
+  }
+
+  @Override
+  protected boolean hidesWritesUntilDurable() {
+    return true;
+  }
+
+  @Override
+  protected boolean reportsFault(RuntimeException failure) {
+    return failure instanceof StorageException && !(failure instanceof CorruptionException);
+  }
+
+  /**
+   * More threads than cores open and close snapshots, while commits free the pages of old versions.
+   */
+  @Seeds(value = 3, quick = 1)
+  void snapshotsKeepTheirPagesAndNeverGoBack(SeededRandom random) {
+    int commits = Tier.select(200, 700, 100_000);
+    AtomicIntegerArray acknowledged = new AtomicIntegerArray(WRITERS);
+    AtomicInteger writing = new AtomicInteger(WRITERS);
+    BTreeOptions options =
+        BTreeOptions.builder()
+            .pageBytes(256)
+            .memoryBytes(16 << 10)
+            .logBytes(4_096L << random.nextInt(6))
+            .durability(random.nextBoolean() ? Durability.SYNC : Durability.OS_BUFFERED)
+            .reserveBytes(0)
+            .build();
+    try (BTreeStore store = BTreeStore.open(Stores.directory(CrashFileSystem.create()), options)) {
+      Stores.put(store, 0, 400, "fills the cache");
+      Stores.inParallel(
+          2 * WRITERS,
+          thread -> {
+            for (int turn = 0; thread >= WRITERS && writing.get() > 0; turn++) {
+              readPair(store, turn % WRITERS, acknowledged.get(turn % WRITERS), turn);
+            }
+            if (thread < WRITERS) {
+              try {
+                for (int count = 1; count <= commits; count++) {
+                  writePair(store, thread, count);
+                  acknowledged.set(thread, count);
+                  readPair(store, thread, count, count);
+                }
+              } finally {
+                writing.decrementAndGet();
+              }
+            }
+          });
+      assertThat(store.verify().snapshotPages()).isZero();
+      assertThat(store.stats().openReaders()).isZero();
+      assertThat(store.stats().dirtyBytes()).isZero();
+    }
+  }
+
+  private static void writePair(BTreeStore store, int writer, int count) {
+    store.update(tx -> {
+      counters(tx).put(writer, count);
+      counters(tx).put(WRITERS + writer, count);
+    });
+  }
+
+  private static void readPair(BTreeStore store, int writer, int acknowledged, int turn) {
+    try (Snapshot snapshot = store.snapshot()) {
+      TreeReader<Integer, Integer> counters =
+          snapshot.tree("counters", StorageCodec.ints(), StorageCodec.ints());
+      int count = counters.getOrDefault(writer, 0);
+      if (turn % 100 == 0) {
+        LockSupport.parkNanos(100_000); // Waking up preempts another thread at a random point.
+      }
+      if (count < acknowledged
+          || counters.getOrDefault(WRITERS + writer, 0) != count
+          || Stores.reader(snapshot).get(turn % 400) == null) {
+        throw new AssertionError(
+            "a snapshot with "
+                + count
+                + " after commit "
+                + acknowledged
+                + " is stale or incomplete");
+      }
+    }
+  }
+}

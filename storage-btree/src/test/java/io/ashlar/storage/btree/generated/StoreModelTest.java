@@ -1,0 +1,207 @@
+package io.ashlar.storage.btree.generated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.storage.btree.BTreeOptions;
+import io.ashlar.storage.btree.BTreeStore;
+import io.ashlar.storage.btree.Cursor;
+import io.ashlar.storage.btree.Isolation;
+import io.ashlar.storage.btree.Snapshot;
+import io.ashlar.storage.btree.Stores;
+import io.ashlar.storage.btree.Transaction;
+import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.btree.TreeReader;
+import io.ashlar.storage.btree.VerificationReport;
+import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+
+/** Random operations agree with a {@code TreeMap}, across snapshots, compactions and restarts. */
+@Tag("generated")
+class StoreModelTest {
+  private static final List<String> TREES = List.of("a", "ab", "b");
+  private static final HexFormat HEX = HexFormat.of();
+
+  /** Keys and values in hexadecimal, whose order is that of the bytes. */
+  private static final StorageCodec<String> CODEC = StorageCodec.of(HEX::parseHex, HEX::formatHex);
+
+  private SeededRandom random;
+
+  @Seeds(value = 40, quick = 4)
+  void agreesWithATreeMap(SeededRandom seeded) {
+    random = seeded;
+    CrashFileSystem disk = CrashFileSystem.create();
+    BTreeOptions options = Stores.tiny().pageBytes(256 << random.nextInt(3)).build();
+    Map<String, NavigableMap<String, String>> model = copy(Map.of());
+    for (int run = 0; run < 3; run++) {
+      Map<Snapshot, Map<String, NavigableMap<String, String>>> snapshots = new LinkedHashMap<>();
+      BTreeStore store = BTreeStore.open(Stores.directory(disk), options);
+      for (int step = 0; step < 70; step++) {
+        model = transact(store, model);
+        switch (random.nextInt(25)) {
+          case 0 -> store.compact();
+          case 1 -> store.verify();
+          case 2, 3 -> snapshots.put(store.snapshot(), model);
+          case 4 ->
+              snapshots.keySet().stream()
+                  .findFirst()
+                  .ifPresent(old -> finish(old, snapshots.remove(old)));
+          default -> {}
+        }
+        assertThat(store.stats().cleanBytes() + store.stats().dirtyBytes())
+            .isLessThanOrEqualTo(options.memoryBytes());
+      }
+      snapshots.forEach(this::finish);
+      finish(store.snapshot(), model);
+      disk = disk.crash(CrashPolicy.LOSE_UNSYNCED, random);
+      VerificationReport report = store.verify();
+      assertThat(report.entries()).isEqualTo(model.values().stream().mapToLong(Map::size).sum());
+      assertThat(report.snapshotPages()).isZero();
+      assertThat(store.stats().dirtyBytes()).isZero();
+      store.close();
+    }
+  }
+
+  private static Map<String, NavigableMap<String, String>> copy(
+      Map<String, NavigableMap<String, String>> model) {
+    Map<String, NavigableMap<String, String>> copy = new TreeMap<>();
+    TREES.forEach(name -> copy.put(name, new TreeMap<>(model.getOrDefault(name, new TreeMap<>()))));
+    return copy;
+  }
+
+  private Map<String, NavigableMap<String, String>> transact(
+      BTreeStore store, Map<String, NavigableMap<String, String>> before) {
+    Map<String, NavigableMap<String, String>> after = copy(before);
+    try (Transaction tx = store.begin(Isolation.values()[random.nextInt(2)])) {
+      for (int i = random.nextInt(10) == 0 ? 150 : random.nextInt(1, 8); i > 0; i--) {
+        String name = TREES.get(random.nextInt(3));
+        write(tx.tree(name, CODEC, CODEC), after.get(name));
+        if (random.nextInt(5) == 0) {
+          read(tx.tree(name, CODEC, CODEC), after.get(name));
+        }
+      }
+      if (random.nextInt(10) == 0) {
+        return before;
+      }
+      tx.commit();
+      return after;
+    }
+  }
+
+  private void write(Tree<String, String> tree, NavigableMap<String, String> model) {
+    String key = key();
+    int kind = random.nextInt(100);
+    if (kind < 70) {
+      byte[] value = new byte[random.nextInt(kind < 5 ? 1_500 : 60)];
+      random.nextBytes(value);
+      tree.put(key, HEX.formatHex(value));
+      model.put(key, HEX.formatHex(value));
+    } else if (kind < 98) {
+      String present = Objects.requireNonNullElse(model.ceilingKey(key), key);
+      tree.delete(present);
+      model.remove(present);
+    } else {
+      String to = bound();
+      tree.deleteRange(key, to);
+      range(model, key, to).clear();
+    }
+  }
+
+  /** Keys that are prefixes of each other, differ in trailing zeros, or have the sign bit. */
+  private String key() {
+    StringBuilder key =
+        new StringBuilder(random.nextInt(4) == 0 ? "7f".repeat(random.nextInt(55)) : "");
+    for (int length = random.nextInt(7); length > 0; length--) {
+      key.append(List.of("00", "01", "7f", "80", "ff").get(random.nextInt(5)));
+    }
+    return key.toString();
+  }
+
+  private String bound() {
+    return random.nextInt(4) == 0 ? null : key();
+  }
+
+  private static NavigableMap<String, String> range(
+      NavigableMap<String, String> model, String from, String to) {
+    String low = from == null ? "" : from;
+    String high = to == null ? "g" : to;
+    return model.subMap(low, true, high.compareTo(low) < 0 ? low : high, false);
+  }
+
+  private void read(TreeReader<String, String> tree, NavigableMap<String, String> model) {
+    String key = key();
+    assertThat(tree.get(key)).isEqualTo(model.get(key));
+    String from = bound();
+    String to = bound();
+    NavigableMap<String, String> range = new TreeMap<>(range(model, from, to));
+    assertThat(tree.countRange(from, to)).isEqualTo(range.size());
+
+    Cursor<String, String> cursor = tree.cursor(from, to);
+    String expected = null;
+    for (int move = 0; move < 15; move++) {
+      key = key();
+      switch (random.nextInt(expected == null ? 4 : 14)) {
+        case 0 -> {
+          cursor.seekToFirst();
+          expected = range.ceilingKey("");
+        }
+        case 1 -> {
+          cursor.seekToLast();
+          expected = range.floorKey("g");
+        }
+        case 2 -> {
+          cursor.seek(key);
+          expected = range.ceilingKey(key);
+        }
+        case 3 -> {
+          cursor.seekForPrev(key);
+          expected = range.floorKey(key);
+        }
+        case 4, 5, 6, 7, 8 -> {
+          cursor.next();
+          expected = range.higherKey(expected);
+        }
+        default -> {
+          cursor.prev();
+          expected = range.lowerKey(expected);
+        }
+      }
+      assertThat(cursor.isValid() ? cursor.key() : null).isEqualTo(expected);
+      if (expected != null) {
+        assertThat(cursor.value()).isEqualTo(range.get(expected));
+        assertCopies(cursor::key, expected);
+        assertCopies(cursor::value, range.get(expected));
+      }
+    }
+  }
+
+  private static void assertCopies(Function<byte[], Integer> copy, String expected) {
+    byte[] target = new byte[copy.apply(new byte[0])];
+    assertThat(copy.apply(target)).isEqualTo(target.length);
+    assertThat(HEX.formatHex(target)).isEqualTo(expected);
+  }
+
+  private void finish(Snapshot snapshot, Map<String, NavigableMap<String, String>> model) {
+    try (snapshot) {
+      model.forEach((name, entries) -> {
+        TreeReader<String, String> tree = snapshot.tree(name, CODEC, CODEC);
+        assertThat(List.copyOf(Stores.toMap(tree).entrySet()))
+            .isEqualTo(List.copyOf(entries.entrySet()));
+        read(tree, entries);
+      });
+      assertThat(snapshot.treeNames())
+          .isEqualTo(TREES.stream().filter(name -> !model.get(name).isEmpty()).toList());
+    }
+  }
+}

@@ -1,0 +1,270 @@
+package io.ashlar.storage.lsm.examples;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.lsm.LsmIterator;
+import io.ashlar.storage.lsm.LsmOptions;
+import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.storage.lsm.LsmView;
+import io.ashlar.storage.lsm.ReadOptions;
+import io.ashlar.storage.lsm.Snapshot;
+import io.ashlar.storage.lsm.TypedStore;
+import io.ashlar.storage.lsm.WriteBatch;
+import io.ashlar.storage.lsm.WriteOptions;
+import io.ashlar.storage.lsm.spi.MergeOperator;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The most common uses of this library. Begin reading here. */
+@Tag("jdk")
+class LsmStoreExampleTest {
+  @TempDir Path directory;
+
+  record SightingKey(String park, LocalDate day) {}
+
+  record Sighting(String bird, int count) {}
+
+  @Test
+  void keepsRecordsUnderACompositeKey() {
+    StorageCodec<SightingKey> keys = StorageCodec.recordKeys(SightingKey.class);
+    StorageCodec<Sighting> values = StorageCodec.recordValues(Sighting.class);
+    SightingKey mayDay = new SightingKey("Hyde", LocalDate.of(2030, 5, 1));
+    try (LsmStore store = LsmStore.open(directory)) {
+      store.typed("seen", keys, values).put(mayDay, new Sighting("owl", 3));
+    }
+
+    try (LsmStore store = LsmStore.open(directory)) {
+      assertThat(store.typed("seen", keys, values).get(mayDay)).isEqualTo(new Sighting("owl", 3));
+    }
+  }
+
+  @Test
+  void storesAndReadsValues() {
+    List<String> birds = new ArrayList<>();
+    try (LsmStore store = LsmStore.open(directory)) {
+      store.put(bytes("bird:owl"), bytes("night"));
+      store.put(bytes("bird:lark"), bytes("morning"));
+      store.put(bytes("cat:tom"), bytes("always"));
+      store.delete(bytes("cat:tom"));
+    }
+    try (LsmStore store = LsmStore.open(directory)) {
+      // snippet: scan
+      ReadOptions range = ReadOptions.ofDefaults().prefix(bytes("bird:")); // or from(a).to(b)
+      try (LsmIterator iterator = store.iterator(range)) { // must be closed
+        for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
+          birds.add(text(iterator.key()) + " sings in the " + text(iterator.value()));
+        }
+      }
+      // end
+    }
+
+    assertThat(birds)
+        .containsExactly("bird:lark sings in the morning", "bird:owl sings in the night");
+  }
+
+  @Test
+  void scansBetweenTwoKeys() {
+    try (LsmStore store = LsmStore.open(directory)) {
+      // snippet: range
+      TypedStore<Double, String> cities =
+          store.typed("cities", StorageCodec.doubles(), StorageCodec.strings());
+      cities.put(-33.9, "Sydney"); // by latitude
+      cities.put(-1.3, "Nairobi");
+      cities.put(1.4, "Singapore");
+      cities.put(59.9, "Oslo");
+      List<String> tropical = new ArrayList<>();
+      cities.forEach(-23.4, 23.4, (latitude, city) -> tropical.add(city)); // Nairobi, Singapore
+      // end
+
+      assertThat(tropical).containsExactly("Nairobi", "Singapore");
+    }
+  }
+
+  @Test
+  void appliesABatchAtomically() {
+    try (LsmStore store = LsmStore.open(directory)) {
+      store.put(bytes("ann"), bytes("70"));
+      // snippet: batch
+      WriteBatch transfer = new WriteBatch();
+      transfer.put(bytes("ann"), bytes("50"));
+      transfer.put(bytes("bob"), bytes("20"));
+      store.write(transfer, WriteOptions.sync()); // survives a power loss when it returns
+      // end
+
+      assertThat(text(store.get(bytes("ann")))).isEqualTo("50");
+      assertThat(text(store.get(bytes("bob")))).isEqualTo("20");
+    }
+  }
+
+  @Test
+  void snapshotIgnoresLaterWrites() {
+    try (LsmStore store = LsmStore.open(directory)) {
+      store.put(bytes("k"), bytes("old"));
+      // snippet: snapshot
+      try (Snapshot before = store.snapshot()) {
+        store.put(bytes("k"), bytes("new"));
+        store.compact(); // keeps the values that the snapshot sees
+        assertThat(text(before.get(bytes("k")))).isEqualTo("old");
+      }
+      // end
+
+      assertThat(text(store.get(bytes("k")))).isEqualTo("new");
+    }
+  }
+
+  @Test
+  void readsValuesWithoutACopy() {
+    try (LsmStore store = LsmStore.open(directory)) {
+      store.put(bytes("n"), ByteBuffer.allocate(Long.BYTES).putLong(42).array());
+      // snippet: reading
+      Long number = store.get(bytes("n"), ByteBuffer::getLong); // reads the value in place
+      byte[] target = new byte[8];
+      int length = store.get(bytes("n"), target); // allocates nothing; -1 if there is no value
+      // end
+
+      assertThat(number).isEqualTo(42);
+      assertThat(length).isEqualTo(8);
+      assertThat(ByteBuffer.wrap(target).getLong()).isEqualTo(42);
+      assertThat(store.get(bytes("none"), target)).isEqualTo(-1);
+      Long none = store.get(bytes("none"), ByteBuffer::getLong);
+      assertThat(none).isNull();
+      assertThat(store.getAll(List.of(bytes("none"), bytes("n")))).containsExactly(null, target);
+    }
+  }
+
+  @Test
+  void mergeIncrementsACounterWithoutReadingIt() {
+    // snippet: merge
+    MergeOperator sum =
+        new MergeOperator() {
+          @Override
+          public String name() {
+            return "sum.v1";
+          }
+
+          @Override
+          public byte[] merge(byte[] key, byte[] older, byte[] newer) {
+            return older == null ? newer : number(number(older) + number(newer));
+          }
+        };
+    LsmOptions options = LsmOptions.builder().mergeOperator(sum).build();
+    try (LsmStore store = LsmStore.open(directory, options)) {
+      store.merge(bytes("visits"), number(1));
+      store.merge(bytes("visits"), number(2));
+      assertThat(number(store.get(bytes("visits")))).isEqualTo(3);
+    }
+    // end
+  }
+
+  @Test
+  void writesOnlyIfNothingHasChanged() {
+    try (LsmStore store = LsmStore.open(directory)) {
+      store.put(bytes("ann"), number(70));
+      store.put(bytes("bob"), number(0));
+      // snippet: conditional
+      boolean done = false;
+      while (!done) {
+        try (Snapshot before = store.snapshot()) {
+          long ann = number(before.get(bytes("ann")));
+          long bob = number(before.get(bytes("bob")));
+          WriteBatch transfer =
+              new WriteBatch()
+                  .put(bytes("ann"), number(ann - 5))
+                  .put(bytes("bob"), number(bob + 5));
+          done = store.writeIfUnchanged(transfer, before, List.of(bytes("ann"), bytes("bob")));
+        }
+      }
+      // end
+
+      assertThat(number(store.get(bytes("ann")))).isEqualTo(65);
+      assertThat(number(store.get(bytes("bob")))).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void valuesExpireAfterTheirTimeToLive() {
+    Instant[] now = {Instant.EPOCH};
+    InstantSource clock = () -> now[0];
+    LsmOptions options = LsmOptions.builder().clock(clock).build();
+    try (LsmStore store = LsmStore.open(directory, options)) {
+      store.put(bytes("session"), bytes("without end"));
+      store.put(bytes("session"), bytes("ann"), Duration.ofMinutes(30));
+
+      assertThat(text(store.get(bytes("session")))).isEqualTo("ann");
+      now[0] = now[0].plus(Duration.ofMinutes(30));
+      assertThat(store.get(bytes("session"))).as("nor is the older value back").isNull();
+    }
+  }
+
+  @Test
+  void deletesARangeInOneWrite() {
+    try (LsmStore store = LsmStore.open(directory)) {
+      for (char c = 'a'; c <= 'e'; c++) {
+        store.put(bytes("" + c), bytes("x"));
+      }
+      store.deleteRange(bytes("b"), bytes("d"));
+
+      assertThat(keys(store)).containsExactly("a", "d", "e");
+    }
+  }
+
+  @Test
+  void backupCreatesACopyOfTheStore(@TempDir Path other) {
+    Path copy = other.resolve("copy");
+    try (LsmStore store = LsmStore.open(directory)) {
+      store.put(bytes("k"), bytes("then"));
+      store.backup(copy);
+      store.put(bytes("k"), bytes("now"));
+    }
+
+    try (LsmStore store = LsmStore.open(copy)) {
+      assertThat(text(store.get(bytes("k")))).isEqualTo("then");
+    }
+  }
+
+  @Test
+  void cannotBeOpenedTwice() {
+    try (LsmStore store = LsmStore.open(directory)) {
+      assertThatThrownBy(() -> LsmStore.open(directory)).hasMessageContaining(directory.toString());
+      store.put(bytes("still"), bytes("works"));
+    }
+  }
+
+  private static List<String> keys(LsmView view) {
+    List<String> keys = new ArrayList<>();
+    try (LsmIterator iterator = view.iterator()) {
+      for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
+        keys.add(text(iterator.key()));
+      }
+    }
+    return keys;
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+
+  private static String text(byte[] bytes) {
+    return bytes == null ? "nothing" : new String(bytes, UTF_8);
+  }
+
+  private static byte[] number(long value) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+  }
+
+  private static long number(byte[] bytes) {
+    return bytes == null ? 0 : ByteBuffer.wrap(bytes).getLong();
+  }
+}

@@ -1,0 +1,77 @@
+package io.ashlar.storage.lsm.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.conventions.MarkdownSnippets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ReadmeTest {
+  /** The first example. It is compiled as it is shown, from a file of its own. */
+  private static final String BIRDS =
+      """
+          // snippet: first
+          import io.ashlar.storage.log.StorageCodec;
+          import io.ashlar.storage.lsm.LsmStore;
+          import io.ashlar.storage.lsm.TypedStore;
+          import java.nio.file.Path;
+
+          public class Birds {
+            record SightingKey(String park, String bird) {}
+
+            record Sightings(int count) {}
+
+            public static void main(String[] arguments) {
+              try (LsmStore store = LsmStore.open(Path.of("birds"))) {
+                TypedStore<SightingKey, Sightings> seen =
+                    store.typed(
+                        "seen",
+                        StorageCodec.recordKeys(SightingKey.class),
+                        StorageCodec.recordValues(Sightings.class));
+                seen.putIfAbsent(new SightingKey("Hyde", "owl"), new Sightings(0));
+                seen.update(
+                    new SightingKey("Hyde", "lark"),
+                    old -> new Sightings(old == null ? 1 : old.count() + 1));
+                seen.forEach((key, sightings) -> System.out.println(key + ": " + sightings));
+              }
+            }
+          }
+          // end
+      """;
+
+  @Test
+  void showsOnlyJavaThatIsCompiledAndRun() {
+    MarkdownSnippets.assertTested("README.md", "src/test/java");
+    MarkdownSnippets.assertTested("docs/guide.md", "src/test/java");
+  }
+
+  @Test
+  @Tag("ci")
+  void theFirstExampleRunsWhenItIsPastedIntoAFile(@TempDir Path directory) throws IOException {
+    Files.writeString(directory.resolve("Birds.java"), BIRDS);
+
+    assertThat(run(directory).lines())
+        .containsExactly(
+            "SightingKey[park=Hyde, bird=lark]: Sightings[count=1]",
+            "SightingKey[park=Hyde, bird=owl]: Sightings[count=0]");
+    assertThat(run(directory)).contains("bird=lark]: Sightings[count=2]");
+  }
+
+  private static String run(Path directory) throws IOException {
+    Process java =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                "Birds.java")
+            .directory(directory.toFile())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    return new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,287 @@
+package io.ashlar.storage.lsm.generated;
+
+import static io.ashlar.storage.log.StorageCodec.strings;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.lsm.CountingOrder;
+import io.ashlar.storage.lsm.LsmOptions;
+import io.ashlar.storage.lsm.LsmOptionsBuilder;
+import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.storage.lsm.Snapshot;
+import io.ashlar.storage.lsm.TypedCursor;
+import io.ashlar.storage.lsm.TypedReader;
+import io.ashlar.storage.lsm.TypedStore;
+import io.ashlar.storage.lsm.WriteBatch;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Each typed view behaves like a sorted map of its own, whatever happens to the others. */
+@Tag("generated")
+class TypedViewModelTest {
+  private record Key(String group, int number) {}
+
+  private static final StorageCodec<Key> KEYS = StorageCodec.recordKeys(Key.class);
+  private static final Comparator<Key> ORDER =
+      Comparator.comparing(Key::group).thenComparingInt(Key::number);
+
+  /** Names and groups are prefixes of each other, or adjacent. */
+  private static final List<String> NAMES = List.of("a", "b", "aa");
+
+  private static final List<String> GROUPS = List.of("", "ann", "ann\0", "anna");
+
+  private final CrashFileSystem disk = CrashFileSystem.create();
+  private final LsmOptionsBuilder options =
+      LsmOptions.builder()
+          .memTableBytes(16 << 10)
+          .mergeOperator(StoreModel.APPEND)
+          .executor(Runnable::run);
+  private final Map<String, NavigableMap<Key, String>> model = new HashMap<>();
+  private SeededRandom random;
+
+  private LsmStore open(String name) {
+    return LsmStore.open(disk.getPath("/" + name), options.build());
+  }
+
+  private static TypedStore<Key, String> view(LsmStore store, String name) {
+    return store.typed(name, KEYS, strings());
+  }
+
+  @Seeds(value = 500, ci = 10, quick = 2)
+  void viewsAgreeWithSortedMaps(SeededRandom seeded) {
+    random = seeded;
+    NAMES.forEach(name -> model.put(name, new TreeMap<>(ORDER)));
+    for (int run = 0; run < 3; run++) {
+      try (LsmStore store = open("store")) {
+        store.put(strings().encode("raw"), new byte[] {1});
+        for (int step = 0; step < 25; step++) {
+          String name = any(NAMES);
+          NavigableMap<Key, String> before = new TreeMap<>(model.get(name));
+          try (Snapshot snapshot = store.snapshot()) {
+            writeBatch(store);
+            for (int i = 0; i < 4; i++) {
+              writeOne(store, view(store, any(NAMES)));
+            }
+            verify(view(store, name).at(snapshot), before);
+          }
+          NAMES.forEach(each -> verify(view(store, each), model.get(each)));
+        }
+        assertThat(store.get(strings().encode("raw"))).containsExactly(1);
+        assertThat(store.stats().iteratorBytes()).isZero();
+      }
+    }
+  }
+
+  private void writeBatch(LsmStore store) {
+    WriteBatch batch = new WriteBatch();
+    for (int left = random.nextInt(200); left > 0; left--) {
+      TypedStore<Key, String> view = view(store, any(NAMES));
+      NavigableMap<Key, String> expected = model.get(view.name());
+      Key key = key();
+      int kind = random.nextInt(400);
+      if (kind == 0) {
+        Key from = bound();
+        Key to = bound();
+        batch.deleteRange(view, from, to);
+        expected.keySet().removeIf(within(from, to));
+      } else if (kind == 1) {
+        batch.deletePrefix(view, key.group);
+        expected.keySet().removeIf(inGroupOf(key));
+      } else if (kind < 20) {
+        batch.put(view, key, "expired", Instant.EPOCH);
+        expected.remove(key);
+      } else if (kind < 40) {
+        batch.delete(view, key);
+        expected.remove(key);
+      } else {
+        batch.put(view, key, "v" + kind);
+        expected.put(key, "v" + kind);
+      }
+    }
+    store.write(batch);
+  }
+
+  private void writeOne(LsmStore store, TypedStore<Key, String> view) {
+    NavigableMap<Key, String> expected = model.get(view.name());
+    Key key = key();
+    String value = "w" + random.nextInt(100);
+    switch (random.nextInt(20)) {
+      case 0 -> {
+        Key from = bound();
+        Key to = bound();
+        view.deleteRange(from, to);
+        expected.keySet().removeIf(within(from, to));
+      }
+      case 1 -> {
+        view.deletePrefix(key.group);
+        expected.keySet().removeIf(inGroupOf(key));
+      }
+      case 2, 3 -> {
+        view.deletePrefix(key.group, key.number);
+        expected.remove(key);
+      }
+      case 4, 5 -> {
+        view.delete(key);
+        expected.remove(key);
+      }
+      case 6, 7, 8 ->
+          assertThat(view.putIfAbsent(key, value))
+              .isEqualTo(expected.putIfAbsent(key, value) == null);
+      case 9, 10, 11 ->
+          assertThat(view.update(key, old -> old == null ? value : null))
+              .isEqualTo(expected.compute(key, (same, old) -> old == null ? value : null));
+      case 12, 13, 14 -> {
+        store.merge(view.rawKey(key), strings().encode(value));
+        expected.merge(key, value, String::concat);
+      }
+      case 15, 16 -> {
+        view.put(key, value, Duration.ofDays(1));
+        expected.put(key, value);
+      }
+      default -> {
+        view.put(key, value);
+        expected.put(key, value);
+      }
+    }
+  }
+
+  private void verify(TypedStore<Key, String> view, NavigableMap<Key, String> expected) {
+    Key key = key();
+    Key from = bound();
+    Key to = bound();
+    assertThat(view.getOrDefault(key, "none")).isEqualTo(expected.getOrDefault(key, "none"));
+    verify(view.cursor(from, to), filter(expected, within(from, to)));
+    verify(view.cursorWithPrefix(key.group), filter(expected, inGroupOf(key)));
+    List<Map.Entry<Key, String>> all = new ArrayList<>();
+    view.forEach((each, value) -> all.add(Map.entry(each, value)));
+    assertThat(all).isEqualTo(List.copyOf(expected.entrySet()));
+  }
+
+  private void verify(TypedReader<Key, String> reader, NavigableMap<Key, String> expected) {
+    Key key = key();
+    Key from = bound();
+    Key to = bound();
+    NavigableMap<Key, String> range = filter(expected, within(from, to));
+    NavigableMap<Key, String> group = filter(expected, inGroupOf(key));
+    assertThat(reader.getOrDefault(key, "none")).isEqualTo(expected.getOrDefault(key, "none"));
+    assertThat(reader.entries(null, null)).containsExactlyElementsOf(expected.entrySet());
+    assertThat(reader.entries(from, to)).containsExactlyElementsOf(range.entrySet());
+    assertThat(reader.entriesWithPrefix(key.group)).containsExactlyElementsOf(group.entrySet());
+    assertThat(reader.entries(null, null).iterator().hasNext()) // An abandoned loop.
+        .isEqualTo(!expected.isEmpty());
+    verify(reader.cursor(from, to), range);
+    verify(reader.cursorWithPrefix(key.group), group);
+  }
+
+  private void verify(TypedCursor<Key, String> cursor, NavigableMap<Key, String> expected) {
+    try (cursor) {
+      List<Map.Entry<Key, String>> entries = new ArrayList<>();
+      for (cursor.seekToLast(); cursor.isValid(); cursor.prev()) {
+        entries.add(Map.entry(cursor.key(), cursor.value()));
+      }
+      Collections.reverse(entries);
+      assertThat(entries).isEqualTo(List.copyOf(expected.entrySet()));
+      Key target = key();
+      cursor.seek(target);
+      assertThat(cursor.isValid() ? cursor.key() : null).isEqualTo(expected.ceilingKey(target));
+      cursor.seekForPrev(target);
+      assertThat(cursor.isValid() ? cursor.key() : null).isEqualTo(expected.floorKey(target));
+    }
+  }
+
+  private static NavigableMap<Key, String> filter(
+      NavigableMap<Key, String> entries, Predicate<Key> included) {
+    NavigableMap<Key, String> result = new TreeMap<>(entries);
+    result.keySet().removeIf(included.negate());
+    return result;
+  }
+
+  private static Predicate<Key> within(Key from, Key to) {
+    return key ->
+        (from == null || ORDER.compare(from, key) <= 0)
+            && (to == null || ORDER.compare(key, to) < 0);
+  }
+
+  private static Predicate<Key> inGroupOf(Key member) {
+    return key -> key.group.equals(member.group);
+  }
+
+  private Key key() {
+    return new Key(any(GROUPS), random.nextInt(-30, 30));
+  }
+
+  private Key bound() {
+    return random.nextInt(4) == 0 ? null : key();
+  }
+
+  private String any(List<String> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  @Test
+  void storeWithACustomComparatorHasNoViews() {
+    options.comparator(new CountingOrder());
+    try (LsmStore store = open("store")) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> view(store, "a"))
+          .withMessageStartingWith("a typed view needs the default comparator");
+    }
+  }
+
+  @Test
+  void viewIsRejectedWithABatchOrSnapshotOfAnotherStore() {
+    try (LsmStore one = open("one");
+        LsmStore other = open("other");
+        Snapshot snapshot = other.snapshot()) {
+      Key key = new Key("ann", 1);
+      WriteBatch batch = new WriteBatch().put(view(one, "a"), key, "value");
+
+      assertThatIllegalArgumentException().isThrownBy(() -> other.write(batch));
+      assertThatIllegalArgumentException().isThrownBy(() -> batch.delete(view(other, "a"), key));
+      assertThatIllegalArgumentException().isThrownBy(() -> view(one, "a").at(snapshot));
+      batch.clear();
+      other.write(batch.delete(view(other, "a"), key));
+    }
+  }
+
+  @Test
+  void entriesEndWithTheirSnapshot() {
+    try (LsmStore store = open("store")) {
+      view(store, "a").put(new Key("ann", 1), "value");
+      Iterator<Map.Entry<Key, String>> entries;
+      try (Snapshot snapshot = store.snapshot()) {
+        entries = view(store, "a").at(snapshot).entries(null, null).iterator();
+        assertThat(entries.hasNext()).isTrue();
+      }
+
+      assertThatIllegalStateException().isThrownBy(entries::next);
+    }
+  }
+
+  @Test
+  void rawKeyHasTheDocumentedFormatAndTheNameIsLimited() {
+    try (LsmStore store = open("store")) {
+      assertThat(store.typed("ab", strings(), strings()).rawKey("c"))
+          .containsExactly(0xFF, 2, 'a', 'b', 'c');
+      assertThatIllegalArgumentException().isThrownBy(() -> view(store, ""));
+      assertThatIllegalArgumentException().isThrownBy(() -> view(store, "x".repeat(255)));
+    }
+  }
+}
