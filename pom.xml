@@ -52,6 +52,7 @@
     <module>capacity</module>
     <module>capacity/planner</module>
     <module>extensions/logging</module>
+    <module>extensions/kafka-streams</module>
     <module>extensions/spring-boot</module>
     <module>benchmarks</module>
     <module>examples</module>
@@ -939,6 +940,7 @@
         <module>examples/shortener</module>
         <module>examples/rides</module>
         <module>examples/filesystem</module>
+        <module>examples/streams</module>
         <module>examples/tuning</module>
         <module>examples/simulators</module>
       </modules>

@@ -60,6 +60,7 @@ nav:
       - Messaging: extensions/messaging/
       - Sharding: extensions/sharding/
       - Spring Boot: extensions/spring-boot/
+      - Kafka Streams: extensions/kafka-streams/
       - Logging: extensions/logging/
       - Test kit: support/testkit/
   - Course:

@@ -100,6 +100,11 @@
       </dependency>
       <dependency>
         <groupId>io.ashlar</groupId>
+        <artifactId>ashlar-kafka-streams</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ashlar</groupId>
         <artifactId>ashlar-raft</artifactId>
         <version>${project.version}</version>
       </dependency>

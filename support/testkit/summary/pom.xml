@@ -71,6 +71,12 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-kafka-streams</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-spring-boot-starter</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
@@ -176,6 +182,12 @@
         <dependency>
           <groupId>io.ashlar</groupId>
           <artifactId>ashlar-examples-filesystem</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+        </dependency>
+        <dependency>
+          <groupId>io.ashlar</groupId>
+          <artifactId>ashlar-examples-streams</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
         </dependency>

@@ -1,0 +1,281 @@
+package io.ashlar.kafka.streams;
+
+import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.lsm.LsmIterator;
+import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.storage.lsm.ReadOptions;
+import io.ashlar.storage.lsm.WriteBatch;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.metrics.Sensor;
+import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.kstream.Window;
+import org.apache.kafka.streams.kstream.Windowed;
+import org.apache.kafka.streams.processor.StateStoreContext;
+import org.apache.kafka.streams.processor.internals.ProcessorContextUtils;
+import org.apache.kafka.streams.processor.internals.metrics.TaskMetrics;
+import org.apache.kafka.streams.state.KeyValueIterator;
+import org.apache.kafka.streams.state.internals.SegmentedBytesStore.KeySchema;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The base of window and session stores, whose entries expire with the stream time.
+ *
+ * <p>Kafka divides time into <i>segments</i>, and gives each a RocksDB of its own, which it deletes
+ * when the segment has expired. Here, all segments share one {@link LsmStore}: a stored key is the
+ * start time of its segment followed by Kafka's binary key, and one range deletion drops old
+ * segments. Scans return entries by segment and then by binary key. Kafka's record cache merges its
+ * own entries with a scan, and relies on exactly that order.
+ *
+ * <p>Kafka's tests require three more habits of its segmented stores. They open their files at the
+ * first use, a scan begins at the first call of its iterator, and closing the store ends its scans.
+ */
+abstract class LsmSegmentedStore extends LsmStateStore {
+  /** Holds the segment length with which the keys were written. It sorts before all of them. */
+  private static final byte[] SEGMENT_LENGTH_KEY = {};
+
+  private static final StorageCodec<Long> TIMES = StorageCodec.longs();
+  private static final byte[] FIRST_KEY = TIMES.encode(Long.MIN_VALUE);
+
+  private final KeySchema schema;
+  private final long retentionMillis;
+  private final long segmentMillis;
+
+  /** The greatest timestamp that was written since the store was opened. Queries read it, too. */
+  private volatile long streamTime = -1;
+
+  /** The segments that start before this time have been deleted. Used by the writer alone. */
+  private long firstLiveSegment = Long.MIN_VALUE;
+
+  private @Nullable Sensor droppedRecords;
+
+  LsmSegmentedStore(String name, KeySchema schema, long retentionMillis, long segmentMillis) {
+    super(name);
+    this.schema = schema;
+    this.retentionMillis = retentionMillis;
+    this.segmentMillis = segmentMillis;
+  }
+
+  /** Decodes one of Kafka's binary keys. */
+  abstract Windowed<Bytes> decode(byte[] binaryKey);
+
+  @Override
+  final Path rocksDbDirectory(Path taskDirectory) {
+    return taskDirectory.resolve(name());
+  }
+
+  @Override
+  final void initialized(StateStoreContext opener) {
+    streamTime = -1;
+    firstLiveSegment = Long.MIN_VALUE;
+    droppedRecords =
+        TaskMetrics.droppedRecordsSensor(
+            Thread.currentThread().getName(),
+            opener.taskId().toString(),
+            ProcessorContextUtils.metricsImpl(opener));
+  }
+
+  @Override
+  final boolean endsIteratorsWhenClosed() {
+    return true;
+  }
+
+  @Override
+  final void prepare(LsmStore files) {
+    if (!Arrays.equals(files.get(SEGMENT_LENGTH_KEY), TIMES.encode(segmentMillis))) {
+      moveToCurrentSegments(files);
+    }
+  }
+
+  /**
+   * Rewrites the keys after the application has changed its retention, and with it the length of
+   * the segments. After a crash, the store has a prefix of these batches. The old length is deleted
+   * first, so the next run moves the remaining keys, whichever retention it has.
+   */
+  private void moveToCurrentSegments(LsmStore store) {
+    WriteBatch batch = new WriteBatch().delete(SEGMENT_LENGTH_KEY);
+    try (LsmIterator entries = store.iterator(ReadOptions.ofDefaults().from(FIRST_KEY))) {
+      for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+        byte[] old = entries.key();
+        batch.delete(old).put(storedKey(Bytes.wrap(binaryKey(old))), entries.value());
+        if (batch.sizeBytes() > MAX_BATCH_BYTES) {
+          store.write(batch);
+          batch.clear();
+        }
+      }
+    }
+    store.write(batch.put(SEGMENT_LENGTH_KEY, TIMES.encode(segmentMillis)));
+  }
+
+  @Override
+  final void restore(Bytes key, byte @Nullable [] value, WriteBatch batch) {
+    if (advanceStreamTime(key, batch)) {
+      add(storedKey(key), value, batch);
+    }
+  }
+
+  /** Sets a value, or deletes the key if the value is null. Drops a record that is too late. */
+  final void writeEntry(Bytes binaryKey, byte @Nullable [] value) {
+    WriteBatch batch = new WriteBatch();
+    if (advanceStreamTime(binaryKey, batch)) {
+      add(storedKey(binaryKey), value, batch);
+      change(store -> store.write(batch));
+    } else if (value != null) {
+      Objects.requireNonNull(droppedRecords).record();
+    }
+  }
+
+  /**
+   * Observes the time of a key, and adds the deletion of the segments that then expire to a batch.
+   * Returns whether the key's own segment is live.
+   */
+  private boolean advanceStreamTime(Bytes binaryKey, WriteBatch batch) {
+    long time = schema.segmentTimestamp(binaryKey);
+    streamTime = Math.max(streamTime, time);
+    long firstLive = segmentOf(Math.max(streamTime, retentionMillis) - retentionMillis);
+    if (firstLive > firstLiveSegment) {
+      batch.deleteRange(FIRST_KEY, TIMES.encode(firstLive));
+      firstLiveSegment = firstLive;
+    }
+    return segmentOf(time) >= firstLive;
+  }
+
+  /** Returns the earliest time that has not expired. Its segment may still hold earlier ones. */
+  final long firstLiveTime() {
+    return streamTime - retentionMillis + 1;
+  }
+
+  final byte @Nullable [] readEntry(Bytes binaryKey) {
+    byte[] value = read(storedKey(binaryKey));
+    return schema.segmentTimestamp(binaryKey) < firstLiveTime() ? null : value;
+  }
+
+  /**
+   * Scans the entries of a key, or of a range of keys.
+   *
+   * @param matches decides about the time, because the bounds of the keys are not exact
+   */
+  final KeyValueIterator<Windowed<Bytes>, byte[]> scan(
+      @Nullable Bytes keyFrom,
+      @Nullable Bytes keyTo,
+      TimeRange times,
+      Predicate<Window> matches,
+      Direction direction) {
+    warnIfReversed(keyFrom, keyTo);
+    long from = Math.max(0, times.from);
+    long to = Math.max(0, times.to);
+    boolean isOneKey = keyFrom != null && keyFrom.equals(keyTo);
+    Bytes lower =
+        isOneKey ? schema.lowerRangeFixedSize(keyFrom, from) : schema.lowerRange(keyFrom, from);
+    Bytes upper = isOneKey ? schema.upperRangeFixedSize(keyTo, to) : schema.upperRange(keyTo, to);
+    Predicate<Windowed<Bytes>> wanted =
+        entry ->
+            (keyFrom == null || entry.key().compareTo(keyFrom) >= 0)
+                && (keyTo == null || entry.key().compareTo(keyTo) <= 0)
+                && matches.test(entry.window());
+    ReadOptions segments =
+        ReadOptions.ofDefaults()
+            .from(TIMES.encode(segmentOf(from)))
+            .to(TIMES.encode(segmentOf(Math.min(times.last, Long.MAX_VALUE - 1)) + 1));
+    return scan(
+        segments,
+        source -> new SegmentScan(source, segmentOf(from), lower, upper, wanted, direction));
+  }
+
+  /**
+   * The times of a scan.
+   *
+   * @param from the earliest segment timestamp, which is a window's start or a session's end
+   * @param to the latest start of a window or a session
+   * @param last the latest segment timestamp
+   */
+  record TimeRange(long from, long to, long last) {}
+
+  /** Visits the same range of binary keys in one segment after another, and seeks over the rest. */
+  private final class SegmentScan implements Supplier<@Nullable KeyValue<Windowed<Bytes>, byte[]>> {
+    private final LsmIterator source;
+    private final long firstSegment;
+    private final byte[] lower;
+    private final byte @Nullable [] upper;
+    private final Predicate<Windowed<Bytes>> wanted;
+    private final Direction direction;
+
+    SegmentScan(
+        LsmIterator source,
+        long firstSegment,
+        @Nullable Bytes lower,
+        @Nullable Bytes upper,
+        Predicate<Windowed<Bytes>> wanted,
+        Direction direction) {
+      this.source = source;
+      this.firstSegment = firstSegment;
+      this.lower = lower == null ? new byte[0] : lower.get();
+      this.upper = upper == null ? null : upper.get();
+      this.wanted = wanted;
+      this.direction = direction;
+    }
+
+    @Override
+    public @Nullable KeyValue<Windowed<Bytes>, byte[]> get() {
+      if (direction == Direction.FORWARD && !source.isValid()) {
+        source.seek(concat(firstSegment, lower));
+      } else {
+        direction.advance(source);
+      }
+      while (source.isValid()) {
+        byte[] stored = source.key();
+        long segment = TIMES.decode(Arrays.copyOf(stored, Long.BYTES));
+        byte[] key = binaryKey(stored);
+        boolean isBelow = Arrays.compareUnsigned(key, lower) < 0;
+        boolean isAbove = upper != null && Arrays.compareUnsigned(key, upper) > 0;
+        if (isBelow || isAbove) {
+          skip(segment, isBelow, isAbove);
+        } else {
+          Windowed<Bytes> entry = decode(key);
+          if (wanted.test(entry)) {
+            return KeyValue.pair(entry, source.value());
+          }
+          direction.advance(source);
+        }
+      }
+      return null;
+    }
+
+    /** Seeks to the range in this segment if it lies ahead, and otherwise leaves the segment. */
+    private void skip(long segment, boolean isBelow, boolean isAbove) {
+      if (direction == Direction.FORWARD) {
+        // The last possible segment has no successor, and its scan ends at the iterator's bound.
+        long next = segment + Math.min(segmentMillis, Long.MAX_VALUE - segment);
+        source.seek(concat(isAbove ? next : segment, lower));
+      } else if (isBelow || upper == null) {
+        source.seekForPrev(TIMES.encode(segment));
+      } else {
+        source.seekForPrev(concat(segment, upper));
+      }
+    }
+  }
+
+  private long segmentOf(long time) {
+    return time / segmentMillis * segmentMillis;
+  }
+
+  private byte[] storedKey(Bytes binaryKey) {
+    return concat(segmentOf(schema.segmentTimestamp(binaryKey)), binaryKey.get());
+  }
+
+  private static byte[] concat(long segment, byte[] binaryKey) {
+    return ByteBuffer.allocate(Long.BYTES + binaryKey.length)
+        .put(TIMES.encode(segment))
+        .put(binaryKey)
+        .array();
+  }
+
+  private static byte[] binaryKey(byte[] storedKey) {
+    return Arrays.copyOfRange(storedKey, Long.BYTES, storedKey.length);
+  }
+}

@@ -1,0 +1,190 @@
+package io.ashlar.kafka.streams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.errors.InvalidStateStoreException;
+import org.apache.kafka.streams.errors.ProcessorStateException;
+import org.apache.kafka.streams.kstream.EmitStrategy;
+import org.apache.kafka.streams.processor.StateStore;
+import org.apache.kafka.streams.processor.internals.ProcessorRecordContext;
+import org.apache.kafka.streams.query.KeyQuery;
+import org.apache.kafka.streams.query.PositionBound;
+import org.apache.kafka.streams.query.QueryConfig;
+import org.apache.kafka.streams.query.QueryResult;
+import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
+import org.apache.kafka.streams.state.DslKeyValueParams;
+import org.apache.kafka.streams.state.DslStoreSuppliers;
+import org.apache.kafka.streams.state.DslWindowParams;
+import org.apache.kafka.streams.state.KeyValueIterator;
+import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.WindowStore;
+import org.apache.kafka.streams.state.internals.WindowKeySchema;
+import org.apache.kafka.test.InternalMockProcessorContext;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What happens to a store when an application restarts, changes or loses a task. */
+class StoreLifeCycleTest {
+  private static final Bytes KEY = Bytes.wrap(new byte[] {1});
+  private static final byte[] VALUE = {2};
+  private static final DslStoreSuppliers ASHLAR = new LsmStoreSuppliers();
+  private static final DslStoreSuppliers ROCKS_DB = BuiltInDslStoreSuppliers.ROCKS_DB;
+
+  @TempDir Path directory;
+
+  private <S extends StateStore> S open(S store) {
+    store.init(Contexts.create(directory, Map.of()), store);
+    return store;
+  }
+
+  private static KeyValueStore<Bytes, byte[]> table(DslStoreSuppliers engine, String name) {
+    return engine.keyValueStore(new DslKeyValueParams(name, false)).get();
+  }
+
+  private static WindowStore<Bytes, byte[]> windows(
+      DslStoreSuppliers engine, String name, int retentionMinutes) {
+    return engine
+        .windowStore(
+            new DslWindowParams(
+                name,
+                Duration.ofMinutes(retentionMinutes),
+                Duration.ofMinutes(1),
+                false,
+                EmitStrategy.onWindowUpdate(),
+                false,
+                false))
+        .get();
+  }
+
+  private static long minutes(int count) {
+    return Duration.ofMinutes(count).toMillis();
+  }
+
+  /** Kafka's checkpoint would say that the empty store is up to date. */
+  @Test
+  void switchFromRocksDbWithoutCleanUpIsAnError() {
+    open(table(ROCKS_DB, "table")).close();
+    open(windows(ROCKS_DB, "windows", 10)).close();
+
+    assertThatThrownBy(() -> open(table(ASHLAR, "table"))).hasMessageContaining("cleanUp()");
+    assertThatThrownBy(() -> open(windows(ASHLAR, "windows", 10)))
+        .hasMessageContaining("cleanUp()");
+  }
+
+  @Test
+  void switchBackToRocksDbWithoutCleanUpIsAnError() {
+    open(table(ASHLAR, "table")).close();
+    open(windows(ASHLAR, "windows", 10)).close();
+
+    assertThatThrownBy(() -> open(table(ROCKS_DB, "table")))
+        .isInstanceOf(ProcessorStateException.class);
+    assertThatThrownBy(() -> open(windows(ROCKS_DB, "windows", 10)).put(KEY, VALUE, 0))
+        .isInstanceOf(ProcessorStateException.class);
+  }
+
+  /** Kafka would take the first eight bytes of each old value for its timestamp. */
+  @Test
+  void switchToTimestampedValuesWithoutCleanUpIsAnError() {
+    open(table(ASHLAR, "table")).close();
+
+    assertThatThrownBy(() -> open(ASHLAR.keyValueStore(new DslKeyValueParams("table", true)).get()))
+        .hasMessageContaining("cleanUp()");
+  }
+
+  @Test
+  void windowsSurviveAChangeOfTheRetention() {
+    WindowStore<Bytes, byte[]> before = open(windows(ASHLAR, "windows", 10));
+    for (int minute = 0; minute < 10; minute++) {
+      before.put(KEY, new byte[4_000], minutes(minute));
+    }
+    before.close();
+
+    WindowStore<Bytes, byte[]> after = open(windows(ASHLAR, "windows", 14));
+
+    for (int minute = 0; minute < 10; minute++) {
+      assertThat(after.fetch(KEY, minutes(minute))).hasSize(4_000);
+    }
+    try (var all = after.all()) {
+      assertThat(all).toIterable().hasSize(10);
+    }
+    after.close();
+  }
+
+  @Test
+  void restoredWindowsExpireAndLeaveTheStore() {
+    InternalMockProcessorContext<?, ?> context = Contexts.create(directory, Map.of());
+    WindowStore<Bytes, byte[]> store = windows(ASHLAR, "windows", 10);
+    store.init(context, store);
+    List<KeyValue<byte[], byte[]>> changelog = new ArrayList<>();
+    for (int minute = 0; minute <= 60; minute++) {
+      Bytes key = WindowKeySchema.toStoreKeyBinary(KEY, minutes(minute), 0);
+      changelog.add(KeyValue.pair(key.get(), new byte[4_000]));
+    }
+
+    context.restore("windows", changelog);
+    store.close();
+
+    // A reopened store has no stream time yet, so it shows all that was not deleted.
+    WindowStore<Bytes, byte[]> reopened = open(windows(ASHLAR, "windows", 10));
+    try (var all = reopened.all()) {
+      assertThat(all.peekNextKey().window().start()).isEqualTo(minutes(50));
+      assertThat(all).toIterable().hasSize(11);
+    }
+    reopened.close();
+  }
+
+  @Test
+  void queryReportsThePositionOfItsResult() {
+    InternalMockProcessorContext<?, ?> context = Contexts.create(directory, Map.of());
+    KeyValueStore<Bytes, byte[]> store = table(ASHLAR, "table");
+    store.init(context, store);
+    context.setRecordContext(new ProcessorRecordContext(0, 7, 0, "input", new RecordHeaders()));
+    store.put(KEY, VALUE);
+
+    QueryResult<Object> result =
+        store.query(KeyQuery.withKey(KEY), PositionBound.unbounded(), new QueryConfig(false));
+
+    assertThat(result.getResult()).isEqualTo(VALUE);
+    assertThat(result.getPosition().getPartitionPositions("input")).isEqualTo(Map.of(0, 7L));
+    store.close();
+  }
+
+  /** Callers of interactive queries retry this exception after a rebalance. */
+  @Test
+  void closedStoreAndItsIteratorsAreInvalid() {
+    KeyValueStore<Bytes, byte[]> store = open(table(ASHLAR, "table"));
+    store.put(KEY, VALUE);
+    KeyValueIterator<Bytes, byte[]> iterator = store.all();
+
+    store.close();
+
+    assertThatThrownBy(iterator::hasNext).isInstanceOf(InvalidStateStoreException.class);
+    assertThatThrownBy(() -> store.get(KEY)).isInstanceOf(InvalidStateStoreException.class);
+  }
+
+  @Test
+  void storesOfAProcessCannotHaveDifferentBudgets() {
+    KeyValueStore<Bytes, byte[]> first = open(table(ASHLAR, "first"));
+    KeyValueStore<Bytes, byte[]> second = table(ASHLAR, "second");
+    InternalMockProcessorContext<?, ?> context =
+        Contexts.create(directory, Map.of(LsmStoreSuppliers.MEMORY_BYTES_CONFIG, "2000000"));
+
+    assertThatThrownBy(() -> second.init(context, second))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("other stores of this process");
+
+    first.close();
+    second.init(context, second);
+    second.close();
+  }
+}
