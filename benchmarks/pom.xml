@@ -37,6 +37,7 @@
     <failsafe.version>3.3.2</failsafe.version>
     <spring-cloud-loadbalancer.version>5.0.5</spring-cloud-loadbalancer.version>
     <spring-context.version>7.0.12</spring-context.version>
+    <je.version>18.3.12</je.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
 
@@ -89,6 +90,16 @@
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-storage-lsm</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-kafka-streams</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams-test-utils</artifactId>
+      <version>${kafka.version}</version>
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
@@ -163,6 +174,11 @@
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.sleepycat</groupId>
+      <artifactId>je</artifactId>
+      <version>${je.version}</version>
     </dependency>
     <dependency>
       <groupId>org.lmdbjava</groupId>

@@ -97,9 +97,9 @@ public final class Bench {
     System.out.printf("%n%s%nChart: %s%n", ResultTable.of(results), chart);
   }
 
-  /** A tail latency is noisy even on a quiet machine, so a second run would not settle it. */
+  /** A tail latency and a cold JVM are noisy even on a quiet machine, and in a second run. */
   private static boolean callsForRepeat(Comparison row) {
-    return row.isNoisy() && !row.isTailLatency();
+    return row.isNoisy() && !row.isTailLatency() && !row.variant().equals("cold");
   }
 
   private List<Comparison> compare(BenchmarkCase measured)

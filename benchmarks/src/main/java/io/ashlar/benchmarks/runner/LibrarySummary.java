@@ -26,6 +26,7 @@ record LibrarySummary(String folder, Comparison typical, Comparison weakest, Lis
           "proxy", "loadbalancer/proxy",
           "btree", "storage-btree",
           "lsm", "storage-lsm",
+          "streams", "extensions/kafka-streams",
           "codec", "support/network/codec",
           "kv", "distributed-kv");
 

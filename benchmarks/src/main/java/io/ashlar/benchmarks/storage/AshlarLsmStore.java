@@ -1,15 +1,18 @@
 package io.ashlar.benchmarks.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.WriteBatch;
 import io.ashlar.storage.lsm.WriteOptions;
 import java.nio.file.Path;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Ashlar's LSM store. LZ4 and Bloom filters are its defaults. */
-final class AshlarLsmStore implements MeasuredStore {
+final class AshlarLsmStore implements YcsbStore {
   private final LsmStore store;
 
   AshlarLsmStore(Path folder, boolean sync, long memoryBytes) {
@@ -30,6 +33,26 @@ final class AshlarLsmStore implements MeasuredStore {
       batch.put(keys[i], values[i]);
     }
     store.write(batch);
+  }
+
+  @Override
+  public void put(byte[] key, byte[] value) {
+    store.put(key, value);
+  }
+
+  @Override
+  public byte[] get(byte[] key) {
+    return requireNonNull(store.get(key));
+  }
+
+  @Override
+  public void scan(byte[] from, int count, BiConsumer<byte[], byte[]> entries) {
+    try (LsmIterator iterator = store.iterator()) {
+      iterator.seek(from);
+      for (int i = 0; i < count && iterator.isValid(); i++, iterator.next()) {
+        entries.accept(iterator.key(), iterator.value());
+      }
+    }
   }
 
   @Override

@@ -2,13 +2,9 @@ package io.ashlar.benchmarks.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * A store with numbered entries of 16 + 100 bytes, in a folder that is deleted when it is closed.
@@ -17,15 +13,14 @@ import java.util.stream.Stream;
 final class FilledStore implements AutoCloseable {
   private static final int BATCH = 1_000;
 
-  private final Path folder;
+  private final TemporaryFolder folder;
   private final MeasuredStore store;
   private final int entries;
 
   FilledStore(String library, int entries, boolean sync, int memoryMiB) throws Exception {
     this.entries = entries;
-    // In the working directory, because /tmp is often in memory, where an fsync costs nothing.
-    folder = Files.createTempDirectory(Path.of("").toAbsolutePath(), "benchmark-store-");
-    store = MeasuredStore.open(library, folder, sync, (long) memoryMiB << 20);
+    folder = new TemporaryFolder();
+    store = MeasuredStore.open(library, folder.path(), sync, (long) memoryMiB << 20);
     for (int first = 0; first < entries; first += BATCH) {
       commit(IntStream.range(first, Math.min(first + BATCH, entries)).toArray());
     }
@@ -80,10 +75,6 @@ final class FilledStore implements AutoCloseable {
   @Override
   public void close() throws IOException {
     store.close();
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    folder.close();
   }
 }

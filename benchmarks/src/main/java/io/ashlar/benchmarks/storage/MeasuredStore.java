@@ -30,6 +30,7 @@ interface MeasuredStore extends AutoCloseable {
       case "btree" -> new AshlarBTreeStore(folder, sync, memoryBytes);
       case "locked" -> new LockedStore(new AshlarBTreeStore(folder, sync, memoryBytes));
       case "lsm" -> new AshlarLsmStore(folder, sync, memoryBytes);
+      case "je" -> new BerkeleyDbStore(folder, sync, memoryBytes);
       case "lmdb" -> new LmdbStore(folder, sync);
       case "sqlite" -> new SqliteStore(folder, sync, memoryBytes);
       case "rocksdb" -> new RocksDbStore(folder, sync, memoryBytes);

@@ -1,7 +1,10 @@
 package io.ashlar.benchmarks.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -20,7 +23,7 @@ import org.rocksdb.WriteOptions;
  * memtables are as large as Ashlar's. Synced logs are recycled, so that an fsync need not write a
  * new file length.
  */
-final class RocksDbStore implements MeasuredStore {
+final class RocksDbStore implements YcsbStore {
   private static final int MEMTABLES = 4;
   private static final List<String> BACKGROUND_WORK =
       List.of(
@@ -67,6 +70,26 @@ final class RocksDbStore implements MeasuredStore {
         batch.put(keys[i], values[i]);
       }
       store.write(writes, batch);
+    }
+  }
+
+  @Override
+  public void put(byte[] key, byte[] value) throws RocksDBException {
+    store.put(writes, key, value);
+  }
+
+  @Override
+  public byte[] get(byte[] key) throws RocksDBException {
+    return requireNonNull(store.get(key));
+  }
+
+  @Override
+  public void scan(byte[] from, int count, BiConsumer<byte[], byte[]> entries) {
+    try (RocksIterator iterator = store.newIterator()) {
+      iterator.seek(from);
+      for (int i = 0; i < count && iterator.isValid(); i++, iterator.next()) {
+        entries.accept(iterator.key(), iterator.value());
+      }
     }
   }
 

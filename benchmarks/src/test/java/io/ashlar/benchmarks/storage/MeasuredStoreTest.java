@@ -3,6 +3,8 @@ package io.ashlar.benchmarks.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -20,7 +22,7 @@ class MeasuredStoreTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"btree", "locked", "lsm", "lmdb", "rocksdb", "sqlite"})
+  @ValueSource(strings = {"btree", "locked", "lsm", "je", "lmdb", "rocksdb", "sqlite"})
   void readsTheLatestValuesInTheOrderOfTheirKeys(String library) throws Exception {
     try (MeasuredStore store = MeasuredStore.open(library, folder, true, 16 << 20)) {
       store.commit(keys, values);
@@ -34,6 +36,24 @@ class MeasuredStoreTest {
         assertThat(reader.scan(keys[250], 10)).isEqualTo(updated);
         assertThat(reader.scan(keys[0], 200)).isEqualTo(values[199]);
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lsm", "rocksdb"})
+  void ycsbReadsReturnNewArraysAndAScanEndsAtTheLastKey(String library) throws Exception {
+    try (YcsbStore store = (YcsbStore) MeasuredStore.open(library, folder, false, 16 << 20)) {
+      store.commit(keys, values);
+      store.settle();
+      store.put(keys[299], values[0]);
+      List<byte[]> scanned = new ArrayList<>();
+
+      store.scan(keys[5], 2, (key, value) -> scanned.addAll(List.of(key, value)));
+      store.scan(keys[299], 9, (key, value) -> scanned.addAll(List.of(key, value)));
+
+      assertThat(scanned)
+          .containsExactly(keys[5], values[5], keys[6], values[6], keys[299], values[0]);
+      assertThat(store.get(keys[7])).isEqualTo(values[7]).isNotSameAs(store.get(keys[7]));
     }
   }
 
