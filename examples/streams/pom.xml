@@ -14,6 +14,26 @@
   <name>Ashlar example: two instances of Kafka Streams</name>
   <description>Kafka Streams on Ashlar's state stores, with an instance that is killed and returns.</description>
 
+  <properties>
+    <!-- The broker's libraries bring two versions of Scala. -->
+    <scala.version>2.13.16</scala.version>
+  </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-library</artifactId>
+        <version>${scala.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-reflect</artifactId>
+        <version>${scala.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>
