@@ -67,7 +67,7 @@ public final class LoadBalancerBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker returns monotonic nanoseconds from any origin
+   * @param ticker returns monotonic nanoseconds from any origin; must not throw
    * @return this
    */
   public LoadBalancerBuilder ticker(LongSupplier ticker) {
@@ -78,7 +78,7 @@ public final class LoadBalancerBuilder {
   /**
    * Sets the source of random numbers. Default: {@link ThreadLocalRandom#current}.
    *
-   * @param random called by each thread for each use; a shared generator must be thread-safe
+   * @param random called by each thread for each use; a shared generator must be thread-safe, and must not throw
    * @return this
    */
   public LoadBalancerBuilder random(Supplier<? extends RandomGenerator> random) {

@@ -62,7 +62,7 @@ public final class Deadline {
    * {@return the deadline that is the given duration from now}
    *
    * @param time from 1 nanosecond to 366 days
-   * @param ticker a monotonic time source, in nanoseconds from any origin
+   * @param ticker a monotonic time source, in nanoseconds from any origin; must not throw
    * @throws IllegalArgumentException if the duration is out of range
    */
   public static Deadline after(Duration time, LongSupplier ticker) {
@@ -74,7 +74,7 @@ public final class Deadline {
    * {@return the deadline at a certain time, for callers that have read the ticker already}
    *
    * @param nanos the time on the ticker, at most 146 years from now
-   * @param ticker a monotonic time source, in nanoseconds from any origin
+   * @param ticker a monotonic time source, in nanoseconds from any origin; must not throw
    */
   public static Deadline at(long nanos, LongSupplier ticker) {
     return new Deadline(nanos, Objects.requireNonNull(ticker, "ticker"));

@@ -9,7 +9,9 @@
  * a thread of your own.
  *
  * <p>Time is measured by a ticker, a {@link java.util.function.LongSupplier} of nanoseconds like
- * {@link System#nanoTime}. Every mechanism accepts one, so that its tests run in virtual time.
+ * {@link System#nanoTime}. Every mechanism accepts one, so that its tests run in virtual time. A
+ * ticker or a random generator must not throw. If it does, a guard may lose a permit or leave a
+ * future incomplete.
  */
 @NullMarked
 package io.ashlar.resilience;

@@ -164,7 +164,7 @@ public final class CircuitBreaker implements Guard {
     long permit = acquire();
     long start = startNanos();
     CallContext caller = CallContext.current();
-    boolean isLate = caller.isLate();
+    boolean isLate = caller.hasExpired();
     T result;
     try {
       result = Calls.make(call);
@@ -194,7 +194,7 @@ public final class CircuitBreaker implements Guard {
       return CompletableFuture.failedFuture(rejection);
     }
     CallContext caller = CallContext.current();
-    boolean isLate = caller.isLate();
+    boolean isLate = caller.hasExpired();
     return GuardFuture.observing(
         Calls.<T>begin(call),
         (result, failure) ->
@@ -323,16 +323,7 @@ public final class CircuitBreaker implements Guard {
    * @return the time, or a number that stands for "not timed" if the breaker does not need it
    */
   public long startNanos() {
-    return phase.timesStarts ? time() : UNTIMED;
-  }
-
-  private long time() {
-    try {
-      return ticker.getAsLong();
-    } catch (RuntimeException failure) {
-      failedCallbacks.add("the ticker failed", failure);
-      return UNTIMED;
-    }
+    return phase.timesStarts ? ticker.getAsLong() : UNTIMED;
   }
 
   /**
@@ -397,7 +388,6 @@ public final class CircuitBreaker implements Guard {
       giveBack(permit);
       return;
     }
-    try {
       Phase present = phase;
       long began = startOf(startNanos, admitted);
       // A load balancer passes the start of every call, but few phases use its duration.
@@ -406,10 +396,6 @@ public final class CircuitBreaker implements Guard {
       int failed = outcome == Outcome.SUCCESS ? CallWindow.GOOD : CallWindow.FAILED;
       boolean slow = present.timesCalls && began != UNTIMED && now - began >= options.slowNanos();
       report(present, permit, slow ? failed | CallWindow.SLOW : failed, startNanos, now);
-    } catch (RuntimeException | Error broken) { // the ticker or the random generator
-      failedCallbacks.add("a call could not be reported", broken);
-      giveBack(permit);
-    }
   }
 
   private void giveBack(long permit) {
@@ -480,18 +466,8 @@ public final class CircuitBreaker implements Guard {
   }
 
   private Phase.Waiting waiting(CircuitState state, Phase before, int openings, long nowNanos) {
-    long wait = options.waits().nanos(openings, randomFraction());
+    long wait = options.waits().nanos(openings, options.random().nextDouble());
     return new Phase.Waiting(options, state, after(before), openings, nowNanos, nowNanos + wait);
-  }
-
-  /** Returns a number from 0 to 1. If the generator fails, the wait is not shortened. */
-  private double randomFraction() {
-    try {
-      return options.random().nextDouble();
-    } catch (RuntimeException failure) {
-      failedCallbacks.add("the random generator failed", failure);
-      return 0;
-    }
   }
 
   private HalfOpenPhase probation(Phase before, long nowNanos) {

@@ -347,7 +347,7 @@ public final class CircuitBreakerBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker a monotonic time source, in nanoseconds from any origin
+   * @param ticker a monotonic time source, in nanoseconds from any origin; must not throw
    * @return this builder
    */
   public CircuitBreakerBuilder ticker(LongSupplier ticker) {
@@ -358,7 +358,7 @@ public final class CircuitBreakerBuilder {
   /**
    * Sets the source of randomness for the waits. Default: {@code ThreadLocalRandom}.
    *
-   * @param random a thread-safe generator
+   * @param random a thread-safe generator, which must not throw
    * @return this builder
    */
   public CircuitBreakerBuilder random(RandomGenerator random) {

@@ -295,8 +295,8 @@ public final class Bulkhead implements Guard {
         return wait == 0
             ? CompletableFuture.failedFuture(reject(criticality))
             : new WaitingCall<T>(criticality, wait, () -> start(call)).enqueue(wait);
-      } catch (RuntimeException brokenTicker) {
-        return CompletableFuture.failedFuture(brokenTicker);
+      } catch (RuntimeException noContext) { // thrown by the accessor of a thread-local value
+        return CompletableFuture.failedFuture(noContext);
       }
     }
 
@@ -370,11 +370,11 @@ public final class Bulkhead implements Guard {
         left =
             waiter.state() == Waiter.State.WAITING ? waiter.deadlineNanos - ticker.getAsLong() : 0;
       }
-    } catch (RuntimeException | Error interruptOrBrokenTicker) {
+    } catch (RuntimeException | Error interrupt) {
       if (leave(waiter) == Waiter.State.ADMITTED) {
         release();
       }
-      throw interruptOrBrokenTicker;
+      throw interrupt;
     } finally {
       context.addWaiting(-1);
     }
@@ -425,13 +425,9 @@ public final class Bulkhead implements Guard {
     permits.add(admitted, queue.size() - permits.waiting());
   }
 
-  /** Returns a time that never moves backward, even if the ticker does or fails. Under the lock. */
+  /** Returns a time that never moves backward, even if the ticker does. Under the lock. */
   private long time() {
-    try {
-      latestNanos += Math.max(ticker.getAsLong() - latestNanos, 0);
-    } catch (RuntimeException brokenTicker) {
-      // A released permit must still be passed on.
-    }
+    latestNanos += Math.max(ticker.getAsLong() - latestNanos, 0);
     return latestNanos;
   }
 

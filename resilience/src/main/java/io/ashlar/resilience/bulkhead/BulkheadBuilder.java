@@ -118,7 +118,7 @@ public final class BulkheadBuilder {
   /**
    * Sets the time source for waiting callers. Default: {@link System#nanoTime}.
    *
-   * @param ticker a monotonic time source, in nanoseconds from any origin
+   * @param ticker a monotonic time source, in nanoseconds from any origin; must not throw
    * @return this builder
    */
   public BulkheadBuilder ticker(LongSupplier ticker) {

@@ -129,12 +129,8 @@ public final class Attempt {
    * moment, and the caller must not take the wait for a slow call.
    */
   void addWaiting(int change) {
-    try {
-      if (change < 0 && hasExpired()) {
-        return;
-      }
-    } catch (RuntimeException brokenTicker) {
-      // The wait is taken to have ended in time.
+    if (change < 0 && hasExpired()) {
+      return;
     }
     waiting.addAndGet(change);
   }

@@ -117,29 +117,16 @@ public record CallContext(
     return deadline != null && deadline.hasPassed();
   }
 
-  /** Like {@link #hasExpired}, but never throws: if a ticker fails, the time counts as over. */
-  public boolean isLate() {
-    try {
-      return hasExpired();
-    } catch (RuntimeException brokenTicker) {
-      return true;
-    }
-  }
-
   /**
-   * Returns whether an enclosing time limiter has given up. Deadlines do not count. Never throws.
+   * Returns whether an enclosing time limiter has given up. Deadlines do not count.
    */
   public boolean hasTimedOut() {
-    try {
       for (Attempt each = attempt; each != null; each = each.outer()) {
         if (each.hasExpired() && each.stopsItsCall()) {
           return true;
         }
       }
       return false;
-    } catch (RuntimeException brokenTicker) {
-      return false;
-    }
   }
 
   /**

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 
 /**
- * Counts the exceptions of a guard's predicates, listeners and tickers. It logs the 1st, 2nd, 4th,
+ * Counts the exceptions of a guard's predicates and listeners. It logs the 1st, 2nd, 4th,
  * 8th and so on, so that they do not flood the log. Thread-safe.
  */
 public final class CallbackFailures {

@@ -49,11 +49,7 @@ public final class Observation {
   public Observation(Object guard, Report report) {
     this.guard = guard;
     this.report = report;
-    try {
-      watchAttempts();
-    } catch (RuntimeException brokenTicker) {
-      finish(null, excuse());
-    }
+    watchAttempts();
   }
 
   private void watchAttempts() {
@@ -93,13 +89,9 @@ public final class Observation {
   /** Returns the outermost one, because its expiry also ends those inside it. */
   private @Nullable Attempt expiredAttempt() {
     Attempt expired = null;
-    try {
       for (Attempt each = context.attempt(); each != null; each = each.outer()) {
         expired = each.hasExpired() ? each : expired;
       }
-    } catch (RuntimeException brokenTicker) {
-      return null;
-    }
     return expired;
   }
 

@@ -53,7 +53,7 @@ public final class KeyedLimiterBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker a monotonic time source, in nanoseconds from any origin
+   * @param ticker a monotonic time source, in nanoseconds from any origin; must not throw
    * @return this builder
    */
   public KeyedLimiterBuilder ticker(LongSupplier ticker) {

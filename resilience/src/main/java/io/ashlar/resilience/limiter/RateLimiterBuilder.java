@@ -50,7 +50,7 @@ public final class RateLimiterBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker a monotonic time source, in nanoseconds from any origin
+   * @param ticker a monotonic time source, in nanoseconds from any origin; must not throw
    * @return this builder
    */
   public RateLimiterBuilder ticker(LongSupplier ticker) {

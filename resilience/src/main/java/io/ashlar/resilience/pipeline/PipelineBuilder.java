@@ -134,7 +134,7 @@ public final class PipelineBuilder {
    * Sets the time source of {@link #deadline}. Default: {@link System#nanoTime}. The other parts
    * keep their own.
    *
-   * @param ticker a monotonic time source, in nanoseconds from any origin
+   * @param ticker a monotonic time source, in nanoseconds from any origin; must not throw
    * @return this builder
    */
   public PipelineBuilder ticker(LongSupplier ticker) {

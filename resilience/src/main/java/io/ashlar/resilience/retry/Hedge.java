@@ -85,8 +85,8 @@ public final class Hedge implements Guard {
 
     try {
       return new HedgeFuture<T>(this, call).start();
-    } catch (RuntimeException brokenTicker) {
-      return CompletableFuture.failedFuture(brokenTicker);
+    } catch (RuntimeException noContext) { // thrown by the accessor of a thread-local value
+      return CompletableFuture.failedFuture(noContext);
     }
   }
 

@@ -118,7 +118,7 @@ public final class HedgeBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker a monotonic time source, in nanoseconds from any origin
+   * @param ticker a monotonic time source, in nanoseconds from any origin; must not throw
    * @return this builder
    */
   public HedgeBuilder ticker(LongSupplier ticker) {

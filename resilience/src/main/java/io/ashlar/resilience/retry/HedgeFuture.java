@@ -113,18 +113,10 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
       hedge.countWinner(number);
     }
     if (failure == null || isUnwanted()) {
-      observeLatency();
+      hedge.observe(hedge.ticker().getAsLong() - begin);
     }
     abandon(this); // stops the timer and the losers
     deliver(result, reported);
-  }
-
-  private void observeLatency() {
-    try {
-      hedge.observe(hedge.ticker().getAsLong() - begin);
-    } catch (RuntimeException brokenTicker) {
-      // The result is more important than its latency.
-    }
   }
 
   @Override

@@ -167,8 +167,8 @@ public final class Retry implements Guard {
         return first.toCompletableFuture();
       }
       return new RetryFuture<T>(this, call, context, options.scheduler(), start).follow(first);
-    } catch (RuntimeException brokenTicker) {
-      return CompletableFuture.failedFuture(brokenTicker);
+    } catch (RuntimeException noContext) { // thrown by the accessor of a thread-local value
+      return CompletableFuture.failedFuture(noContext);
     }
   }
 
@@ -211,15 +211,9 @@ public final class Retry implements Guard {
 
   /** Waits after a failed attempt. Returns the time waited, or {@link #GIVES_UP}. */
   private long waitedDelay(int attempt, long lastNanos, long begin, AttemptResult<?> last) {
-    try {
       CallContext context = CallContext.current();
       long delay = nextDelay(attempt, lastNanos, begin, last, context, context.earliest());
       return delay != GIVES_UP && isWaitedOut(delay) ? delay : GIVES_UP;
-    } catch (RuntimeException broken) {
-      // The caller gets the outcome of the attempt, not that the clock is broken.
-      failedCallbacks.add("the clock failed", broken);
-      return GIVES_UP;
-    }
   }
 
   /** Returns the wait after a failed attempt, or {@link #GIVES_UP}. */

@@ -63,7 +63,7 @@ public final class RetryBudgetBuilder {
    * Sets the time source, which is read only when the budget is empty. Default: {@link
    * System#nanoTime}.
    *
-   * @param ticker a monotonic time source, in nanoseconds from any origin
+   * @param ticker a monotonic time source, in nanoseconds from any origin; must not throw
    * @return this builder
    */
   public RetryBudgetBuilder ticker(LongSupplier ticker) {

@@ -212,7 +212,7 @@ public final class RetryBuilder {
   /**
    * Sets the time source. Default: {@link System#nanoTime}.
    *
-   * @param ticker a monotonic time source, in nanoseconds from any origin
+   * @param ticker a monotonic time source, in nanoseconds from any origin; must not throw
    * @return this builder
    */
   public RetryBuilder ticker(LongSupplier ticker) {
@@ -223,7 +223,7 @@ public final class RetryBuilder {
   /**
    * Sets the source of randomness for the waits. Default: {@code ThreadLocalRandom}.
    *
-   * @param random a thread-safe generator
+   * @param random a thread-safe generator, which must not throw
    * @return this builder
    */
   public RetryBuilder random(RandomGenerator random) {

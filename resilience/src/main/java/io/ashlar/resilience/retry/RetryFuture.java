@@ -58,14 +58,13 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
       if (!retry.isFinal(result, failure, attempt > 1) && !isUnwanted() && planNext(last)) {
         return;
       }
-    } catch (RuntimeException | Error brokenTickerOrScheduler) {
+    } catch (RuntimeException | Error noTimer) {
       // The caller gets the outcome of the attempt.
     }
     finish(last);
   }
 
   private boolean planNext(Retry.AttemptResult<T> last) {
-
     delay = retry.nextDelay(attempt++, delay, begin, last, context, context.deadline());
     if (delay == Retry.GIVES_UP) {
       return false;
@@ -83,7 +82,7 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
     if (!isWaiting.getAndSet(false)) {
       return;
     }
-    if (isUnwanted() || context.isLate()) {
+    if (isUnwanted() || context.hasExpired()) {
       finish(last);
     } else {
       context = context.repeated();

@@ -77,7 +77,7 @@ public final class TimeLimiterBuilder {
   /**
    * Sets the time source of the {@link Deadline} that calls get. Default: {@link System#nanoTime}.
    *
-   * @param ticker a monotonic time source, in nanoseconds from any origin
+   * @param ticker a monotonic time source, in nanoseconds from any origin; must not throw
    * @return this builder
    */
   public TimeLimiterBuilder ticker(LongSupplier ticker) {

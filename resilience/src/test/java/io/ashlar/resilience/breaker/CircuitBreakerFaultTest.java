@@ -9,8 +9,7 @@ import io.ashlar.testkit.random.Seeds;
 import java.time.Duration;
 
 /**
- * A thousand plans in which whatever the breaker calls may throw at any time: predicates,
- * listeners, the clock, the random generator, the call. At rest nothing is in progress, and once
+ * A thousand plans in which the predicates, the listeners and the call may throw at any time. At rest nothing is in progress, and once
  * they have stopped throwing the circuit closes again.
  */
 class CircuitBreakerFaultTest {
@@ -91,14 +90,8 @@ class CircuitBreakerFaultTest {
             .minimumCalls(3)
             .openWait(Duration.ofSeconds(1), 2, Duration.ofSeconds(8))
             .slowCallRate(1, Duration.ofSeconds(1))
-            .ticker(() -> {
-              plan.mayThrow();
-              return clock.now();
-            })
-            .random(() -> {
-              plan.mayThrow();
-              return 0;
-            })
+            .ticker(clock)
+            .random(() -> 0)
             .onTransition(transition -> plan.mayThrow())
             .failureIf(e -> {
               plan.mayThrow();

@@ -309,23 +309,6 @@ class CircuitBreakerPitfallsTest {
   }
 
   @Test
-  void opensWithoutJitterIfTheRandomGeneratorThrows() {
-    CircuitBreaker breaker =
-        builder()
-            .waitJitter(0.4)
-            .random(() -> {
-              throw new IllegalStateException("broken");
-            })
-            .build();
-
-    fail(breaker, 2);
-
-    assertThat(breaker.state()).isEqualTo(CircuitState.OPEN);
-    assertThat(breaker.retryAfterNanos()).isEqualTo(WAIT.toNanos());
-    assertThat(breaker.stats().failedCallbacks()).isEqualTo(1);
-  }
-
-  @Test
   void staysInManuallySetStates() {
     CircuitBreaker breaker = builder().build();
 

@@ -206,32 +206,6 @@ class BulkheadTest {
     assertThat(bulkhead.inFlight()).isZero();
   }
 
-  /** A clock that throws at any moment loses no place. Red when {@code await} has no finally. */
-  @Test
-  void losesNoPermitWhenTheClockFails() {
-    VirtualTime clock = new VirtualTime();
-    boolean[] broken = new boolean[1];
-    Bulkhead bulkhead =
-        Bulkhead.builder(1)
-            .queue(1)
-            .ticker(() -> {
-              if (broken[0]) {
-                throw new IllegalStateException("broken");
-              }
-              return clock.now();
-            })
-            .build();
-    bulkhead.tryAcquire();
-    Background<Boolean> waiter = waiter(bulkhead, LONG);
-
-    broken[0] = true;
-    bulkhead.release();
-
-    assertThat(waiter.result()).isTrue();
-    bulkhead.release();
-    assertThat(bulkhead.inFlight()).isZero();
-  }
-
   @Test
   void rejectsInvalidOptions() {
     assertThatThrownBy(() -> Bulkhead.builder(0)).hasMessage("limit=0, must be >= 1");

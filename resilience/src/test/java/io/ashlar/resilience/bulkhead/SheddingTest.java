@@ -418,37 +418,6 @@ class SheddingTest {
         .hasMessage("bulkhead door: released more than acquired");
   }
 
-  /** A clock that throws at any moment loses no place. Red when {@code time} does not catch. */
-  @Test
-  void losesNoPermitWhenTheClockFails() {
-    boolean[] broken = new boolean[1];
-    Bulkhead fragile =
-        Bulkhead.builder(1)
-            .targetDelay(Duration.ofMillis(5))
-            .maxWait(Duration.ofHours(1))
-            .executor(Runnable::run)
-            .ticker(() -> {
-              if (broken[0]) {
-                throw new IllegalStateException("broken");
-              }
-              return clock.now();
-            })
-            .build();
-    fragile.tryAcquire();
-    CompletableFuture<Void> waiting = Admissions.admit(fragile, NORMAL, LONG, clock);
-
-    broken[0] = true;
-    assertThat(Admissions.admit(fragile, NORMAL, LONG, clock)).isCompletedExceptionally();
-    assertThatThrownBy(() -> Permits.under(LONG, clock, () -> fragile.acquire(NORMAL)))
-        .hasMessage("broken");
-    fragile.release();
-
-    assertThat(waiting).isCompleted();
-    fragile.release();
-    assertThat(fragile.inFlight()).isZero();
-    assertThat(fragile.waiting()).isZero();
-  }
-
   /**
    * Random histories in virtual time; at rest nothing is taken and no caller waits, and everybody
    * has got exactly one result.

@@ -1,5 +1,12 @@
 package io.ashlar.resilience.concurrent;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import io.ashlar.resilience.retry.Hedge;
+import io.ashlar.resilience.retry.Retry;
+import io.ashlar.resilience.bulkhead.Bulkhead;
+import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.call.SharedThreads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.Background;
@@ -48,6 +55,24 @@ class ThreadContextTest {
 
     empty.run(() -> assertUser(null));
     skipped.run(() -> assertUser("bob"));
+  }
+
+  @Test
+  void accessorThatThrowsFailsTheFutureOfAnAsynchronousCall() {
+    Bulkhead full = Bulkhead.builder(1).queue(1).build();
+    full.tryAcquire();
+    Supplier<String> broken =
+        () -> {
+          throw new IllegalStateException("broken");
+        };
+    ContextRegistry.getInstance()
+        .registerThreadLocalAccessor("test-user", broken, user::set, user::remove);
+
+    Hedge hedge = Hedge.builder(SharedThreads.TIMER).build();
+
+    for (Guard guard : List.of(Retry.ofDefaults("stock"), hedge, full)) {
+      assertThat(guard.callAsync(() -> new CompletableFuture<String>())).isCompletedExceptionally();
+    }
   }
 
   private void logIn(String name) {

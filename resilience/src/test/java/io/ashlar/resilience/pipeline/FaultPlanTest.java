@@ -227,11 +227,6 @@ class FaultPlanTest {
     mayBreak();
   }
 
-  private long fragileNow() {
-    mayBreak();
-    return now();
-  }
-
   /** Excludes all other exceptions, including timeouts that are not those of a time limiter. */
   private static boolean counts(Throwable failure) {
     return failure instanceof OutageException || failure instanceof TimeLimitExceededException;
@@ -338,7 +333,7 @@ class FaultPlanTest {
           return blocks ? 0 : random.nextLong(LIMIT.toNanos());
         })
         .onRetry(event -> mayBreakBadly())
-        .ticker(this::fragileNow)
+        .ticker(simulation.ticker())
         .scheduler(simulation.executor())
         .build();
   }
@@ -371,7 +366,7 @@ class FaultPlanTest {
             "a keyed limiter keeps its bound"));
     KeyedLimiter limiter =
         KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(2), 2))
-            .ticker(this::fragileNow)
+            .ticker(simulation.ticker())
             .build();
     return random.nextBoolean() ? limiter.forKey("alice") : limiter.forKey(7);
   }
@@ -389,7 +384,7 @@ class FaultPlanTest {
               return false;
             })
             .onTransition(transition -> mayBreakBadly())
-            .ticker(this::fragileNow);
+            .ticker(simulation.ticker());
     CircuitBreaker breaker =
         (random.nextBoolean() ? builder.slowCallRate(0.9, LIMIT) : builder).build();
     if (onlyCounts) {
@@ -425,7 +420,7 @@ class FaultPlanTest {
             "a rate limiter keeps its bound"));
     return RateLimiter.builder(limit)
         .maxWait(blocks ? Duration.ZERO : LIMIT)
-        .ticker(this::fragileNow)
+        .ticker(simulation.ticker())
         .scheduler(simulation.executor())
         .build();
   }
@@ -436,7 +431,7 @@ class FaultPlanTest {
         Bulkhead.builder(limit)
             .queue(blocks ? 0 : 3)
             .maxWait(LIMIT)
-            .ticker(this::fragileNow)
+            .ticker(simulation.ticker())
             .scheduler(simulation.executor())
             .executor(task -> {
               mayBreak();

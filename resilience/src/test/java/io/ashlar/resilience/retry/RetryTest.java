@@ -314,22 +314,4 @@ class RetryTest {
     assertThat(calls).hasValue(1);
     assertThat(retry.stats().failedCallbacks()).isZero();
   }
-
-  /** Red when the clock's failure takes the place of the call's. */
-  @Test
-  void givesTheCallsOwnFailureWhenTheClockFails() {
-    IOException down = new IOException("down");
-    Retry retry =
-        builder()
-            .withoutBudget()
-            .ticker(() -> {
-              throw new IllegalStateException("no time");
-            })
-            .build();
-
-    assertThatThrownBy(() -> retry.call(failing(9, down))).isSameAs(down);
-
-    assertThat(calls).hasValue(1);
-    assertThat(retry.stats().failedCallbacks()).isEqualTo(1);
-  }
 }
