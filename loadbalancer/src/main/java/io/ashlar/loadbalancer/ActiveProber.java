@@ -25,8 +25,8 @@ final class ActiveProber {
   private final ActiveChecks checks;
   private final ScheduledExecutorService scheduler;
   private final Supplier<? extends RandomGenerator> random;
-  private final HealthTracker log;
-  private final ClusterContext fleet;
+  private final HealthTracker healthTracker;
+  private final ClusterContext clusterContext;
 
   /** Runs a change of health under the balancer's lock, and publishes it. */
   private final Consumer<Runnable> change;
@@ -38,14 +38,14 @@ final class ActiveProber {
       ActiveChecks checks,
       ScheduledExecutorService scheduler,
       Supplier<? extends RandomGenerator> random,
-      HealthTracker log,
-      ClusterContext fleet,
+      HealthTracker healthTracker,
+      ClusterContext clusterContext,
       Consumer<Runnable> change) {
     this.checks = checks;
     this.scheduler = scheduler;
     this.random = random;
-    this.log = log;
-    this.fleet = fleet;
+    this.healthTracker = healthTracker;
+    this.clusterContext = clusterContext;
     this.change = change;
   }
 
@@ -100,14 +100,14 @@ final class ActiveProber {
           scheduler.schedule(
               () -> result.complete(false), checks.timeout().toNanos(), TimeUnit.NANOSECONDS);
       var unused =
-          result.whenComplete((well, failure) -> {
+          result.whenComplete((healthy, failure) -> {
             timer.cancel(false);
-            judge(Boolean.TRUE.equals(well), failure);
+            onResult(Boolean.TRUE.equals(healthy), failure);
           });
       ask()
-          .whenComplete((well, failure) -> {
+          .whenComplete((healthy, failure) -> {
             if (failure == null) {
-              result.complete(well);
+              result.complete(healthy);
             } else {
               result.completeExceptionally(failure);
             }
@@ -122,33 +122,33 @@ final class ActiveProber {
       }
     }
 
-    private void judge(boolean well, @Nullable Throwable failure) {
+    private void onResult(boolean healthy, @Nullable Throwable failure) {
       if (over) {
         return;
       }
 
-      if (well != member.has(HealthReason.PROBE_FAILED)) {
+      if (healthy != member.has(HealthReason.PROBE_FAILED)) {
         contradictions = 0;
-      } else if (++contradictions >= (asked ? well ? checks.rise() : checks.fall() : 1)) {
+      } else if (++contradictions >= (asked ? healthy ? checks.rise() : checks.fall() : 1)) {
         contradictions = 0;
-        turn(well, failure);
+        turn(healthy, failure);
       }
       asked = true;
-      fleet.now(); // Updates the weights, even if the balancer is only used through pick().
+      clusterContext.now(); // Updates the weights, even if the balancer is only used through pick().
       long interval = (contradictions > 0 ? checks.fastInterval() : checks.interval()).toNanos();
       next((long) (interval * (1 - checks.jitter() * random.get().nextDouble())));
     }
 
-    private void turn(boolean well, @Nullable Throwable failure) {
+    private void turn(boolean healthy, @Nullable Throwable failure) {
       String why = failure == null ? "probes fail" : "probes fail: " + failure;
       change.accept(() -> {
         if (over) {
           return; // The checks have just been removed, so no later probe would clear the reason.
         }
-        if (well) {
-          log.clear(member, HealthReason.PROBE_FAILED, "probes succeed");
+        if (healthy) {
+          healthTracker.clear(member, HealthReason.PROBE_FAILED, "probes succeed");
         } else {
-          log.raise(member, HealthReason.PROBE_FAILED, why);
+          healthTracker.raise(member, HealthReason.PROBE_FAILED, why);
         }
       });
     }

@@ -30,19 +30,19 @@ import org.jspecify.annotations.Nullable;
  * evaluation to a later call.
  */
 final class Cluster implements HealthEvaluator {
-  /** How often all members are judged while there are calls. */
-  private static final long CARE_NANOS = 100_000_000;
+  /** How often the health of all members is evaluated while there are calls. */
+  private static final long EVALUATION_INTERVAL_NANOS = 100_000_000;
 
   /**
-   * A view takes time proportional to the number of members. So when members of a large fleet fail
-   * one after the other, one of a hundred publishes for all. The others wait for 100 ms at most.
+   * Rebuilding the view visits every member. With many members, we therefore collect one change for
+   * each hundred members, for at most 100 ms, before we rebuild it.
    */
   private static final int MEMBERS_PER_CHANGE = 100;
 
   private final LoadBalancerBuilder options;
-  private final ClusterContext fleet;
+  private final ClusterContext clusterContext;
   private final PolicyContext context;
-  private final HealthTracker log;
+  private final HealthTracker healthTracker;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Guarded by the lock.
@@ -68,19 +68,19 @@ final class Cluster implements HealthEvaluator {
 
   Cluster(LoadBalancerBuilder options) {
     this.options = options;
-    this.fleet =
+    this.clusterContext =
         new ClusterContext(
             options.ticker, options.latencyLifeNanos, options.failureLifeNanos, this);
 
     this.context = new PolicyContext(options.ticker, options.random);
-    this.log = new HealthTracker(options.name);
+    this.healthTracker = new HealthTracker(options.name);
 
     this.weightAdjuster = new WeightAdjuster(options.slowStartNanos);
     this.breakerOptions = options.breaker;
     this.prober = options.checks == null ? null : newProber(options.checks);
     this.policyName = options.policy.name();
     this.policy = options.policy.create(context);
-    this.view = route(fleet.ticker.getAsLong(), policy, policyName);
+    this.view = route(clusterContext.ticker.getAsLong(), policy, policyName);
   }
 
   private ActiveProber newProber(ActiveChecks checks) {
@@ -92,12 +92,12 @@ final class Cluster implements HealthEvaluator {
               Threads.daemonFactory("ashlar-probes-" + options.name));
       ownScheduler = scheduler;
     }
-    return new ActiveProber(checks, scheduler, options.random, log, fleet, this::refresh);
+    return new ActiveProber(checks, scheduler, options.random, healthTracker, clusterContext, this::refresh);
   }
 
   private Member newMember(Endpoint endpoint) {
     return new Member(
-        endpoint, fleet, breakerOptions == null ? null : newBreaker(breakerOptions, endpoint.id()));
+        endpoint, clusterContext, breakerOptions == null ? null : newBreaker(breakerOptions, endpoint.id()));
   }
 
   private CircuitBreaker newBreaker(UnaryOperator<CircuitBreakerBuilder> breaker, String id) {
@@ -127,16 +127,16 @@ final class Cluster implements HealthEvaluator {
     }
   }
 
-  ClusterContext fleet() {
-    return fleet;
+  ClusterContext clusterContext() {
+    return clusterContext;
   }
 
   PolicyContext context() {
     return context;
   }
 
-  HealthTracker log() {
-    return log;
+  HealthTracker healthTracker() {
+    return healthTracker;
   }
 
   void update(List<Endpoint> endpoints) {
@@ -153,7 +153,7 @@ final class Cluster implements HealthEvaluator {
   private void onMembersChanged() {
 
     updateProbes();
-    publish(fleet.ticker.getAsLong());
+    publish(clusterContext.ticker.getAsLong());
     for (MemberListener listener : listeners) {
       BestEffort.run(() -> listener.update(membership.members()));
     }
@@ -166,12 +166,12 @@ final class Cluster implements HealthEvaluator {
     } else {
       membership
           .members()
-          .forEach(member -> log.clear(member, HealthReason.PROBE_FAILED, "no longer probed"));
+          .forEach(member -> healthTracker.clear(member, HealthReason.PROBE_FAILED, "no longer probed"));
     }
   }
 
   void setSlowStart(long nanos) {
-    change(() -> weightAdjuster.setSlowStart(nanos, fleet.ticker.getAsLong()));
+    change(() -> weightAdjuster.setSlowStart(nanos, clusterContext.ticker.getAsLong()));
   }
 
   void setChecks(@Nullable ActiveChecks checks) {
@@ -202,10 +202,10 @@ final class Cluster implements HealthEvaluator {
         throw new IllegalStateException("the balancer " + options.name + " is closed");
       }
       change.run();
-      publish(fleet.ticker.getAsLong());
+      publish(clusterContext.ticker.getAsLong());
     } finally {
       lock.unlock();
-      log.write();
+      healthTracker.logChanges();
     }
   }
 
@@ -224,7 +224,7 @@ final class Cluster implements HealthEvaluator {
     BalancingPolicy next = factory.create(context);
     lock.lock();
     try {
-      publish(fleet.ticker.getAsLong(), next, factory.name());
+      publish(clusterContext.ticker.getAsLong(), next, factory.name());
     } finally {
       lock.unlock();
     }
@@ -235,13 +235,13 @@ final class Cluster implements HealthEvaluator {
     try {
       Member member = membership.member(id);
       if (draining
-          ? log.raise(member, HealthReason.DRAINED, "drained")
-          : log.clear(member, HealthReason.DRAINED, "no longer drained")) {
-        publish(fleet.ticker.getAsLong());
+          ? healthTracker.raise(member, HealthReason.DRAINED, "drained")
+          : healthTracker.clear(member, HealthReason.DRAINED, "no longer drained")) {
+        publish(clusterContext.ticker.getAsLong());
       }
     } finally {
       lock.unlock();
-      log.write();
+      healthTracker.logChanges();
     }
   }
 
@@ -250,17 +250,17 @@ final class Cluster implements HealthEvaluator {
     lock.lock();
     try {
       result.run();
-      publish(fleet.ticker.getAsLong());
+      publish(clusterContext.ticker.getAsLong());
     } catch (Throwable e) {
-      log.logPublishFailure(e);
+      healthTracker.logPublishFailure(e);
     } finally {
       lock.unlock();
-      log.write();
+      healthTracker.logChanges();
     }
   }
 
   @Override
-  public void judge(Member member, long now) {
+  public void evaluate(Member member, long now) {
     if (!lock.tryLock()) {
       return;
     }
@@ -270,15 +270,15 @@ final class Cluster implements HealthEvaluator {
         publish(now);
       }
     } catch (Throwable e) {
-      log.logPublishFailure(e);
+      healthTracker.logPublishFailure(e);
     } finally {
       lock.unlock();
-      log.write();
+      healthTracker.logChanges();
     }
   }
 
   @Override
-  public void judgeAll(long now) {
+  public void evaluateAll(long now) {
     if (!lock.tryLock()) {
       return;
     }
@@ -295,11 +295,11 @@ final class Cluster implements HealthEvaluator {
         publish(now);
       }
     } catch (Throwable e) {
-      log.logPublishFailure(e);
+      healthTracker.logPublishFailure(e);
     } finally {
-      fleet.nextCare(now + CARE_NANOS);
+      clusterContext.setNextEvaluation(now + EVALUATION_INTERVAL_NANOS);
       lock.unlock();
-      log.write();
+      healthTracker.logChanges();
     }
   }
 
@@ -336,8 +336,8 @@ final class Cluster implements HealthEvaluator {
     }
     boolean rejects = breaker.state() == CircuitState.OPEN && breaker.retryAfterNanos() > 0;
     return rejects
-        ? log.raise(member, HealthReason.EJECTED, "its circuit is open")
-        : log.clear(member, HealthReason.EJECTED, "its circuit accepts probes");
+        ? healthTracker.raise(member, HealthReason.EJECTED, "its circuit is open")
+        : healthTracker.clear(member, HealthReason.EJECTED, "its circuit accepts probes");
   }
 
   private boolean sharesAre(ClusterSnapshot snapshot, long now) {

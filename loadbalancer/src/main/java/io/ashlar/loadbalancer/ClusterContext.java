@@ -31,7 +31,7 @@ final class ClusterContext {
 
   private final HealthEvaluator healthEvaluator;
 
-  /** When all members are judged next. Written under the balancer's lock. */
+  /** When the next evaluation of all members is due. Written under the balancer's lock. */
   private volatile long due;
 
   /** The latest time that was read. Written by every thread that reads a later one. */
@@ -55,7 +55,7 @@ final class ClusterContext {
   }
 
   /**
-   * Returns the time. Every 100 ms, the calling thread also judges all members. So a balancer needs
+   * Returns the time. Every 100 ms, the calling thread also evaluates the health of all members. So a balancer needs
    * no thread of its own, and an unused one does nothing.
    */
   long now() {
@@ -64,18 +64,18 @@ final class ClusterContext {
     if (next != tick) {
       tick = next;
       if (now - due >= 0) {
-        healthEvaluator.judgeAll(now);
+        healthEvaluator.evaluateAll(now);
       }
     }
     return now;
   }
 
-  void nextCare(long nanos) {
+  void setNextEvaluation(long nanos) {
     due = nanos;
   }
 
-  void judge(Member member, long now) {
-    healthEvaluator.judge(member, now);
+  void evaluate(Member member, long now) {
+    healthEvaluator.evaluate(member, now);
   }
 
   /** Returns the time of the latest {@link #now()}. */

@@ -2,9 +2,9 @@ package io.ashlar.loadbalancer;
 
 /** Evaluates the health of members on the callers' threads. Its methods neither block nor throw. */
 interface HealthEvaluator {
-  /** Judges one member whose circuit has just opened. */
-  void judge(Member member, long nowNanos);
+  /** Evaluates the health of one member whose circuit has just opened. */
+  void evaluate(Member member, long nowNanos);
 
-  /** Judges all members, in time proportional to their number. */
-  void judgeAll(long nowNanos);
+  /** Evaluates the health of all members, in time proportional to their number. */
+  void evaluateAll(long nowNanos);
 }

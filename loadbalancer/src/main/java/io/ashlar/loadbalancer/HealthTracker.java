@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sets and clears the reasons why members are unhealthy, and logs the changes. Thread-safe.
  *
- * <p>A change is logged by {@link #write}, after the balancer has published it. So a slow or broken
+ * <p>A change is logged by {@link #logChanges}, after the balancer has published it. So a slow or broken
  * log delays no change.
  */
 final class HealthTracker {
@@ -61,14 +61,14 @@ final class HealthTracker {
   }
 
   /** Logs all changes since the last call. Called without the balancer's lock. */
-  void write() {
+  void logChanges() {
     for (Change change = changes.poll(); change != null; change = changes.poll()) {
       Change next = change;
-      BestEffort.run(() -> write(next));
+      BestEffort.run(() -> log(next));
     }
   }
 
-  private void write(Change change) {
+  private void log(Change change) {
     Object[] words = {change.endpoint, balancer, change.from, change.to, change.why};
     if (change.to == HealthState.UNHEALTHY) {
       LOG.warn(CHANGED, words);

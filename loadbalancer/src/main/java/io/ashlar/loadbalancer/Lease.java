@@ -107,7 +107,7 @@ public final class Lease implements AutoCloseable {
   void report(Outcome outcome) {
     long start = (long) START.getAndSet(this, CLOSED);
     if (start != CLOSED) {
-      member.judge(outcome, start, MEASURED, permit);
+      member.recordOutcome(outcome, start, MEASURED, permit);
     }
   }
 

@@ -48,14 +48,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoadBalancer implements AutoCloseable {
   private final String name;
-  private final ClusterContext fleet;
+  private final ClusterContext clusterContext;
   private final Cluster cluster;
   private final EndpointSource.Subscription subscription;
 
   LoadBalancer(LoadBalancerBuilder options, EndpointSource source) {
     this.name = options.name;
     this.cluster = new Cluster(options);
-    this.fleet = cluster.fleet();
+    this.clusterContext = cluster.clusterContext();
     try {
       this.subscription = source.subscribe(cluster::update);
     } catch (RuntimeException | Error e) {
@@ -129,7 +129,7 @@ public final class LoadBalancer implements AutoCloseable {
    * @throws NoEndpointException if no endpoint can be picked
    */
   public Lease lease() {
-    long start = fleet.now();
+    long start = clusterContext.now();
     RoutingSnapshot now = cluster.view();
     int index = present(now.picker().pick(), now);
     Lease lease = begin(now, index, start, false);
@@ -148,7 +148,7 @@ public final class LoadBalancer implements AutoCloseable {
    * @throws NoEndpointException if no endpoint can be picked
    */
   public Lease lease(long hash) {
-    long start = fleet.now();
+    long start = clusterContext.now();
     RoutingSnapshot now = cluster.view();
     int index = present(now.picker().pick(hash), now);
     Lease lease = begin(now, index, start, false);
@@ -192,7 +192,7 @@ public final class LoadBalancer implements AutoCloseable {
    * @throws NoEndpointException if no accepted endpoint can be picked
    */
   public Lease lease(long hash, Predicate<? super Endpoint> allowed) {
-    long start = fleet.now();
+    long start = clusterContext.now();
     RoutingSnapshot now = cluster.view();
     int index = present(now.pick(hash, exclusion(now, allowed)), now);
     Lease lease = begin(now, index, start, false);
@@ -208,7 +208,7 @@ public final class LoadBalancer implements AutoCloseable {
    *     is not {@linkplain ClusterSnapshot#isAvailable available}, or if the balancer is closed
    */
   public Optional<Lease> leaseEndpoint(String id) {
-    long start = fleet.now();
+    long start = clusterContext.now();
     RoutingSnapshot now = cluster.view();
     Integer index = now.indices().get(Objects.requireNonNull(id, "id"));
     return index == null || !now.snapshot().isAvailable(index)
@@ -507,7 +507,7 @@ public final class LoadBalancer implements AutoCloseable {
 
   /** Returns how often an endpoint was ejected. */
   long ejections() {
-    return cluster.log().ejections();
+    return cluster.healthTracker().ejections();
   }
 
   /** Notifies a listener of the members, now and after each change of the list. */

@@ -68,7 +68,7 @@ public final class Member {
    */
   private record TimestampedReport(LoadReport report, int own, int tick) {}
 
-  private final ClusterContext fleet;
+  private final ClusterContext clusterContext;
   private final @Nullable CircuitBreaker breaker;
 
   /** Replaced under the balancer's lock, never by an endpoint on another server. */
@@ -95,9 +95,9 @@ public final class Member {
   /** The latest report. */
   private volatile @Nullable TimestampedReport reported;
 
-  Member(Endpoint endpoint, ClusterContext fleet, @Nullable CircuitBreaker breaker) {
+  Member(Endpoint endpoint, ClusterContext clusterContext, @Nullable CircuitBreaker breaker) {
     this.endpoint = endpoint;
-    this.fleet = fleet;
+    this.clusterContext = clusterContext;
     this.breaker = breaker;
   }
 
@@ -130,11 +130,11 @@ public final class Member {
    */
   public double latencyNanos() {
     long measured = latency;
-    float usual = fleet.usualNanos();
+    float usual = clusterContext.usualNanos();
     if (measured == 0) {
       return usual;
     }
-    float kept = PackedEwma.remaining(PackedEwma.age(fleet.tick(), measured), fleet.latencyLife);
+    float kept = PackedEwma.remaining(PackedEwma.age(clusterContext.tick(), measured), clusterContext.latencyLife);
     return usual + kept * (PackedEwma.value(measured) - usual);
   }
 
@@ -147,7 +147,7 @@ public final class Member {
     return measured == 0
         ? 0
         : PackedEwma.value(measured)
-            * PackedEwma.remaining(PackedEwma.age(fleet.tick(), measured), fleet.failureLife);
+            * PackedEwma.remaining(PackedEwma.age(clusterContext.tick(), measured), clusterContext.failureLife);
   }
 
   /**
@@ -157,7 +157,7 @@ public final class Member {
    * @param report the response to a probe, or a part of any response
    */
   public void report(LoadReport report) {
-    reported = new TimestampedReport(report, inFlight, PackedEwma.tick(fleet.now()));
+    reported = new TimestampedReport(report, inFlight, PackedEwma.tick(clusterContext.now()));
   }
 
   /**
@@ -191,7 +191,7 @@ public final class Member {
   }
 
   private boolean isOld(TimestampedReport report) {
-    return PackedEwma.age(fleet.tick(), report.tick) > REPORT_LIFE;
+    return PackedEwma.age(clusterContext.tick(), report.tick) > REPORT_LIFE;
   }
 
   /** {@return the state that results from all reasons} */
@@ -245,8 +245,8 @@ public final class Member {
     endpoint = latest;
   }
 
-  ClusterContext fleet() {
-    return fleet;
+  ClusterContext clusterContext() {
+    return clusterContext;
   }
 
   @Nullable CircuitBreaker breaker() {
@@ -301,7 +301,7 @@ public final class Member {
    */
   void end(Outcome outcome, long startNanos, long toldNanos, long permit) {
     leave();
-    judge(outcome, startNanos, toldNanos, permit);
+    recordOutcome(outcome, startNanos, toldNanos, permit);
   }
 
   /** Reduces the count of running calls. */
@@ -310,8 +310,8 @@ public final class Member {
   }
 
   /** Learns from the outcome of a call; the arguments are those of {@link #end}. */
-  void judge(Outcome outcome, long startNanos, long toldNanos, long permit) {
-    long now = fleet.now();
+  void recordOutcome(Outcome outcome, long startNanos, long toldNanos, long permit) {
+    long now = clusterContext.now();
     long latencyNanos = toldNanos < 0 ? Math.max(0, now - startNanos) : toldNanos;
     count(outcome, latencyNanos);
     learnLatency(outcome, latencyNanos, PackedEwma.tick(now));
@@ -321,7 +321,7 @@ public final class Member {
     if (breaker != null && permit != UNCOUNTED) {
       breaker.release(permit, now - latencyNanos, outcome);
       if (breaker.state() == CircuitState.OPEN && !has(HealthReason.EJECTED)) {
-        fleet.judge(this, now);
+        clusterContext.evaluate(this, now);
       }
     }
   }
@@ -342,7 +342,7 @@ public final class Member {
    * of all members: a member that fails fast is not fast.
    */
   private void learnLatency(Outcome outcome, long latencyNanos, int now) {
-    float usual = fleet.usualNanos();
+    float usual = clusterContext.usualNanos();
     while (true) {
       long before = latency;
       float known = PackedEwma.value(before);
@@ -351,13 +351,13 @@ public final class Member {
       if (latencyNanos > known && (outcome == Outcome.SUCCESS || latencyNanos > usual)) {
         next = latencyNanos;
       } else if (outcome == Outcome.SUCCESS && age > 0) {
-        float kept = PackedEwma.remaining(age, fleet.latencyLife);
+        float kept = PackedEwma.remaining(age, clusterContext.latencyLife);
         next = kept * known + (1 - kept) * latencyNanos;
       } else {
         return;
       }
       if (LATENCY.weakCompareAndSet(this, before, PackedEwma.pack(next, now))) {
-        fleet.observe(next, now);
+        clusterContext.observe(next, now);
         return;
       }
     }
@@ -369,7 +369,7 @@ public final class Member {
       if (before == 0 && failed == 0) {
         return;
       }
-      float kept = PackedEwma.remaining(PackedEwma.age(now, before), fleet.failureLife);
+      float kept = PackedEwma.remaining(PackedEwma.age(now, before), clusterContext.failureLife);
       float next = (1 - OUTCOME) * kept * PackedEwma.value(before) + OUTCOME * failed;
       long after = next < NEGLIGIBLE ? 0 : PackedEwma.pack(next, now);
       if (FAILING.weakCompareAndSet(this, before, after)) {

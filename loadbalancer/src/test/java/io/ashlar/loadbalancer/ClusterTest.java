@@ -145,11 +145,11 @@ class ClusterTest {
   }
 
   /**
-   * The network is down, and every call fails. Each view takes time proportional to the fleet, so
+   * The network is down, and every call fails. Each view takes time proportional to the number of endpoints, so
    * it is counted. Red if each ejection publishes its own view: then there are 3,000.
    */
   @Test
-  void publishesFewSnapshotsWhenALargeFleetFails() {
+  void publishesFewSnapshotsWhenALargeClusterFails() {
     AtomicInteger views = new AtomicInteger();
     List<Endpoint> endpoints = new ArrayList<>();
     for (int i = 0; i < 3_000; i++) {

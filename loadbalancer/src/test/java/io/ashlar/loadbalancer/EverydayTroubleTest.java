@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A balancer among guards, other listeners and large fleets. */
+/** A balancer among guards, other listeners and large clusters. */
 class EverydayTroubleTest {
   private final List<String> called = new CopyOnWriteArrayList<>();
 
@@ -126,10 +126,10 @@ class EverydayTroubleTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"smooth-weighted-round-robin", "interleaved-weighted-round-robin"})
-  void weightsHoldInALargeFleet(String policy) {
-    List<Endpoint> fleet =
+  void weightsHoldInALargeCluster(String policy) {
+    List<Endpoint> endpoints =
         endpoints(2_000).stream().map(e -> e.withWeight(e.id().equals("n0") ? 1 : 100)).toList();
-    try (LoadBalancer balancer = balancer(policy, fleet)) {
+    try (LoadBalancer balancer = balancer(policy, endpoints)) {
       long canary =
           IntStream.range(0, 10 * 199_901)
               .filter(call -> balancer.pick().endpoint().id().equals("n0"))

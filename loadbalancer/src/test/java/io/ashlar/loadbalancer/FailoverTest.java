@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Health is judged for all endpoints, while priorities confine the calls to some of them. */
+/** Health is evaluated for all endpoints, while priorities confine the calls to some of them. */
 class FailoverTest {
   private final AtomicLong nanos = new AtomicLong();
 

@@ -31,19 +31,19 @@ class ReconfigurationTest {
   @Test
   void failedProbesSurviveOtherChecksAndBreakersUntilChecksAreRemoved()
       throws InterruptedException {
-    CountDownLatch judged =
+    CountDownLatch probed =
         new CountDownLatch(2); // A second probe follows the verdict of the first.
     Duration brief = Duration.ofMillis(1);
     balancer.setChecks(
         ActiveChecks.by(
                 (endpoint, timeout) -> {
                   if (endpoint.id().equals("a")) {
-                    judged.countDown();
+                    probed.countDown();
                   }
                   return CompletableFuture.completedFuture(false);
                 })
             .every(brief, brief));
-    assertThat(judged.await(1, TimeUnit.MINUTES)).isTrue();
+    assertThat(probed.await(1, TimeUnit.MINUTES)).isTrue();
 
     balancer.setChecks(
         ActiveChecks.by((endpoint, timeout) -> new CompletableFuture<>())

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What counts against a service, and what does not, whichever guard judges it. */
+/** What counts against a service, and what does not, whichever guard records it. */
 @Tag("jdk")
 class OutcomeTest {
   private static final Duration SHORT = Duration.ofMillis(20);

@@ -168,7 +168,8 @@ public final class LoadCoordinator<K, V> {
         claims.remove(load);
         reportDiscarded(load);
       } else if (owner != null) {
-        // The function either writes, which discards the refresh, or leaves the key to it.
+        // A remapping function is running for this key. Try again when it has ended: if it has
+        // written the key, the refreshed value is outdated and will be dropped.
         owner.future().thenRun(() -> storeLater(load, now));
       } else if (!claims.remove(load)) {
         reportDiscarded(load);

@@ -89,7 +89,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   /**
    * The sketch starts to count when the cache is filled to one part in this many. Starting earlier
    * would waste memory, because most caches never hold much. Starting much later would harm the
-   * first evictions, because the entries are judged by what the sketch has seen of them.
+   * first evictions, because admission depends on what the sketch has seen of the entries.
    */
   private static final int SKETCHED_PART = 32;
 

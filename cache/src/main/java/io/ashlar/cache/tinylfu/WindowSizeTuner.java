@@ -128,7 +128,7 @@ final class WindowSizeTuner {
       }
       if (++requests >= period) {
         requests = 0;
-        judge();
+        adjustWindow();
       }
     } finally {
       BUSY.setRelease(this, false);
@@ -140,7 +140,7 @@ final class WindowSizeTuner {
     return publishedShare;
   }
 
-  private void judge() {
+  private void adjustWindow() {
     int best = 0;
     int present = 0;
     for (int i = 1; i < trials.length; i++) {

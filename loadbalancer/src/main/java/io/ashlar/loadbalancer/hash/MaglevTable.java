@@ -88,7 +88,7 @@ public final class MaglevTable<T> implements Placement<T> {
     /**
      * Each member's turns for each round, at most one, and the fractions saved from earlier rounds.
      */
-    private final double[] pace;
+    private final double[] turnsPerRound;
 
     private final double[] credit;
 
@@ -101,7 +101,7 @@ public final class MaglevTable<T> implements Placement<T> {
       players = KeyOwners.byId(members);
       positions = new int[players.length];
       steps = new int[players.length];
-      pace = new double[players.length];
+      turnsPerRound = new double[players.length];
       credit = new double[players.length];
       double most = members.stream().mapToDouble(KeyOwner::weight).max().orElseThrow();
       for (int player = 0; player < players.length; player++) {
@@ -109,7 +109,7 @@ public final class MaglevTable<T> implements Placement<T> {
         long hash = Murmur3.hash64(member.id());
         positions[player] = KeyOwners.reduce(hash, slots);
         steps[player] = 1 + KeyOwners.reduce(Murmur3.mix(hash), slots - 1);
-        pace[player] = member.weight() / most;
+        turnsPerRound[player] = member.weight() / most;
       }
     }
 
@@ -118,7 +118,7 @@ public final class MaglevTable<T> implements Placement<T> {
       int left = slots;
       while (true) {
         for (int player = 0; player < players.length; player++) {
-          credit[player] += pace[player];
+          credit[player] += turnsPerRound[player];
           if (credit[player] >= 1) {
             credit[player]--;
             owners[take(player)] = players[player];

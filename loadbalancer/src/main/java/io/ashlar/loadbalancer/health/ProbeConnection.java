@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A connection for one probe, to the address of the endpoint and to nothing else.
  *
  * <p>A host name often has several addresses. An HTTP client that is given the name may connect to
- * any of them, and a dead endpoint would be judged by the response of a living one.
+ * any of them, and a dead endpoint would pass its probe with the response of a healthy one.
  */
 final class ProbeConnection {
   private ProbeConnection() {}

@@ -41,7 +41,7 @@ class LeastConnectionsPolicyTest {
   }
 
   @Test
-  void comparesOnlyASubsetOfALargeFleet() {
+  void comparesOnlyASubsetOfALargeCluster() {
     int[] weights = IntStream.generate(() -> 1).limit(26).toArray();
     Calls calls = calls(weights);
 

@@ -110,8 +110,8 @@ class PlacementPolicyTest {
   }
 
   /**
-   * One endpoint joins or leaves fleets of random weights, whose sizes lie around all limits that
-   * the tables have or had. Red if the size of a table depends on the fleet.
+   * One endpoint joins or leaves clusters of random weights, whose sizes lie around all limits that
+   * the tables have or had. Red if the size of a table depends on the number of endpoints.
    */
   @ParameterizedTest
   @CsvSource({"ring, 0", "bounded-ring, 0", "rendezvous, 0", "maglev, 0.04", "ketama, 0.06"})

@@ -143,7 +143,7 @@ class RoundRobinPolicyTest {
    */
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void cycleOfALargeFleetComparesOnlyTheDifferentWeights() {
+  void cycleOfALargeClusterComparesOnlyTheDifferentWeights() {
     int[] weights = new int[1_000_000];
     Arrays.setAll(weights, place -> 1 + place % 3);
     int[] turns = new int[weights.length];

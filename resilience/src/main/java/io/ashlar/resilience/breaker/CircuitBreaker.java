@@ -277,21 +277,21 @@ public final class CircuitBreaker implements Guard {
         if (!waiting.isOver(nowNanos)) {
           return reject();
         }
-        replace(waiting, probation(waiting, nowNanos), "its wait has ended");
+        replace(waiting, newHalfOpenPhase(waiting, nowNanos), "its wait has ended");
         continue;
       }
-      HalfOpenPhase probation = (HalfOpenPhase) present;
-      long probe = probation.tryLease(nowNanos);
+      HalfOpenPhase halfOpen = (HalfOpenPhase) present;
+      long probe = halfOpen.tryLease(nowNanos);
       if (probe != PermitEncoding.NONE) {
-        if (phase == probation) {
+        if (phase == halfOpen) {
           return probe;
         }
-        probation.release(probe); // leased in a phase that had just ended
+        halfOpen.release(probe); // leased in a phase that had just ended
         continue;
       }
-      expired.add(probation.expire(nowNanos));
-      conclude(probation);
-      if (phase == probation) {
+      expired.add(halfOpen.expire(nowNanos));
+      conclude(halfOpen);
+      if (phase == halfOpen) {
         return reject();
       }
     }
@@ -401,7 +401,7 @@ public final class CircuitBreaker implements Guard {
   private void giveBack(long permit) {
     Phase present = phase;
     if (PermitEncoding.phase(permit) == present.permit
-        && (!(present instanceof HalfOpenPhase probation) || probation.release(permit))) {
+        && (!(present instanceof HalfOpenPhase halfOpen) || halfOpen.release(permit))) {
       ignored.increment();
     } else {
       stale.increment();
@@ -418,12 +418,12 @@ public final class CircuitBreaker implements Guard {
     CallWindow window = present.window();
     if (window != null) {
       if (window.add(outcome, nowNanos) && present.state == CircuitState.CLOSED) {
-        judge(present, window, nowNanos);
+        openIfThresholdsReached(present, window, nowNanos);
       }
-    } else if (present instanceof HalfOpenPhase probation) {
+    } else if (present instanceof HalfOpenPhase halfOpen) {
       learnLatency(failed, startNanos, nowNanos);
-      if (probation.report(permit, outcome)) {
-        conclude(probation);
+      if (halfOpen.report(permit, outcome)) {
+        conclude(halfOpen);
       } else {
         stale.increment();
       }
@@ -438,7 +438,7 @@ public final class CircuitBreaker implements Guard {
     }
   }
 
-  private void judge(Phase closed, CallWindow window, long nowNanos) {
+  private void openIfThresholdsReached(Phase closed, CallWindow window, long nowNanos) {
     CallWindow.Counts counts = window.counts(nowNanos);
     if (counts.total() < options.minimumCalls()
         || !options.thresholds().areReached(counts.total(), counts.failed(), counts.slow())) {
@@ -449,18 +449,18 @@ public final class CircuitBreaker implements Guard {
     replace(closed, waiting(CircuitState.OPEN, closed, openings, now), counts.toString());
   }
 
-  private void conclude(HalfOpenPhase probation) {
-    HalfOpenPhase.ProbeResult verdict = probation.verdict(options.thresholds());
+  private void conclude(HalfOpenPhase halfOpen) {
+    HalfOpenPhase.ProbeResult verdict = halfOpen.verdict(options.thresholds());
     if (verdict == HalfOpenPhase.ProbeResult.UNDECIDED) {
       return;
     }
     long now = ticker.getAsLong();
     if (verdict == HalfOpenPhase.ProbeResult.HEALTHY) {
-      replace(probation, recovered(probation, now), "its probes succeeded");
+      replace(halfOpen, recovered(halfOpen, now), "its probes succeeded");
     } else {
       replace(
-          probation,
-          waiting(CircuitState.OPEN, probation, probation.openings + 1, now),
+          halfOpen,
+          waiting(CircuitState.OPEN, halfOpen, halfOpen.openings + 1, now),
           "its probes failed");
     }
   }
@@ -470,7 +470,7 @@ public final class CircuitBreaker implements Guard {
     return new Phase.Waiting(options, state, after(before), openings, nowNanos, nowNanos + wait);
   }
 
-  private HalfOpenPhase probation(Phase before, long nowNanos) {
+  private HalfOpenPhase newHalfOpenPhase(Phase before, long nowNanos) {
     long lease = options.leaseNanos(slowestProbeNanos);
     return new HalfOpenPhase(options, after(before), before.openings, nowNanos, lease);
   }
@@ -508,7 +508,7 @@ public final class CircuitBreaker implements Guard {
           new Phase.Passing(options, state, number, 0, nowNanos, options.newWindow(nowNanos));
       case DISABLED -> new Phase.Passing(options, state, number, 0, nowNanos, null);
       case OPEN, FORCED_OPEN -> waiting(state, before, before.openings + 1, nowNanos);
-      case HALF_OPEN -> probation(before, nowNanos);
+      case HALF_OPEN -> newHalfOpenPhase(before, nowNanos);
     };
   }
 
@@ -562,8 +562,8 @@ public final class CircuitBreaker implements Guard {
     if (present instanceof Phase.Waiting waiting) {
       return waiting.leftNanos(ticker.getAsLong());
     }
-    if (present instanceof HalfOpenPhase probation) {
-      return probation.leftNanos(ticker.getAsLong());
+    if (present instanceof HalfOpenPhase halfOpen) {
+      return halfOpen.leftNanos(ticker.getAsLong());
     }
     return 0;
   }
@@ -581,7 +581,7 @@ public final class CircuitBreaker implements Guard {
         counts.total(),
         counts.failed(),
         counts.slow(),
-        present instanceof HalfOpenPhase probation ? probation.leased() : 0,
+        present instanceof HalfOpenPhase halfOpen ? halfOpen.leased() : 0,
         rejected.sum(),
         ignored.sum(),
         stale.sum(),

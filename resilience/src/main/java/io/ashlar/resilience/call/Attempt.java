@@ -33,7 +33,7 @@ public final class Attempt {
   private final Set<Consumer<Attempt>> listeners = ConcurrentHashMap.newKeySet();
 
   /** The guards that have counted the expiry of this attempt. */
-  private final Set<Object> judges = ConcurrentHashMap.newKeySet();
+  private final Set<Object> countedBy = ConcurrentHashMap.newKeySet();
 
   /** The thread that was interrupted to stop the call, if the call runs in its caller's thread. */
   private volatile @Nullable Thread interrupted;
@@ -145,6 +145,6 @@ public final class Attempt {
 
   /** Returns true once for each guard, however many of its calls the expiry ends. */
   boolean claim(Object guard) {
-    return judges.add(guard);
+    return countedBy.add(guard);
   }
 }

@@ -165,10 +165,10 @@ public final class ResilienceMetrics implements MeterBinder, AutoCloseable {
     }
     meters.gauge("rate", Tags.empty(), "Share of failed calls", b -> b.stats().failureRate());
     meters.gauge("slow.rate", Tags.empty(), "Share of slow calls", b -> b.stats().slowCallRate());
-    String judged = "Calls in the window that is judged";
-    meters.gauge("window.calls", outcome("any"), judged, stat(CircuitStats::calls));
-    meters.gauge("window.calls", outcome("failed"), judged, stat(CircuitStats::failed));
-    meters.gauge("window.calls", outcome("slow"), judged, stat(CircuitStats::slow));
+    String inWindow = "Calls in the sliding window";
+    meters.gauge("window.calls", outcome("any"), inWindow, stat(CircuitStats::calls));
+    meters.gauge("window.calls", outcome("failed"), inWindow, stat(CircuitStats::failed));
+    meters.gauge("window.calls", outcome("slow"), inWindow, stat(CircuitStats::slow));
     meters.counter("opened", Tags.empty(), "How often it opened", stat(CircuitStats::opened));
     String uncounted = "Calls that no window counted";
     meters.counter("calls", outcome("rejected"), uncounted, stat(CircuitStats::rejected));

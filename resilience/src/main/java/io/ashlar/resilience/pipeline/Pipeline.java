@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For another order, or for a guard of your own, combine pipelines and guards with {@link
  * Guard#around}: {@code tracing.around(pipeline)} or {@code pipeline.around(mine)}. If the attempts
- * go to different servers, use {@code breaker.around(pipeline)}, so that the breaker judges whole
+ * go to different servers, use {@code breaker.around(pipeline)}, so that the breaker counts whole
  * calls and one dead server cannot open it. A fallback belongs around everything: {@code
  * fallback.call(() -> pipeline.call(call))}.
  *

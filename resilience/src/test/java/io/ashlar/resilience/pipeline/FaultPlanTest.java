@@ -398,7 +398,7 @@ class FaultPlanTest {
     finalChecks.add(() -> {
       long own = spy.attempts().filter(FaultPlanTest::hasCountingFailure).count();
       long failed = breaker.stats().failed();
-      check(failed <= own, "a breaker judges only its own calls");
+      check(failed <= own, "a breaker counts only its own calls");
       if (onlyCounts && isUndisturbed) {
         DRAWN.add("exact count");
         check(failed == own, "a breaker counts what its predicate says");
