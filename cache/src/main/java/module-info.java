@@ -8,6 +8,7 @@
  */
 module io.ashlar.cache {
   requires org.slf4j;
+  requires static com.google.errorprone.annotations;
   requires static micrometer.core;
   requires static org.jspecify;
 

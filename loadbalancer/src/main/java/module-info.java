@@ -10,6 +10,7 @@ module io.ashlar.loadbalancer {
   requires transitive io.ashlar.resilience;
   requires java.net.http;
   requires org.slf4j;
+  requires static com.google.errorprone.annotations;
   requires static micrometer.core;
   requires static org.jspecify;
 

@@ -7,6 +7,7 @@
  */
 module io.ashlar.resilience {
   requires org.slf4j;
+  requires static com.google.errorprone.annotations;
   requires static context.propagation;
   requires static micrometer.core;
   requires static org.jspecify;

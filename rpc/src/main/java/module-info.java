@@ -10,6 +10,7 @@ module io.ashlar.rpc {
   requires transitive io.ashlar.resilience;
   requires org.jctools.core;
   requires org.slf4j;
+  requires static com.google.errorprone.annotations;
   requires static micrometer.core;
   requires static micrometer.observation;
   requires static org.jspecify;

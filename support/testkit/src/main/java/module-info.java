@@ -7,6 +7,7 @@
 module io.ashlar.testkit {
   requires java.sql;
   requires jdk.management;
+  requires static com.google.errorprone.annotations;
   requires static org.jspecify;
   requires static org.junit.jupiter.api;
   requires static org.tukaani.xz;

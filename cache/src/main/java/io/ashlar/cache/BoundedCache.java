@@ -177,16 +177,19 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
   }
 
   @Override
+  @SuppressWarnings("GuardedBy") // withoutExpired runs the function under the lock
   public long size() {
     return store.withoutExpired(store::size);
   }
 
   @Override
+  @SuppressWarnings("GuardedBy") // withoutExpired runs the function under the lock
   public long weightedSize() {
     return store.withoutExpired(store::weight);
   }
 
   @Override
+  @SuppressWarnings("GuardedBy") // withLock runs the function under the lock
   public long maximum() {
     return store.withLock(store::maximum);
   }
@@ -224,6 +227,7 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
    * confidential.
    */
   @Override
+  @SuppressWarnings("GuardedBy") // withLock runs the function under the lock
   public String toString() {
     return "Cache[name=" + name + ", " + store.withLock(store::describe) + "]";
   }
@@ -239,6 +243,7 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
   }
 
   /** Returns the number of scheduled wake-ups; for tests. */
+  @SuppressWarnings("GuardedBy") // withLock runs the function under the lock
   int outstandingWakes() {
     return store.withLock(store::outstandingWakes);
   }

@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -11,6 +12,7 @@ final class MeterSet {
   private static final Logger LOG = LoggerFactory.getLogger(MeterSet.class);
 
   private final MeterRegistry registry;
+  @GuardedBy("this")
   private boolean hasWarned;
 
   MeterSet(MeterRegistry registry) {

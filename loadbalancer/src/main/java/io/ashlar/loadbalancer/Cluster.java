@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.policy.BalancingPolicy;
 import io.ashlar.loadbalancer.policy.PolicyContext;
@@ -45,22 +46,32 @@ final class Cluster implements HealthEvaluator {
   private final HealthTracker healthTracker;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Guarded by the lock.
+  @GuardedBy("lock")
   private final Membership membership = new Membership(this::newMember);
+  @GuardedBy("lock")
   private final WeightAdjuster weightAdjuster;
+  @GuardedBy("lock")
   private @Nullable ScheduledExecutorService ownScheduler;
+  @GuardedBy("lock")
   private @Nullable ActiveProber prober;
+  @GuardedBy("lock")
   private @Nullable UnaryOperator<CircuitBreakerBuilder> breakerOptions;
+  @GuardedBy("lock")
   private BalancingPolicy policy;
+  @GuardedBy("lock")
   private String policyName;
+  @GuardedBy("lock")
   private boolean closed;
 
   /** Changes that are not published yet. */
+  @GuardedBy("lock")
   private int unpublished;
 
   /** In panic mode: by how many calls the successes exceeded the failures at the last look. */
+  @GuardedBy("lock")
   private long panicBalance;
 
+  @GuardedBy("lock")
   private final List<MemberListener> listeners = new ArrayList<>();
 
   /** Written under the lock. */
@@ -83,6 +94,7 @@ final class Cluster implements HealthEvaluator {
     this.view = route(clusterContext.ticker.getAsLong(), policy, policyName);
   }
 
+  @GuardedBy("lock")
   private ActiveProber newProber(ActiveChecks checks) {
     ScheduledExecutorService scheduler =
         options.scheduler == null ? ownScheduler : options.scheduler;
@@ -95,6 +107,7 @@ final class Cluster implements HealthEvaluator {
     return new ActiveProber(checks, scheduler, options.random, healthTracker, clusterContext, this::refresh);
   }
 
+  @GuardedBy("lock")
   private Member newMember(Endpoint endpoint) {
     return new Member(
         endpoint, clusterContext, breakerOptions == null ? null : newBreaker(breakerOptions, endpoint.id()));
@@ -150,16 +163,18 @@ final class Cluster implements HealthEvaluator {
     }
   }
 
+  @GuardedBy("lock")
   private void onMembersChanged() {
-
     updateProbes();
     publish(clusterContext.ticker.getAsLong());
+    List<Member> members = membership.members();
     for (MemberListener listener : listeners) {
-      BestEffort.run(() -> listener.update(membership.members()));
+      BestEffort.run(() -> listener.update(members));
     }
   }
 
   /** Probes the current members or, without checks, forgets the results of earlier probes. */
+  @GuardedBy("lock")
   private void updateProbes() {
     if (prober != null) {
       prober.follow(Set.copyOf(membership.members()));
@@ -170,10 +185,12 @@ final class Cluster implements HealthEvaluator {
     }
   }
 
+  @SuppressWarnings("GuardedBy") // change runs the function under the lock
   void setSlowStart(long nanos) {
     change(() -> weightAdjuster.setSlowStart(nanos, clusterContext.ticker.getAsLong()));
   }
 
+  @SuppressWarnings("GuardedBy") // change runs the function under the lock
   void setChecks(@Nullable ActiveChecks checks) {
     change(() -> {
       if (prober != null) {
@@ -184,6 +201,7 @@ final class Cluster implements HealthEvaluator {
     });
   }
 
+  @SuppressWarnings("GuardedBy") // change runs the function under the lock
   void setBreaker(@Nullable UnaryOperator<CircuitBreakerBuilder> next) {
     if (next != null) {
       CircuitBreaker unused = newBreaker(next, "validation"); // throws before anything changes
@@ -307,6 +325,7 @@ final class Cluster implements HealthEvaluator {
    * Ends all ejections together once most calls succeed in panic mode. If the members returned one
    * by one, each would get all calls, be overloaded and be ejected again, without end.
    */
+  @GuardedBy("lock")
   private void closeCircuitsIfCallsSucceed() {
     long before = panicBalance;
     panicBalance = balance();
@@ -318,6 +337,7 @@ final class Cluster implements HealthEvaluator {
     }
   }
 
+  @GuardedBy("lock")
   private long balance() {
     return membership.members().stream()
         .map(Member::totals)
@@ -340,6 +360,7 @@ final class Cluster implements HealthEvaluator {
         : healthTracker.clear(member, HealthReason.EJECTED, "its circuit accepts probes");
   }
 
+  @GuardedBy("lock")
   private boolean sharesAre(ClusterSnapshot snapshot, long now) {
     for (int index = 0; index < snapshot.size(); index++) {
       if (snapshot.weight(index) != weight(snapshot.member(index), now, snapshot.isPanic())) {
@@ -350,16 +371,19 @@ final class Cluster implements HealthEvaluator {
   }
 
   /** In panic mode health is ignored: unhealthy members keep their full weight. */
+  @GuardedBy("lock")
   private int weight(Member member, long now, boolean panic) {
     int share = panic ? ClusterSnapshot.WEIGHT_UNIT : weightAdjuster.share(member, now);
     return member.endpoint().weight() * share;
   }
 
+  @GuardedBy("lock")
   private void publish(long now) {
     publish(now, policy, policyName);
   }
 
   /** If the policy throws, the previous view stays, and the next look at all members retries. */
+  @GuardedBy("lock")
   private void publish(long now, BalancingPolicy latest, String name) {
     if (!closed) {
       unpublished = Math.max(1, unpublished);
@@ -371,6 +395,7 @@ final class Cluster implements HealthEvaluator {
     }
   }
 
+  @GuardedBy("lock")
   private RoutingSnapshot route(long now, BalancingPolicy latest, String name) {
     List<Member> members = membership.members();
     Tiers tiers = Tiers.of(members, options.zone);
@@ -388,6 +413,7 @@ final class Cluster implements HealthEvaluator {
   }
 
   void close() {
+    ScheduledExecutorService scheduler;
     lock.lock();
     try {
       closed = true;
@@ -399,11 +425,12 @@ final class Cluster implements HealthEvaluator {
       }
       listeners.forEach(listener -> BestEffort.run(listener::close));
       listeners.clear();
+      scheduler = ownScheduler;
     } finally {
       lock.unlock();
     }
-    if (ownScheduler != null) {
-      ownScheduler.shutdownNow();
+    if (scheduler != null) {
+      scheduler.shutdownNow();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,7 +16,7 @@ public final class EndpointFeed implements EndpointSource {
   private final ReentrantLock order = new ReentrantLock();
   private final List<Consumer<? super List<Endpoint>>> listeners = new CopyOnWriteArrayList<>();
 
-  /** Guarded by the lock. */
+  @GuardedBy("order")
   private List<Endpoint> latest;
 
   /**

@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -57,7 +58,8 @@ public final class LoadBalancerMetrics implements MeterBinder {
 
   private static final String PREFIX = "ashlar.loadbalancer.";
 
-  /** The current meters by registry and by tags. Guarded by its own monitor. */
+  /** The current meters by registry and by tags. */
+  @GuardedBy("BINDINGS")
   private static final Map<MeterRegistry, Map<Tags, Binding>> BINDINGS = new WeakHashMap<>();
 
   private final LoadBalancer balancer;
@@ -108,9 +110,11 @@ public final class LoadBalancerMetrics implements MeterBinder {
 
     private final Tags tags;
 
-    // Guarded by this object's monitor.
+    @GuardedBy("this")
     private final List<Meter> shared = new ArrayList<>();
+    @GuardedBy("this")
     private final Map<Member, List<Meter>> byMember = new HashMap<>();
+    @GuardedBy("this")
     private boolean removed;
 
     Binding(MeterRegistry registry, Tags tags) {

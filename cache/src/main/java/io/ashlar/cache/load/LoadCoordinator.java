@@ -1,5 +1,6 @@
 package io.ashlar.cache.load;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.cache.BulkLoader;
 import io.ashlar.cache.CacheLoader;
 import io.ashlar.cache.CacheStats;
@@ -45,14 +46,17 @@ public final class LoadCoordinator<K, V> {
   private final String name;
   private final EntryStore<K, V> store;
   private final EntryReader<K, V> reader;
+  @GuardedBy("store.lock")
   private final Claims<K, V> claims;
   private final RequestCounts requests;
   private final LongSupplier ticker;
   private final Executor executor;
 
-  // Guarded by the store's lock.
+  @GuardedBy("store.lock")
   private long successes;
+  @GuardedBy("store.lock")
   private long failures;
+  @GuardedBy("store.lock")
   private long totalNanos;
 
   public LoadCoordinator(
@@ -94,6 +98,7 @@ public final class LoadCoordinator<K, V> {
     }
   }
 
+  @GuardedBy("store.lock")
   private void discardRefresh(K key, int hash, long now) {
     Claim<K, V> refresh = claims.loadOf(key, hash);
     if (refresh != null) {
@@ -103,6 +108,7 @@ public final class LoadCoordinator<K, V> {
     }
   }
 
+  @GuardedBy("store.lock")
   private Claim<K, V> register(Kind kind, K key, int hash, @Nullable Entry<K, V> old, long start) {
     Claim<K, V> load = claims.add(kind, key, hash);
     load.startNanos = start;
@@ -154,13 +160,15 @@ public final class LoadCoordinator<K, V> {
     }
   }
 
+  @GuardedBy("store.lock")
   private void storeAndEnd(Claim<K, V> load, long now) {
     storeIfRegistered(load, now);
     load.end();
   }
 
-  /** Called with the lock held. Throws nothing. */
+  /** Throws nothing. */
   @SuppressWarnings("FutureReturnValueIgnored") // the stage only stores
+  @GuardedBy("store.lock")
   private void storeIfRegistered(Claim<K, V> load, long now) {
     try {
       Claim<K, V> owner = load.kind == Kind.REFRESH ? claims.ownerOf(load.key, load.hash) : null;
@@ -183,6 +191,7 @@ public final class LoadCoordinator<K, V> {
   }
 
   /** An object that has been in the cache is left out, because it is reported when it leaves. */
+  @GuardedBy("store.lock")
   private void reportDiscarded(Claim<K, V> load) {
     if (load.hasLoadedNewValue()) {
       store.discard(load.key, load.hash, Objects.requireNonNull(load.loaded), load.discardCause);
@@ -190,6 +199,7 @@ public final class LoadCoordinator<K, V> {
   }
 
   /** A value that was evicted or has expired must not return: a listener may have closed it. */
+  @GuardedBy("store.lock")
   private boolean revivesOldValue(Claim<K, V> load, long now) {
     return load.hasKeptOldValue() && store.findLive(load.key, load.hash, now) == null;
   }
@@ -366,6 +376,7 @@ public final class LoadCoordinator<K, V> {
   }
 
   /** Submits refreshes to the executor. They are skipped if all are discarded before they start. */
+  @SuppressWarnings("GuardedBy") // withLock runs the function under the lock
   private void submit(List<Claim<K, V>> refreshes, Runnable loading) {
     try {
       executor.execute(() -> {
@@ -379,6 +390,7 @@ public final class LoadCoordinator<K, V> {
     }
   }
 
+  @GuardedBy("store.lock")
   private boolean isWanted(Claim<K, V> refresh) {
     return refresh.hasFuture() || refresh.equals(claims.loadOf(refresh.key, refresh.hash));
   }
@@ -432,6 +444,7 @@ public final class LoadCoordinator<K, V> {
   }
 
   /** Returns the statistics of the cache. */
+  @SuppressWarnings("GuardedBy") // withLock runs the function under the lock
   public CacheStats stats() {
     return store.withLock(() ->
         new CacheStats(

@@ -1,5 +1,6 @@
 package io.ashlar.cache.load;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.cache.RecursiveLoadException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +30,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class WaitsForGraph {
   private static final ReentrantLock LOCK = new ReentrantLock();
+  @GuardedBy("LOCK")
   private static final Map<Thread, Claim<?, ?>> AWAITED = new HashMap<>();
 
   private WaitsForGraph() {}

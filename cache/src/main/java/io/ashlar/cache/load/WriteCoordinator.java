@@ -1,5 +1,6 @@
 package io.ashlar.cache.load;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.cache.RecursiveLoadException;
 import io.ashlar.cache.load.Claim.Kind;
 import io.ashlar.cache.store.EntryReader;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriteCoordinator<K, V> {
   private final EntryStore<K, V> store;
   private final EntryReader<K, V> reader;
+  @GuardedBy("store.lock")
   private final Claims<K, V> claims;
 
   public WriteCoordinator(EntryStore<K, V> store, Claims<K, V> claims) {

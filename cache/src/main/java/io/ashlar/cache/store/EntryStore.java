@@ -1,5 +1,6 @@
 package io.ashlar.cache.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.Weigher;
 import io.ashlar.cache.policy.PolicyFactory;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * {@link EvictionOrder}, {@link ExpirationPolicy}, and one lock.
  *
  * <p>Every change is one critical section: it makes room, changes the table and queues the removal
- * notifications. So no other thread ever observes more entries than the bound. The class has two
- * parts: methods that are called without the {@link #lock}, and methods that are called with it.
+ * notifications. So no other thread ever observes more entries than the bound. Methods that are not
+ * marked as guarded by the {@link #lock} are called without it.
  *
  * <p>While a remapping function works on a value, its entry is <em>pinned</em>: eviction and
  * expiration pass over it. It still counts towards the bound, so a new entry that finds all space
@@ -70,6 +71,7 @@ public final class EntryStore<K, V> {
 
   private final RemovalRecorder<K, V> removalRecorder;
   private final HashTable<K, V> table;
+  @GuardedBy("lock")
   private final EvictionOrder<K, V> order;
   private final EntryReader<K, V> reader;
 
@@ -85,17 +87,21 @@ public final class EntryStore<K, V> {
   /** Null if no scheduler removes expired entries. */
   private final @Nullable ExpiryTimer timer;
 
-  // Guarded by the lock.
-
   /** The pinned entries, each with whether the timer wheel has given it up as expired. */
+  @GuardedBy("lock")
   private final IdentityHashMap<Entry<K, V>, Boolean> pinned = new IdentityHashMap<>(1);
 
+  @GuardedBy("lock")
   private long pinnedWeight;
+  @GuardedBy("lock")
   private long maximum;
+  @GuardedBy("lock")
   private long weight;
+  @GuardedBy("lock")
   private long puts;
 
   /** The latest time at which a thread has held the lock. */
+  @GuardedBy("lock")
   private long latest;
 
   public EntryStore(StoreOptions<K, V> options) {
@@ -119,8 +125,6 @@ public final class EntryStore<K, V> {
             : new PolicyOrder<>(policy.create(maximum));
     reader = new EntryReader<>(lock, hashing, table, order, lifetimes);
   }
-
-  // Called without the lock.
 
   public EntryReader<K, V> reader() {
     return reader;
@@ -152,6 +156,7 @@ public final class EntryStore<K, V> {
    *
    * @param now the time, which the caller has read before because the ticker is the user's code
    */
+  @SuppressWarnings("GuardedBy") // the checker recognizes only a lock that is released in the same method
   public long lockAt(long now) {
     lock.lock();
     latest = Math.max(latest, now);
@@ -276,12 +281,11 @@ public final class EntryStore<K, V> {
     } while (removed == EXPIRED_IN_BATCH);
   }
 
-  // Called with the lock held.
-
   /**
    * Returns the entry of a key, or null if there is none or it has expired. Removes an expired
    * entry unless it is pinned.
    */
+  @GuardedBy("lock")
   public @Nullable Entry<K, V> findLive(K key, int hash, long now) {
     Entry<K, V> entry = table.findUnderLock(key, hash);
     if (entry == null || !reader.hasExpired(entry, now)) {
@@ -295,6 +299,7 @@ public final class EntryStore<K, V> {
   }
 
   /** Returns whether a key has an entry, expired or not. */
+  @GuardedBy("lock")
   public boolean contains(K key, int hash) {
     return table.findUnderLock(key, hash) != null;
   }
@@ -305,6 +310,7 @@ public final class EntryStore<K, V> {
    * @param value the new value, or null to remove the key
    * @return the previous value, or null
    */
+  @GuardedBy("lock")
   public @Nullable V write(K key, int hash, @Nullable PreparedValue<V> value, long now) {
     tidy(now);
     Entry<K, V> old = findLive(key, hash, now);
@@ -320,6 +326,7 @@ public final class EntryStore<K, V> {
    * @param old the entry of the key, or null if it has none
    * @param value the new value, or null to remove the key
    */
+  @GuardedBy("lock")
   public void replace(
       @Nullable Entry<K, V> old, K key, int hash, @Nullable PreparedValue<V> value, long now) {
     if (value == null) {
@@ -352,6 +359,7 @@ public final class EntryStore<K, V> {
 
   /** Reports a loaded value that is not stored, unless the key already has that very object. */
   @SuppressWarnings("ReferenceEquality")
+  @GuardedBy("lock")
   public void discard(K key, int hash, V value, RemovalCause cause) {
     Entry<K, V> entry = table.findUnderLock(key, hash);
     if (entry == null || entry.value() != value) {
@@ -360,12 +368,14 @@ public final class EntryStore<K, V> {
   }
 
   /** Makes eviction and expiration pass over an entry, until {@link #unpin}. */
+  @GuardedBy("lock")
   public void pin(Entry<K, V> entry) {
     pinned.put(entry, false);
     pinnedWeight += entry.weight();
   }
 
   /** Subjects an entry to eviction and expiration again. */
+  @GuardedBy("lock")
   public void unpin(Entry<K, V> entry) {
     pinnedWeight -= entry.weight();
     if (Objects.requireNonNull(pinned.remove(entry))) {
@@ -374,6 +384,7 @@ public final class EntryStore<K, V> {
   }
 
   /** Removes all entries. None may be pinned. */
+  @GuardedBy("lock")
   public void clear(long now) {
     expireAll(now);
     table.clear(entry -> {
@@ -389,6 +400,7 @@ public final class EntryStore<K, V> {
   }
 
   /** Changes the maximum, and evicts entries as {@link #tidy} does. */
+  @GuardedBy("lock")
   public void setMaximum(long newMaximum, long now) {
     maximum = newMaximum;
     order.resize(newMaximum);
@@ -399,6 +411,7 @@ public final class EntryStore<K, V> {
    * Removes some expired entries, and evicts until the rest fits under the maximum or is pinned.
    * Only a maximum that was lowered while entries were pinned can be exceeded.
    */
+  @GuardedBy("lock")
   public void tidy(long now) {
     expire(now, EXPIRED_PER_OPERATION);
     removeCollected(EXPIRED_PER_OPERATION);
@@ -407,32 +420,39 @@ public final class EntryStore<K, V> {
     }
   }
 
+  @GuardedBy("lock")
   public long size() {
     return table.size();
   }
 
+  @GuardedBy("lock")
   public long weight() {
     return weight;
   }
 
+  @GuardedBy("lock")
   public long maximum() {
     return maximum;
   }
 
   /** Returns the number of values put or loaded. */
+  @GuardedBy("lock")
   public long puts() {
     return puts;
   }
 
+  @GuardedBy("lock")
   public long evictions() {
     return removalRecorder.evictions();
   }
 
+  @GuardedBy("lock")
   public long evictedWeight() {
     return removalRecorder.evictedWeight();
   }
 
   /** Returns the policy, the size and the bound. */
+  @GuardedBy("lock")
   public String describe() {
     String bound =
         weigher == null
@@ -441,23 +461,27 @@ public final class EntryStore<K, V> {
     return "policy=" + order.name() + ", size=" + size() + ", " + bound;
   }
 
+  @GuardedBy("lock")
   private boolean isPinned(Entry<K, V> entry) {
     return !pinned.isEmpty() && pinned.containsKey(entry);
   }
 
   /** Returns whether the new value can be stored in the existing entry. */
+  @GuardedBy("lock")
   private boolean mayStay(Entry<K, V> entry, PreparedValue<V> value, long now) {
     return entry.weight() == value.weight()
         && !reader.hasExpired(entry, now)
         && (lifetimes == null || !lifetimes.wouldEndSooner(entry, now, value.lifetime()));
   }
 
+  @GuardedBy("lock")
   private Entry<K, V> newEntry(K key, int hash, PreparedValue<V> value, long now) {
     Entry<K, V> entry = order.newEntry(held(key, hash), hash, value.value(), value.weight());
     date(entry, value, now);
     return entry;
   }
 
+  @GuardedBy("lock")
   private void date(Entry<K, V> entry, PreparedValue<V> value, long now) {
     if (lifetimes != null) {
       lifetimes.date(entry, now, value.lifetime());
@@ -465,6 +489,7 @@ public final class EntryStore<K, V> {
   }
 
   /** Adds a new entry after making room for it, or evicts it if it is not admitted. */
+  @GuardedBy("lock")
   private void insert(Entry<K, V> entry, long now) {
     int entryWeight = entry.weight();
     if (entryWeight > 0) {
@@ -483,6 +508,7 @@ public final class EntryStore<K, V> {
     scheduleExpiry(entry);
   }
 
+  @GuardedBy("lock")
   private void scheduleExpiry(Entry<K, V> entry) {
     if (lifetimes != null) {
       lifetimes.add(entry);
@@ -496,6 +522,7 @@ public final class EntryStore<K, V> {
    * Prepares the policy for a new entry, and returns whether the entry is worth those that have to
    * make room for it. Only one heavier than 1 can replace several others and has to prove that.
    */
+  @GuardedBy("lock")
   private boolean admits(Entry<K, V> entry, long now) {
     order.prepare(entry.hash());
     if (entry.weight() == 1) {
@@ -511,6 +538,7 @@ public final class EntryStore<K, V> {
    *
    * @return the pinned entries that the policy has chosen, which the caller has to give back to it
    */
+  @GuardedBy("lock")
   private List<Entry<K, V>> makeRoom(long remaining, long now) {
     while (weight > remaining && expire(now, 1) > 0) {}
     List<Entry<K, V>> spared = List.of();
@@ -533,11 +561,13 @@ public final class EntryStore<K, V> {
     return spared;
   }
 
+  @GuardedBy("lock")
   private void readmit(Entry<K, V> entry) {
     order.prepare(entry.hash());
     order.add(entry);
   }
 
+  @GuardedBy("lock")
   private void expireAll(long now) {
     expire(now, ALL_EXPIRED);
     removeCollected(ALL_EXPIRED);
@@ -548,6 +578,7 @@ public final class EntryStore<K, V> {
    *
    * @return the number of entries removed
    */
+  @GuardedBy("lock")
   private int expire(long now, int most) {
     if (lifetimes == null) {
       return 0;
@@ -581,6 +612,7 @@ public final class EntryStore<K, V> {
    * @return the number of such keys
    */
   @SuppressWarnings("unchecked") // the table holds it in place of a key
+  @GuardedBy("lock")
   private int removeCollected(int most) {
     if (collected == null) {
       return 0;
@@ -599,17 +631,20 @@ public final class EntryStore<K, V> {
     return most;
   }
 
+  @GuardedBy("lock")
   private void delete(Entry<K, V> entry) {
     forget(entry);
     unlink(entry);
   }
 
+  @GuardedBy("lock")
   private void unlink(Entry<K, V> entry) {
     table.remove(entry);
     entry.releaseKey();
   }
 
   /** Marks an entry as removed, but leaves it in its chain. */
+  @GuardedBy("lock")
   private void forget(Entry<K, V> entry) {
     entry.markRemoved();
     if (entry.weight() > 0) {
@@ -622,11 +657,13 @@ public final class EntryStore<K, V> {
   }
 
   /** Returns the number of scheduled wake-ups; for tests. */
+  @GuardedBy("lock")
   public int outstandingWakes() {
     return timer == null ? 0 : timer.outstanding();
   }
 
   /** Checks every invariant. O(n), for tests. */
+  @GuardedBy("lock")
   public void verify() {
     table.verify();
     List<Entry<K, V>> entries = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.ashlar.resilience.bulkhead;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Guard;
@@ -70,10 +71,11 @@ public final class Bulkhead implements Guard {
   private final Map<Criticality, LongAdder> rejected = new EnumMap<>(Criticality.class);
   private final Entrance normal;
 
-  /** Guarded by the lock. */
+  @GuardedBy("lock")
   private final AdmissionQueue queue;
 
-  /** The latest time that was read under the lock. Guarded by the lock. */
+  /** The latest time that was read under the lock. */
+  @GuardedBy("lock")
   private long latestNanos;
 
   Bulkhead(BulkheadBuilder options) {
@@ -420,12 +422,14 @@ public final class Bulkhead implements Guard {
     }
   }
 
-  /** Updates the number of waiting callers, and takes permits for admitted ones. Under the lock. */
+  /** Updates the number of waiting callers, and takes permits for admitted ones. */
+  @GuardedBy("lock")
   private void countWaiting(int admitted) {
     permits.add(admitted, queue.size() - permits.waiting());
   }
 
-  /** Returns a time that never moves backward, even if the ticker does. Under the lock. */
+  /** Returns a time that never moves backward, even if the ticker does. */
+  @GuardedBy("lock")
   private long time() {
     latestNanos += Math.max(ticker.getAsLong() - latestNanos, 0);
     return latestNanos;

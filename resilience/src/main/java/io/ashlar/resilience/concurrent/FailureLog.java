@@ -1,5 +1,6 @@
 package io.ashlar.resilience.concurrent;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -24,11 +25,15 @@ public final class FailureLog {
   private final InstantSource clock;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Guarded by the lock.
+  @GuardedBy("lock")
   private final Set<Class<?>> logged = new HashSet<>();
+  @GuardedBy("lock")
   private @Nullable Throwable last;
+  @GuardedBy("lock")
   private int failures;
+  @GuardedBy("lock")
   private Instant since = Instant.EPOCH;
+  @GuardedBy("lock")
   private Instant loggedAt = Instant.EPOCH;
 
   /**

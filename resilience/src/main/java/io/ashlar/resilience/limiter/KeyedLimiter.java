@@ -1,5 +1,6 @@
 package io.ashlar.resilience.limiter;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.call.PermitGuard;
 import java.util.Arrays;
@@ -89,8 +90,9 @@ public final class KeyedLimiter {
      */
     private final int share;
 
-    // Guarded by the lock.
+    @GuardedBy("lock")
     private final Map<Long, Bucket> buckets = new HashMap<>();
+    @GuardedBy("lock")
     private BucketParameters terms;
 
     Stripe(BucketParameters terms, int share) {
@@ -117,6 +119,7 @@ public final class KeyedLimiter {
     }
 
     /** Removes the full buckets and, if that is not enough, the fullest of the others. */
+    @GuardedBy("lock")
     private void makeRoom(long nowNanos) {
       if (buckets.size() <= share + share / 2) {
         return;

@@ -1,5 +1,6 @@
 package io.ashlar.resilience.limiter;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -95,8 +96,10 @@ sealed interface Schedule {
     private final LongSupplier ticker;
     private final ReentrantLock lock = new ReentrantLock();
 
-    // Guarded by the lock. The grants are in the order of their times, and may lie in the future.
+    /** In the order of their times, which may lie in the future. */
+    @GuardedBy("lock")
     private final Deque<Grant> grants = new ArrayDeque<>();
+    @GuardedBy("lock")
     private long used;
     private volatile Limit limit;
 
@@ -123,6 +126,7 @@ sealed interface Schedule {
       }
     }
 
+    @GuardedBy("lock")
     private long waitFor(long permits, long nowNanos) {
       Rate rate = limit.rate();
       if (permits > rate.permits()) {
@@ -139,6 +143,7 @@ sealed interface Schedule {
     }
 
     /** Forgets the grants that no longer count at the given time. */
+    @GuardedBy("lock")
     private void forgetGrantsBefore(long nanos) {
       while (!grants.isEmpty() && nanos - grants.getFirst().nanos >= limit.rate().periodNanos()) {
         used -= grants.removeFirst().permits;

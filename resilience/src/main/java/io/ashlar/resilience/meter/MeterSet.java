@@ -1,5 +1,6 @@
 package io.ashlar.resilience.meter;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -19,9 +20,11 @@ public final class MeterSet {
   private final MeterRegistry registry;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Guarded by the lock.
+  @GuardedBy("lock")
   private final Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
+  @GuardedBy("lock")
   private boolean isRemoved;
+  @GuardedBy("lock")
   private boolean hasWarned;
 
   public MeterSet(MeterRegistry registry) {

@@ -1,5 +1,6 @@
 package io.ashlar.resilience.retry;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.call.CallContext;
@@ -27,11 +28,15 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
   private final long begin;
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Guarded by the lock.
+  @GuardedBy("lock")
   private final List<CompletionStage<T>> attempts = new ArrayList<>(2);
+  @GuardedBy("lock")
   private int running = 1;
+  @GuardedBy("lock")
   private boolean isOver;
+  @GuardedBy("lock")
   private @Nullable Throwable firstFailure;
+  @GuardedBy("lock")
   private @Nullable Future<?> timer;
 
   HedgeFuture(Hedge hedge, Call<? extends CompletionStage<T>, ?> call) {

@@ -1,5 +1,6 @@
 package io.ashlar.resilience.retry;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -49,6 +50,7 @@ final class LatencyQuantile {
   }
 
   @SuppressWarnings("ReferenceEquality") // this very array, or another thread has ended it
+  @GuardedBy("lock")
   private void endGeneration(AtomicLongArray ended) {
     if (present != ended) {
       return;

@@ -1,5 +1,6 @@
 package io.ashlar.rpc.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.rpc.IncomingCall;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.StatusCode;
@@ -18,7 +19,7 @@ public abstract class CallScope extends DeadlineWheel.Timer implements IncomingC
 
   private volatile boolean isAbandoned;
 
-  /** Guarded by this object. */
+  @GuardedBy("this")
   private @Nullable PendingWork<Child> children;
 
   /** A call that a handler has made. */

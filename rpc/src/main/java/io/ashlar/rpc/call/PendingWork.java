@@ -1,5 +1,6 @@
 package io.ashlar.rpc.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,9 +19,10 @@ public final class PendingWork<T> {
 
   private final Predicate<? super T> hasEnded;
 
-  /** Guarded by this object, as the limit. */
+  @GuardedBy("this")
   private List<T> work = new ArrayList<>();
 
+  @GuardedBy("this")
   private int limit = FEW;
 
   public PendingWork(Predicate<? super T> hasEnded) {

@@ -1,5 +1,6 @@
 package io.ashlar.rpc.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.TcpTransportBuilder;
@@ -53,10 +54,11 @@ public final class ClientEngine {
   private final ClientInterceptor[] interceptors;
   private final Map<Class<?>, Object> proxies = new ConcurrentHashMap<>();
 
-  /** Guarded by itself. The index of a method is its number on every connection. */
+  /** The index of a method is its number on every connection. */
+  @GuardedBy("methods")
   private final List<RemoteMethod> methods = new ArrayList<>();
 
-  /** Guarded by the methods. */
+  @GuardedBy("methods")
   private final List<BiConsumer<String, CallStats>> listeners = new ArrayList<>();
 
   /** Creates a client, which begins to connect. */

@@ -1,5 +1,6 @@
 package io.ashlar.rpc.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.rpc.ClientInterceptor;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.OutgoingCall;
@@ -33,7 +34,7 @@ final class InterceptedCall implements OutgoingCall, Traced {
 
   private @Nullable Executor span;
 
-  /** Guarded by this object. */
+  @GuardedBy("this")
   private @Nullable Map<Object, Object> attributes;
 
   InterceptedCall(

@@ -1,5 +1,6 @@
 package io.ashlar.rpc.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.loadbalancer.Endpoint;
 import java.util.HashSet;
 import java.util.Set;
@@ -7,8 +8,11 @@ import java.util.Set;
 /** The endpoints that the attempts of one call went to. Thread-safe, because hedges overlap. */
 final class TriedEndpoints {
   private final long startNanos;
+  @GuardedBy("this")
   private final Set<String> ids = new HashSet<>();
+  @GuardedBy("this")
   private int attempts;
+  @GuardedBy("this")
   private boolean racing;
 
   private TriedEndpoints(long startNanos, int attempts, boolean racing) {

@@ -1,5 +1,6 @@
 package io.ashlar.rpc.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.HashSet;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -11,8 +12,9 @@ public final class ConnectionLimit {
 
   private final int limit;
 
-  // Guarded by this object.
+  @GuardedBy("this")
   private final Set<Origin> open = new HashSet<>();
+  @GuardedBy("this")
   private long rejected;
 
   ConnectionLimit(int limit) {

@@ -1,5 +1,6 @@
 package io.ashlar.rpc.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
@@ -17,7 +18,7 @@ final class LazyDecoder<T> implements Decoder<T> {
   private final Format<T> format;
   private final byte[] description;
 
-  /** Guarded by this object. */
+  @GuardedBy("this")
   private @Nullable SoftReference<Decoder<T>> cached;
 
   LazyDecoder(Format<T> format, byte[] description) {

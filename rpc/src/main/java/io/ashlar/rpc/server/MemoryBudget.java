@@ -1,5 +1,6 @@
 package io.ashlar.rpc.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.rpc.stream.BufferQuota;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -49,8 +50,9 @@ public final class MemoryBudget {
   public final class Reservation implements BufferQuota {
     private final Account account;
 
-    // Guarded by this object.
+    @GuardedBy("this")
     private long bytes;
+    @GuardedBy("this")
     private boolean isClosed;
 
     private Reservation(Account account) {
@@ -73,6 +75,7 @@ public final class MemoryBudget {
     }
 
     /** Bytes are added first and checked afterwards, so that two threads cannot both just fit. */
+    @GuardedBy("this")
     private boolean keepIf(boolean fits, long added) {
       if (!fits) {
         add(-added);
@@ -91,6 +94,7 @@ public final class MemoryBudget {
       isClosed = true;
     }
 
+    @GuardedBy("this")
     private void add(long delta) {
       if (!isClosed) {
         // The cap lets an otherwise idle server handle a message that is larger than the budget.

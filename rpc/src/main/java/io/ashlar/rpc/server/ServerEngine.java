@@ -1,5 +1,6 @@
 package io.ashlar.rpc.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Connection;
 import io.ashlar.network.ConnectionHandler;
@@ -52,7 +53,8 @@ public final class ServerEngine {
   private final Preface preface;
   private final long drainNanos;
 
-  /** In the order in which they came; guarded by itself. */
+  /** In the order in which they came. */
+  @GuardedBy("connections")
   private final Set<Drainable> connections = new LinkedHashSet<>();
 
   private final AtomicBoolean closed = new AtomicBoolean();

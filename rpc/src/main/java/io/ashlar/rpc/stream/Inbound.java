@@ -1,5 +1,6 @@
 package io.ashlar.rpc.stream;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.Decoder;
@@ -46,10 +47,13 @@ public final class Inbound {
   private final int maxMessageBytes;
   private final StatusCode malformed;
 
-  // Guarded by this object.
+  @GuardedBy("this")
   private final ArrayDeque<ByteInput> chunks = new ArrayDeque<>();
+  @GuardedBy("this")
   private Decoder<Object> decoder = in -> null;
+  @GuardedBy("this")
   private boolean ended;
+  @GuardedBy("this")
   private @Nullable Failure failure;
 
   /** Whether the buffered messages are dropped. Written with the lock. */

@@ -1,5 +1,6 @@
 package io.ashlar.rpc.stream;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.Format;
@@ -51,20 +52,31 @@ public final class Outbound {
   private @Nullable ByteOutput scratch;
   private int lastSize;
 
-  // Guarded by this object. The three counters are positions in the stream's bytes.
+  // The three counters are positions in the stream's bytes.
+  @GuardedBy("this")
   private long granted;
+  @GuardedBy("this")
   private long encoded;
+  @GuardedBy("this")
   private long sent;
+  @GuardedBy("this")
   private @Nullable ByteOutput filling;
+  @GuardedBy("this")
   private @Nullable ByteInput sending;
+  @GuardedBy("this")
   private int lastBatchSize;
 
   /** Initially set on behalf of {@link #start}. */
+  @GuardedBy("this")
   private boolean pumping = true;
 
+  @GuardedBy("this")
   private boolean terminated;
+  @GuardedBy("this")
   private @Nullable Throwable failure;
+  @GuardedBy("this")
   private boolean cancelled;
+  @GuardedBy("this")
   private boolean reported;
 
   /**
@@ -106,6 +118,7 @@ public final class Outbound {
   }
 
   /** Returns whether the iterator must be advanced or closed. */
+  @GuardedBy("this")
   private boolean hasWork() {
     return cancelled || (encoded < granted && encoded - sent < MAX_UNSENT);
   }
@@ -167,6 +180,7 @@ public final class Outbound {
   }
 
   /** Returns the batch that is being filled. Its whole array counts against the quota. */
+  @GuardedBy("this")
   private ByteOutput batchWithCapacity(int more) {
     ByteOutput old = filling;
     int capacity = old == null ? 0 : old.array().length;
@@ -255,6 +269,7 @@ public final class Outbound {
   }
 
   /** Returns the bytes of the next frame, or null. Called by the connection's thread. */
+  @SuppressWarnings("GuardedBy") // take runs the function under the lock
   @Nullable ByteInput poll() {
     return take(
         available -> (int) Math.min(Math.min(available, FrameLayout.FRAGMENT), granted - sent));

@@ -1,5 +1,6 @@
 package io.ashlar.testkit.files;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
@@ -99,16 +100,24 @@ public final class CrashFileSystem extends FileSystem {
   private final LongConsumer sleeper;
   private final boolean allowsMapping;
 
-  /** Guards all that follows, and the disk with all it holds. */
+  /** Also guards everything on the disk, and the positions of the channels. */
   private final ReentrantLock lock = new ReentrantLock();
 
+  @GuardedBy("lock")
   private final Disk disk;
+  @GuardedBy("lock")
   private final OperationInterceptor interceptor;
+  @GuardedBy("lock")
   private final List<MappedRegion> mappings = new ArrayList<>();
+  @GuardedBy("lock")
   private final Set<CrashFileChannel> channels = new LinkedHashSet<>();
+  @GuardedBy("lock")
   private Disk.@Nullable WriteInFlight inFlight;
+  @GuardedBy("lock")
   private Predicate<? super String> failsLookup = path -> false;
+  @GuardedBy("lock")
   private Consumer<? super FileOperation> completionListener = operation -> {};
+  @GuardedBy("lock")
   private long capacityBytes = Long.MAX_VALUE;
   private volatile boolean open = true;
 
@@ -404,6 +413,7 @@ public final class CrashFileSystem extends FileSystem {
    *
    * @param listener replaces the previous one
    */
+  @SuppressWarnings("GuardedBy") // locked runs the function under the lock
   public void afterOperation(Consumer<? super FileOperation> listener) {
     Objects.requireNonNull(listener, "listener");
     locked(() -> completionListener = listener);
@@ -415,6 +425,7 @@ public final class CrashFileSystem extends FileSystem {
    *
    * @param bytes the size of the disk; {@code Long.MAX_VALUE} for no limit
    */
+  @SuppressWarnings("GuardedBy") // locked runs the function under the lock
   public void setCapacity(long bytes) {
     locked(() -> capacityBytes = bytes);
   }
@@ -442,6 +453,7 @@ public final class CrashFileSystem extends FileSystem {
   // For the provider and the channels
 
   /** The disk; only to be touched between {@link #lock()} and {@link #unlock()}. */
+  @SuppressWarnings("GuardedBy") // the caller has called lock(), which the checker cannot follow
   Disk disk() {
     return disk;
   }
@@ -462,6 +474,7 @@ public final class CrashFileSystem extends FileSystem {
     }
   }
 
+  @GuardedBy("lock")
   private void collectMappedStores() {
     if (allowsMapping) {
       mappings.removeIf(region -> region.file.links == 0 && region.file.handles == 0);
@@ -470,6 +483,7 @@ public final class CrashFileSystem extends FileSystem {
   }
 
   /** Makes a write through a channel visible in mapped memory. The lock must be held. */
+  @SuppressWarnings("GuardedBy") // the caller has called lock(), which the checker cannot follow
   void reloadMappings(Inode.OfFile file, long position, int length) {
     for (MappedRegion region : mappings) {
       if (region.file.equals(file)) {
@@ -486,6 +500,7 @@ public final class CrashFileSystem extends FileSystem {
     lock.lock();
   }
 
+  @SuppressWarnings("GuardedBy") // the caller has called lock(), which the checker cannot follow
   void unlock() {
     FileOperation completed = lock.getHoldCount() == 1 ? interceptor.takeLast() : null;
     Consumer<? super FileOperation> listener = completionListener;
@@ -495,10 +510,12 @@ public final class CrashFileSystem extends FileSystem {
     }
   }
 
+  @SuppressWarnings("GuardedBy") // locked runs the function under the lock
   long capacityBytes() {
     return locked(() -> capacityBytes);
   }
 
+  @SuppressWarnings("GuardedBy") // locked runs the function under the lock
   long usableBytes() {
     return locked(() ->
         capacityBytes == Long.MAX_VALUE
@@ -512,16 +529,19 @@ public final class CrashFileSystem extends FileSystem {
     }
   }
 
+  @SuppressWarnings("GuardedBy") // the caller has called lock(), which the checker cannot follow
   CrashFileChannel register(CrashFileChannel channel) {
     channels.add(channel);
     return channel;
   }
 
+  @SuppressWarnings("GuardedBy") // the caller has called lock(), which the checker cannot follow
   void unregister(CrashFileChannel channel) {
     channels.remove(channel);
   }
 
   /** Announces an operation; see {@link OperationInterceptor#announce}. The lock must be held. */
+  @SuppressWarnings("GuardedBy") // the caller has called lock(), which the checker cannot follow
   FaultPlan.Outcome announce(
       OperationKind kind, String path, @Nullable String target, long position, long length) {
     collectMappedStores();
@@ -529,6 +549,7 @@ public final class CrashFileSystem extends FileSystem {
   }
 
   /** Announces a write, which a killed process may leave half done. */
+  @SuppressWarnings("GuardedBy") // the caller has called lock(), which the checker cannot follow
   FaultPlan.Outcome announceWrite(String path, long file, long position, byte[] bytes) {
     inFlight = new Disk.WriteInFlight(file, position, ByteBuffer.wrap(bytes));
     try {

@@ -1,5 +1,6 @@
 package io.ashlar.testkit.history;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.testkit.clock.RunClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,8 +85,11 @@ public final class HistoryRecorder<I, O> {
    */
   private static final class Clocked {
     private final LongSupplier clock;
+    @GuardedBy("this")
     private long latest = Long.MIN_VALUE;
+    @GuardedBy("this")
     private long last = Long.MIN_VALUE;
+    @GuardedBy("this")
     private long latestInvocation = Long.MIN_VALUE;
 
     Clocked(LongSupplier clock) {
@@ -106,6 +110,7 @@ public final class HistoryRecorder<I, O> {
       return Math.max(latestInvocation, next());
     }
 
+    @GuardedBy("this")
     private long next() {
       long now = clock.getAsLong();
       // Simulated time is ahead while an event waits for its disk, and goes back after it.

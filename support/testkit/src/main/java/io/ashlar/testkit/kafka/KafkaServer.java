@@ -1,5 +1,6 @@
 package io.ashlar.testkit.kafka;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import static io.ashlar.testkit.server.ServerProcess.unchecked;
 
 import io.ashlar.testkit.process.ChildProcessException;
@@ -78,7 +79,7 @@ public final class KafkaServer implements AutoCloseable {
       </configuration>
       """;
 
-  /** Guarded by the class. */
+  @GuardedBy("KafkaServer.class")
   private static @Nullable KafkaServer shared;
 
   private final int port;

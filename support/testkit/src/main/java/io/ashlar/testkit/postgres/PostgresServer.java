@@ -1,5 +1,6 @@
 package io.ashlar.testkit.postgres;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import static io.ashlar.testkit.server.ServerProcess.unchecked;
 
 import io.ashlar.testkit.process.ChildProcessException;
@@ -51,7 +52,7 @@ public final class PostgresServer implements AutoCloseable {
   /** Lies in the data folder, which only its owner can read and which replicas copy. */
   private static final String PASSWORD_FILE = "ashlar-password";
 
-  /** Guarded by the class. */
+  @GuardedBy("PostgresServer.class")
   private static @Nullable PostgresServer shared;
 
   private final int port;

@@ -1,5 +1,6 @@
 package io.ashlar.testkit.process;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,10 +25,13 @@ public final class FreePorts {
   /** Older reservations are released, so that a long run does not use up all blocks. */
   private static final int MAX_RESERVATIONS = 16;
 
-  // Guarded by the class.
+  @GuardedBy("FreePorts.class")
   private static final Deque<ServerSocket> reservations = new ArrayDeque<>();
+  @GuardedBy("FreePorts.class")
   private static int block = ThreadLocalRandom.current().nextInt(BLOCKS);
+  @GuardedBy("FreePorts.class")
   private static int nextPort;
+  @GuardedBy("FreePorts.class")
   private static int blockEnd;
 
   private FreePorts() {}
@@ -80,6 +84,7 @@ public final class FreePorts {
     }
   }
 
+  @GuardedBy("FreePorts.class")
   private static void tryToReserveNextBlock() {
     block = (block + 1) % BLOCKS;
     int first = MIN_PORT + block * BLOCK_SIZE;

@@ -1,5 +1,6 @@
 package io.ashlar.testkit.process;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,9 +17,11 @@ final class LineCollector {
   private final int mostLines;
   private final Thread thread;
 
-  /** Guarded by itself, which also tells waiters of each change. */
+  /** Its monitor also notifies waiting threads of each change. */
+  @GuardedBy("lines")
   private final List<String> lines = new ArrayList<>();
 
+  @GuardedBy("lines")
   private boolean ended;
 
   /**
@@ -108,6 +111,7 @@ final class LineCollector {
     }
   }
 
+  @GuardedBy("lines")
   private boolean waitOnce(long deadlineNanos) throws InterruptedException {
     long leftMillis = (deadlineNanos - System.nanoTime()) / 1_000_000;
     if (leftMillis <= 0) {

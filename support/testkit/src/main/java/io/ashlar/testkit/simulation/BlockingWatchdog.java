@@ -1,5 +1,6 @@
 package io.ashlar.testkit.simulation;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -29,9 +30,12 @@ final class BlockingWatchdog {
   private final long intervalNanos;
 
   /** The looks at the watched thread while it runs events. */
+  @GuardedBy("this")
   private @Nullable Future<?> looks;
 
+  @GuardedBy("this")
   private int seenWaiting;
+  @GuardedBy("this")
   private @Nullable VirtualTimeLeakException finding;
 
   BlockingWatchdog(Thread watched, Duration threshold) {
