@@ -128,7 +128,6 @@ class AsyncCacheTest {
     assertThat(single).isCompletedWithValue("3");
   }
 
-  /** Red when a key that has to be loaded again after the batch waits for the batch forever. */
   @Test
   void getAllLoadsAKeyAloneIfAnotherCallersLoadIsCancelled() {
     async.get("k", this::later);
@@ -159,7 +158,6 @@ class AsyncCacheTest {
     assertThatThrownBy(values::join).hasRootCauseMessage("down");
   }
 
-  /** Red when the callers wait forever, because no value can be taken from such a result. */
   @Test
   void getAllFailsIfItsLoaderReturnsNoUsableMap() {
     CompletableFuture<Map<String, String>> noMap =

@@ -69,7 +69,6 @@ class BulkLoadTest {
     assertThat(cache.stats().puts()).isEqualTo(3);
   }
 
-  /** Red when the result begins with the keys that were present. */
   @Test
   void returnsValuesInTheOrderOfTheRequestedKeys() {
     cache.put("bb", 2);
@@ -135,7 +134,6 @@ class BulkLoadTest {
     assertThat(cache.stats().totalLoadNanos()).isEqualTo(7);
   }
 
-  /** Red when {@code runTogether} fails only the first flight. */
   @Test
   void propagatesItsFailureToTheWaitersOfEachKey() {
     CountDownLatch began = new CountDownLatch(1);
@@ -164,7 +162,6 @@ class BulkLoadTest {
     assertThat(cache.getAll(List.of("a", "b"), this::lengths)).hasSize(2);
   }
 
-  /** Red when {@code getAll} loads what another thread is loading, or waits before it loads. */
   @Test
   void joinsOtherLoadsAfterFinishingItsOwn() {
     CountDownLatch release = new CountDownLatch(1);
@@ -261,7 +258,6 @@ class BulkLoadTest {
         .hasMessage("loader");
   }
 
-  /** Red when the flights claimed before the failure are not completed: the next get would wait. */
   @Test
   void leavesNoWaiterIfAKeyThrowsWhileTheKeysAreSorted() {
     record Touchy(int id, boolean broken) {

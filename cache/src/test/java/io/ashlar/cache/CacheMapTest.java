@@ -119,7 +119,9 @@ class CacheMapTest {
     assertThat(map.get("b")).isEqualTo(20_000);
   }
 
-  /** What is computed is for one caller. Red when others share a null, or a failure. */
+  /**
+   * What is computed is for one caller.
+   */
   @Test
   void waitingLoaderRunsAfterAFunctionFails() {
     CountDownLatch began = new CountDownLatch(1);
@@ -159,7 +161,6 @@ class CacheMapTest {
     assertThat(map.get("a")).isEqualTo(2);
   }
 
-  /** Red when {@code findLive} or {@code peek} does not look at the time. */
   @Test
   void hidesExpiredEntries() {
     map.put("a", 1);
@@ -202,7 +203,6 @@ class CacheMapTest {
     }
   }
 
-  /** Red when the iterator removes by key. */
   @Test
   void iteratorRemovesOnlyTheValueItReturned() {
     map.put("a", 1);

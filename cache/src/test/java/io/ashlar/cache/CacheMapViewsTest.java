@@ -139,8 +139,7 @@ class CacheMapViewsTest {
   }
 
   /**
-   * The inherited bulk operations assume that nothing changes while they run. Red when one of them
-   * is not overridden.
+   * The inherited bulk operations assume that nothing changes while they run.
    */
   @Test
   void viewsOverrideEveryBulkOperation() {

@@ -58,7 +58,6 @@ class CollidingKeysTest {
     cache.verify();
   }
 
-  /** Red when {@code Crowds.Ranked} has no order: a request compares thousands of keys. */
   @Test
   void comparesFewOfTheComparableKeysWithOneHash() {
     BoundedCache<Ranked, Integer> cache = cache();

@@ -101,10 +101,6 @@ class CombinedExpirationTest {
     cache.verify();
   }
 
-  /**
-   * Red when {@code ExpirationPolicy.wouldEndSooner} does not look at the cap: it was an hour, a
-   * use that has read it would let the new value live on.
-   */
   @Test
   void shorterWriteDeadlineRequiresANewEntry() {
     ExpirationPolicy<Integer, String> lifetimes =

@@ -79,8 +79,7 @@ class EvictionListenerTest {
   }
 
   /**
-   * Another thread is telling the listener: a removal listener's notice would be left to it. Red
-   * when {@code EvictionNotices.tell} returns immediately if the lock is taken.
+   * Another thread is telling the listener: a removal listener's notice would be left to it.
    */
   @Test
   void runsBeforeTheEvictingOperationReturns() {

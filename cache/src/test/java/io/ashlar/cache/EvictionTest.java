@@ -62,7 +62,6 @@ class EvictionTest {
     cache.verify();
   }
 
-  /** Red when {@code store} does not compare the weight with the maximum before it makes room. */
   @Test
   void removesAnEntryHeavierThanTheCacheImmediatelyAndNothingElse() {
     BoundedCache<Integer, Integer> cache = weighted(10);
@@ -94,7 +93,6 @@ class EvictionTest {
     cache.verify();
   }
 
-  /** Red when {@code store} adds the new weight without taking off the old one. */
   @Test
   void makesRoomForAnEntryThatBecomesHeavierButNeverEvictsItself() {
     BoundedCache<Integer, Integer> cache = weighted(10);
@@ -109,7 +107,6 @@ class EvictionTest {
     cache.verify();
   }
 
-  /** Red when {@code EntryStore.store} shows the policy entries of weight 0. */
   @Test
   void neverEvictsAnEntryOfWeightZero() {
     BoundedCache<Integer, Integer> cache = weighted(1);
@@ -153,7 +150,6 @@ class EvictionTest {
     cache.verify();
   }
 
-  /** Red when {@code EntryStore} adds up weights in an int. */
   @Test
   void addsTheGreatestWeightsWithoutOverflow() {
     BoundedCache<Integer, Integer> cache =

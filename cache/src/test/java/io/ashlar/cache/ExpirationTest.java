@@ -46,7 +46,6 @@ class ExpirationTest {
     cache.verify();
   }
 
-  /** Red when {@code ExpirationPolicy.isOver} compares with less-than. */
   @Test
   void entryExpiresAtTheExactNanosecond() {
     writeExpiry(10);
@@ -80,7 +79,6 @@ class ExpirationTest {
     assertThat(removed).containsExactly("1=a REPLACED", "1=b EXPIRED");
   }
 
-  /** Red when all entries that were written together expire together. */
   @Test
   void expiresEntriesAtDifferentTimesWithJitter() {
     cache = build(Cache.builder().expireAfterWrite(Duration.ofSeconds(100)).jitter(0.5));
@@ -119,7 +117,6 @@ class ExpirationTest {
     assertThat(evictions).hasSize(5_000).first().isNotEqualTo(5_000L);
   }
 
-  /** Red when jitter makes a lifetime of zero longer. */
   @Test
   void neverReturnsAValueWithZeroTimeToLiveEvenWithJitter() {
     cache =
@@ -147,7 +144,6 @@ class ExpirationTest {
     assertThat(removed).containsExactly("1=a EXPIRED");
   }
 
-  /** Red when {@code Loads.removeIfExpired} leaves the report to the end of the load. */
   @Test
   void expiredEntryIsRemovedBeforeItsKeyIsReloaded() {
     writeExpiry(10);

@@ -39,7 +39,6 @@ class ExpiryTimerTest {
     cache.verify();
   }
 
-  /** Red when {@code EntryStore.store} does not tell the timer of the newcomer. */
   @Test
   void removesAndReportsExpiredEntriesWhileTheCacheIsIdle() {
     cache.put(1, Duration.ofSeconds(10));
@@ -55,7 +54,6 @@ class ExpiryTimerTest {
     assertThat(cache.stats().evictions()).isEqualTo(2);
   }
 
-  /** Red when {@code expect} only looks whether any task is outstanding. */
   @Test
   void reschedulesForANewEntryThatExpiresEarlier() {
     cache.put(1, Duration.ofHours(1));
@@ -123,7 +121,6 @@ class ExpiryTimerTest {
     used.verify();
   }
 
-  /** Red when the task is taken off the stack only after the clock was read. */
   @Test
   void nextWriteRestartsTheTimerAfterAClockFailure() {
     boolean[] broken = {false};

@@ -42,7 +42,6 @@ class HeavyEntryTest {
     cache.verify();
   }
 
-  /** Red when room is made before the policy compares the new entry with those it replaces. */
   @Test
   void aHeavyEntryThatWasRequestedOnceReplacesNoHotEntries() {
     cache.put(-1, 950);
@@ -77,7 +76,6 @@ class HeavyEntryTest {
         .isGreaterThan(HOT * 3 / 4);
   }
 
-  /** Red when a heavy entry can never prove its worth. */
   @Test
   void aHeavyEntryThatIsRequestedOftenEnoughIsKept() {
     int requests = 0;

@@ -61,7 +61,6 @@ class LoadingTest {
     assertThat(removed).containsExactly("k=11 SIZE");
   }
 
-  /** Red when {@code Flight.run} weighs or keeps a null. */
   @Test
   void returnsNullFromTheLoaderWithoutCachingIt() {
     AtomicInteger calls = new AtomicInteger();
@@ -107,7 +106,6 @@ class LoadingTest {
     assertThat(cache.stats().loadFailures()).isEqualTo(2);
   }
 
-  /** Red when {@code Flight.run} catches exceptions only: the load is not counted then. */
   @Test
   void rethrowsAnErrorUnwrappedInTheLoadingThread() {
     Error error = new StackOverflowError();
@@ -174,7 +172,6 @@ class LoadingTest {
     return sums.get(n, key -> key == 0 ? 0 : key + sumUpTo(sums, key - 1));
   }
 
-  /** Red when {@code put} leaves the flight attached. */
   @Test
   void prefersAPutDuringALoadToTheLoadsResult() {
     Integer loaded =
@@ -204,7 +201,6 @@ class LoadingTest {
     assertThat(removed).containsExactly("k=1 EXPLICIT");
   }
 
-  /** Red when {@code invalidate} leaves the flight attached. */
   @Test
   void doesNotKeepAValueInvalidatedDuringItsLoad() {
     Integer loaded =
@@ -219,7 +215,6 @@ class LoadingTest {
     assertThat(cache.getIfPresent("k")).isNull();
   }
 
-  /** Red when {@code invalidateAll} leaves the flights attached. */
   @Test
   void doesNotKeepAValueLoadedAcrossInvalidateAll() {
     cache.put("other", 1);
@@ -236,8 +231,7 @@ class LoadingTest {
   }
 
   /**
-   * Keys must not change, but one that does costs its own value and nothing else. Red when a flight
-   * is taken out by what its key's hash is then.
+   * Keys must not change, but one that does costs its own value and nothing else.
    */
   @Test
   void forgetsTheLoadsOfKeysThatChangedMeanwhile() {
@@ -260,7 +254,6 @@ class LoadingTest {
     byList.verify();
   }
 
-  /** Red when {@code Flights.fail} does not take the flight out, or does not count. */
   @Test
   void failsAndForgetsTheLoadIfTheTickerFails() {
     AtomicInteger reads = new AtomicInteger();
@@ -289,7 +282,6 @@ class LoadingTest {
     broken.verify();
   }
 
-  /** Red when {@code Flight.fail} replaces a failure. */
   @Test
   void reportsTheLoaderExceptionEvenIfTheTickerAlsoFails() {
     AtomicBoolean noTime = new AtomicBoolean();
@@ -319,7 +311,6 @@ class LoadingTest {
     assertThat(broken.loadsInFlight()).isZero();
   }
 
-  /** Red when {@code settle} counts before it stores: the load would count as both. */
   @Test
   void countsALoadWhoseValueCouldNotBeStoredAsAFailure() {
     AtomicBoolean broken = new AtomicBoolean();
@@ -358,7 +349,6 @@ class LoadingTest {
     touchy.verify();
   }
 
-  /** Red when the keys of flights are hashed in {@code get}'s, or {@code put}'s, locked section. */
   @Test
   void neverCallsHashCodeUnderTheLock() {
     List<BoundedCache<?, ?>> watched = new ArrayList<>();

@@ -14,7 +14,6 @@ class NullTest {
     assertThatThrownBy(call).isInstanceOf(NullPointerException.class).hasMessage(parameter);
   }
 
-  /** Red when a method leaves it to {@code key.hashCode()}. */
   @Test
   void rejectsANullKey() {
     assertRejected("key", () -> cache.getIfPresent(null));

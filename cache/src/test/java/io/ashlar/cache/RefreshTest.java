@@ -107,7 +107,6 @@ class RefreshTest {
     assertThat(cache.getIfPresent(1)).isEqualTo("v2");
   }
 
-  /** Red when {@code Flights.keep} does not ask whether the refresh was overtaken. */
   @Test
   void changeDuringARefreshTakesPrecedence() {
     get();
@@ -175,7 +174,6 @@ class RefreshTest {
     assertThat(cache.stats().loadFailures()).isEqualTo(1);
   }
 
-  /** Red when only exceptions are noticed: no thread would ever refresh the value again. */
   @Test
   void retriesAfterAnExecutorHadNoThreadForIt() {
     AtomicInteger submissions = new AtomicInteger();
@@ -237,7 +235,6 @@ class RefreshTest {
     assertThat(tasks).hasSize(3);
   }
 
-  /** Red when {@code Lifetimes.date} does not set the time to refresh again. */
   @Test
   void refreshesHotKeysBeforeTheyExpire() {
     cache =
@@ -298,7 +295,6 @@ class RefreshTest {
         .hasMessage("cache=cache, refresh needs a loader: build(loader)");
   }
 
-  /** Red when {@code getAll} does not check the age, or loads old values one by one. */
   @Test
   void getAllRefreshesAllOldValuesWithOneCall() {
     List<Set<Integer>> requested = new ArrayList<>();
@@ -324,7 +320,6 @@ class RefreshTest {
         .containsOnly(Map.entry(1, "v2"), Map.entry(2, "v2"), Map.entry(3, "young"));
   }
 
-  /** Red when {@code computeIfAbsent} refreshes with a function that must run only once. */
   @Test
   void computeIfAbsentNeverCallsItsFunctionForAPresentKey() {
     AtomicInteger calls = new AtomicInteger();
@@ -337,7 +332,6 @@ class RefreshTest {
     assertThat(tasks).isEmpty();
   }
 
-  /** Red when only exceptions are caught: the executor would swallow the error without a trace. */
   @Test
   void logsAnErrorOfARefreshAndKeepsTheOldValue() {
     ListAppender<ILoggingEvent> events = new ListAppender<>();
@@ -444,7 +438,6 @@ class RefreshTest {
         cache -> cache.async().get(1, key -> CompletableFuture.completedFuture("v2")).join());
   }
 
-  /** Red when a miss joins a refresh instead of replacing it. */
   @ParameterizedTest
   @MethodSource("waysToGet")
   void callersOfAnAbsentKeyDoNotWaitForARefreshThatHangs(

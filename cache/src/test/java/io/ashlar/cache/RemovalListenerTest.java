@@ -78,7 +78,6 @@ class RemovalListenerTest {
     assertThat(cache.stats().puts()).isEqualTo(2);
   }
 
-  /** Red when {@code RemovalDispatcher} does not catch what the listener throws. */
   @Test
   void logsAListenerExceptionAndContinues() {
     Logger logger = (Logger) LoggerFactory.getLogger(RemovalListener.class);
@@ -118,7 +117,6 @@ class RemovalListenerTest {
     }
   }
 
-  /** Red when {@code RemovalDispatcher.report} does not reset its count on the way out. */
   @Test
   void continuesReportingEvenIfLoggingFails() {
     Logger logger = (Logger) LoggerFactory.getLogger(RemovalListener.class);
@@ -177,9 +175,6 @@ class RemovalListenerTest {
     cache.verify();
   }
 
-  /**
-   * Red when the listener is called with the lock held, or each thread reports its own removals.
-   */
   @Test
   void keepsTheOrderWithoutHoldingUpOthersWhileTheListenerIsSlow() {
     CountDownLatch inListener = new CountDownLatch(1);
@@ -221,9 +216,6 @@ class RemovalListenerTest {
     assertThat(removed).containsExactly("1=a SIZE");
   }
 
-  /**
-   * Red when {@code RemovalDispatcher} lowers its count only after a listener that did not throw.
-   */
   @Test
   void countsPendingRemovals() {
     List<Long> pending = new ArrayList<>();
@@ -278,7 +270,6 @@ class RemovalListenerTest {
     assertThat(removed).hasSize(1_000);
   }
 
-  /** Red when a failed submission leaves the removals without a thread that reports them. */
   @Test
   void theNextOperationReportsWhatTheExecutorRejects() {
     for (RuntimeException failure :
@@ -300,7 +291,6 @@ class RemovalListenerTest {
     }
   }
 
-  /** Red when the removals wait for a task that never runs. */
   @Test
   void aLaterOperationReportsWhatTheExecutorDrops() {
     Queue<Runnable> tasks = new ArrayDeque<>();

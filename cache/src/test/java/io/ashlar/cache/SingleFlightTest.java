@@ -101,7 +101,6 @@ class SingleFlightTest {
     assertThat(calls).hasValue(1);
   }
 
-  /** Red when {@code Loads.complete} does not land the flight whatever happens. */
   @Test
   void wakesWaitersWhenTheLoaderThrowsAnError() {
     Error error = new OutOfMemoryError("as if");
@@ -118,8 +117,7 @@ class SingleFlightTest {
   }
 
   /**
-   * An interrupt concerns the thread that runs the loader, not the key. Red when the callers that
-   * joined share that failure.
+   * An interrupt concerns the thread that runs the loader, not the key.
    */
   @Test
   void anotherCallerLoadsWhenTheLoaderIsInterrupted() {
@@ -159,7 +157,6 @@ class SingleFlightTest {
     }
   }
 
-  /** Red when the loader runs with the lock held. */
   @Test
   void blocksNoOtherCallerWhileItLoads() {
     Background<Integer> loading = beginLoad(key -> 7);
@@ -228,7 +225,6 @@ class SingleFlightTest {
     assertThat(cache.getIfPresent("k")).isEqualTo(2);
   }
 
-  /** Red when {@code settle} removes whatever flight the key has, not only its own. */
   @Test
   void leavesALaterLoadAloneWhenADetachedOneEnds() {
     Background<Integer> detached = beginLoad(key -> 1);

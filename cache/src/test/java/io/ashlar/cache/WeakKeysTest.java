@@ -80,7 +80,6 @@ class WeakKeysTest {
     assertThat(cache.stats().evictions()).isZero();
   }
 
-  /** Red when {@code Hashing.OfIdentity} and {@code WeakKey.equals} ask the keys. */
   @Test
   void comparesKeysByIdentity() {
     Key one = key("k");
@@ -98,7 +97,6 @@ class WeakKeysTest {
     assertThat(removed).containsExactly("Key[name=k]=1 REPLACED", "Key[name=k]=2 EXPLICIT");
   }
 
-  /** Red when an iteration over the entries does not ask whether there is a key. */
   @Test
   void showsNoEntryWhoseKeyHasBeenCollected() throws IOException {
     cache.put(key("a"), 1);
@@ -110,7 +108,6 @@ class WeakKeysTest {
     assertThat(cache.size()).as("the collector has not told yet").isEqualTo(2);
   }
 
-  /** Red when {@code Departures.evict} tells the cause it was given. */
   @Test
   void collectedTakesPrecedenceOverOtherRemovalCauses() {
     cache = build(Cache.builder().maximumSize(2));
@@ -127,7 +124,6 @@ class WeakKeysTest {
     assertThat(cache.stats().evictions()).isZero();
   }
 
-  /** Red when {@code store} does not remove what was collected: nothing would. */
   @Test
   void writeRemovesSomeCollectedEntriesAndSizeRemovesAll() {
     cache = build(Cache.builder().maximumSize(10_000));

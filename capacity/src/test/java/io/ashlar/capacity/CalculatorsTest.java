@@ -86,7 +86,6 @@ class CalculatorsTest {
     assertThat(Fleet.whole(1.1 * 1.1 / 1.21 * 100)).isEqualTo(100);
   }
 
-  /** Red when a target of 100 % is accepted. */
   @Test
   void rejectsATargetUtilizationOfAHundredPercent() {
     Rate load = Rate.perSecond(7_000);
@@ -101,7 +100,6 @@ class CalculatorsTest {
         .isThrownBy(() -> Fleet.servers(load, limit, Percent.of(0)));
   }
 
-  /** Red when the number of nodes follows from all data. */
   @Test
   void sizesACacheByItsWorkingSet() {
     DataSize all = DataSize.of(29.565, PETABYTE);

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QuantitiesTest {
   private static final Duration DAY = Duration.ofDays(1);
 
-  /** Red when GIBIBYTE counts 10^9 bytes. */
   @Test
   void distinguishesGigabytesFromGibibytes() {
     DataSize decimal = DataSize.of(256, GIGABYTE);
@@ -35,7 +34,6 @@ class QuantitiesTest {
     assertThat(binary.plus(binary)).hasSameHashCodeAs(binary.times(2));
   }
 
-  /** Red when the factor of eight is forgotten, or applied twice. */
   @Test
   void distinguishesBitsFromBytes() {
     DataRate link = DataRate.ofBitsPerSecond(1e9);

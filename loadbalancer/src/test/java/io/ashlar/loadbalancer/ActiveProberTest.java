@@ -92,7 +92,6 @@ class ActiveProberTest {
     assertThat(a.health()).isEqualTo(HealthState.UNHEALTHY);
   }
 
-  /** Red when a probe is planned before the last one is over. */
   @Test
   void neverHasTwoProbesOfOneEndpointInProgress() {
     result = new CompletableFuture<>(); // never responds
@@ -106,7 +105,6 @@ class ActiveProberTest {
     }
   }
 
-  /** Red when a success clears all reasons. */
   @Test
   void successfulProbeDoesNotEndADrain() {
     balancer.drain("a");

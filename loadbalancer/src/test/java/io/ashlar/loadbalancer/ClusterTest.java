@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 class ClusterTest {
   private final VirtualTime time = new VirtualTime();
 
-  /** Red when an exception comes through: then a call fails for it, or is counted indefinitely. */
   @Test
   void keepsServingWhenAPolicyFails() {
     AtomicBoolean fails = new AtomicBoolean();

@@ -137,7 +137,6 @@ class EndpointSourceTest {
     }
   }
 
-  /** Red if an exception of the log ends the schedule. */
   @Test
   void readsAFileAgainEvenIfLoggingFails(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("stock");

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class HealthTrackerTest {
-  /** Red if a change is logged before it is published. */
   @Test
   void publishesAChangeOfHealthEvenIfLoggingFails() {
     LoadBalancer balancer =

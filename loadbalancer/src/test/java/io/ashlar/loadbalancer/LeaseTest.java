@@ -24,7 +24,6 @@ class LeaseTest {
       LoadBalancer.builder().source(EndpointSource.fixed(endpoint)).ticker(time).build();
   private final Member member = balancer.pick();
 
-  /** Red when a cancelled call is not counted down. */
   @ParameterizedTest
   @EnumSource(Outcome.class)
   void everyOutcomeEndsTheCall(Outcome outcome) {

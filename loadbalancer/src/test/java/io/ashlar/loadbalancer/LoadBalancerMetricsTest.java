@@ -47,7 +47,9 @@ class LoadBalancerMetricsTest {
     assertThat(registry.get("ashlar.loadbalancer.ejections").functionCounter().count()).isZero();
   }
 
-  /** An application refreshes its configuration. Red if meters stay when a balancer is closed. */
+  /**
+   * An application refreshes its configuration.
+   */
   @Test
   void showsTheBalancerThatReplacesAClosedOne() {
     new LoadBalancerMetrics(balancer).bindTo(registry);

@@ -107,9 +107,6 @@ class LoadBalancerTest {
     assertThat(balancer.snapshot().availableCount()).isEqualTo(2);
   }
 
-  /**
-   * Red if an exception of a listener reaches the source: then other listeners are not notified.
-   */
   @Test
   void updatesAllListenersEvenIfOneFails() {
     EndpointFeed feed = new EndpointFeed(List.of());

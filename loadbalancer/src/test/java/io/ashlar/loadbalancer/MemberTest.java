@@ -91,7 +91,6 @@ class MemberTest {
     assertThat(millis(a)).isEqualTo(10);
   }
 
-  /** Red when a failure of an unknown endpoint is taken for its latency. */
   @Test
   void failuresAloneProduceNoLatencyEstimate() {
     call("b", Outcome.SUCCESS, 10);
@@ -101,7 +100,6 @@ class MemberTest {
     assertThat(millis(a)).isEqualTo(10);
   }
 
-  /** Red when failures are averaged into the latency. */
   @Test
   void fastFailureDoesNotLowerTheLatencyEstimate() {
     call("a", Outcome.SUCCESS, 100);

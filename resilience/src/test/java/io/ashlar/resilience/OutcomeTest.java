@@ -93,7 +93,6 @@ class OutcomeTest {
     assertThat(Outcome.of(two)).isEqualTo(Outcome.FAILURE);
   }
 
-  /** Red when a predicate replaces the rule instead of adding to it. */
   @Test
   void breakerIgnoresRateLimiterRejectionsRegardlessOfItsPredicate() {
     CircuitBreaker breaker =
@@ -115,7 +114,6 @@ class OutcomeTest {
     assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
   }
 
-  /** Red when a full executor of the caller counts as a failure of the service. */
   @Test
   void breakerIgnoresAFullClientThreadPool() {
     ThreadPoolExecutor none =
@@ -136,7 +134,6 @@ class OutcomeTest {
     assertThat(breaker.stats().failed()).isZero();
   }
 
-  /** Red when the exception for interrupted callers counts. */
   @Test
   void breakerIgnoresInterruptedCallers() {
     CircuitBreaker breaker = CircuitBreaker.builder().countWindow(4).build();
@@ -153,7 +150,6 @@ class OutcomeTest {
     assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
   }
 
-  /** Red when the result that a caller gives itself counts as one of the service. */
   @Test
   void breakerIgnoresFuturesThatTheCallerCompletes() {
     CircuitBreaker breaker = CircuitBreaker.builder().probes(1).build();
@@ -169,7 +165,6 @@ class OutcomeTest {
     assertThat(breaker.state()).as("the service's own response").isEqualTo(CircuitState.OPEN);
   }
 
-  /** Red when a predicate makes a retry wait until the circuit is half-open. */
   @Test
   void retryDoesNotWaitForAnOpenCircuit() {
     List<Long> waits = new ArrayList<>();
@@ -206,7 +201,6 @@ class OutcomeTest {
         .until(() -> breaker.state() == CircuitState.OPEN);
   }
 
-  /** Red when a limit on attempts is lowered by a budget in silence. */
   @Test
   void namesTheBudgetThatEndsARetry() {
     AtomicInteger attempts = new AtomicInteger();

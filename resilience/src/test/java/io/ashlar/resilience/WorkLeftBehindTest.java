@@ -114,7 +114,6 @@ class WorkLeftBehindTest {
     assertThat(patient.join()).isEqualTo("page");
   }
 
-  /** Red when a retry drops the responses that it rejects. */
   @Test
   void givesRejectedResultsOfARetryToTheListener() throws Exception {
     List<Object> closed = new ArrayList<>();
@@ -183,7 +182,6 @@ class WorkLeftBehindTest {
     assertThat(MDC.get("user")).isNull();
   }
 
-  /** Red when worker threads inherit the thread-locals of the caller that starts them. */
   @Test
   void inheritsNoContextOfAnotherCaller() {
     InheritableThreadLocal<String> user = new InheritableThreadLocal<>();

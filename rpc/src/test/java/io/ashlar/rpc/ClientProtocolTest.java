@@ -197,7 +197,6 @@ class ClientProtocolTest {
         .hasMessageContaining("TLS");
   }
 
-  /** Red if the reason of the first failure is still reported after a connection. */
   @Test
   void previouslyConnectedServerIsNotMistakenForATlsServer() throws IOException {
     CompletableFuture<String> call = mail.send("a");

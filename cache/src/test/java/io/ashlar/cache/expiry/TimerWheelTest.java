@@ -57,7 +57,6 @@ class TimerWheelTest {
     assertThat(wheel.size()).isZero();
   }
 
-  /** Red (or hanging) when {@code start} or {@code layOut} takes a digit of the wrong level. */
   @ParameterizedTest
   @ValueSource(
       longs = {
@@ -105,7 +104,6 @@ class TimerWheelTest {
     assertThat(wheel.poll(200 * TICK, ALL)).isSameAs(timer);
   }
 
-  /** Red when {@code removed} never searches. */
   @Test
   void retainsFewRemovedEntries() {
     List<Timer> timers = new ArrayList<>();

@@ -8,8 +8,7 @@ import org.junit.jupiter.api.Test;
 class ArcTest {
 
   /**
-   * T1 + T2, T1 + B1 and p are at most c, all four lists together at most 2c. Red when {@code
-   * trimGhosts} leaves out either list.
+   * T1 + T2, T1 + B1 and p are at most c, all four lists together at most 2c.
    */
   @Test
   void keepsThePapersInvariants() {

@@ -212,7 +212,6 @@ class GuardedCacheTest {
     assertThat(values.stats().stale()).isEqualTo(2);
   }
 
-  /** Red when only exceptions are noticed: the value would never be renewed in the background. */
   @Test
   void retriesAfterAnExecutorHadNoThreadForIt() {
     AtomicInteger submissions = new AtomicInteger();
@@ -338,7 +337,6 @@ class GuardedCacheTest {
     assertThat(events.list).hasSize(2);
   }
 
-  /** Red when only exceptions count as failures: the thread that loads would get the error. */
   @Test
   void servesTheOldValueIfTheLoaderThrowsAnError() {
     GuardedCache<String, Integer> values =
@@ -355,7 +353,6 @@ class GuardedCacheTest {
     assertThat(values.stats().staleOnError()).isEqualTo(1);
   }
 
-  /** Red when only exceptions are caught: the executor would swallow the error without a trace. */
   @Test
   void logsAnErrorOfALoadInTheBackground() {
     GuardedCache<String, Integer> values =
@@ -406,7 +403,6 @@ class GuardedCacheTest {
     return registry.get("cache.guard.gets").tag("result", result).functionCounter().count();
   }
 
-  /** Red when callers that need a new value wait for the load that hangs. */
   @Test
   void callersDoNotWaitForABackgroundLoadThatHangs() throws Exception {
     GuardedCache<String, Integer> values =

@@ -25,7 +25,6 @@ class RequestCountsTest {
     });
   }
 
-  /** Red when a thread that finds another one's cell adds to it. */
   @Test
   void countsExactlyWithMoreThreadsThanCells() {
     List<Background<Boolean>> threads = new ArrayList<>();
@@ -38,7 +37,6 @@ class RequestCountsTest {
     assertThat(counts.misses()).isEqualTo(200L * EACH);
   }
 
-  /** Red when the next owner of a cell begins at 0. */
   @Test
   void keepsTheCountsOfThreadsThatHaveEnded() {
     for (int i = 0; i < 100; i++) {

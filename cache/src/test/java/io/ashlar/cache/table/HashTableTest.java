@@ -37,7 +37,6 @@ class HashTableTest {
     return table.find(new Key(entry.key.name, entry.key.hash), entry.key.hash);
   }
 
-  /** Red when {@code find} trusts the hash and does not ask equals. */
   @Test
   void distinguishesKeysWithEqualHashes() {
     Entry<Key, Integer> first = add("first", 0x500);
@@ -90,7 +89,6 @@ class HashTableTest {
     table.verify();
   }
 
-  /** Red when {@code redistribute} puts an entry in front of its new chain. */
   @Test
   void keepsYoungerEntriesBeforeOlderOnesWhileItGrows() {
     SplittableRandom random = new SplittableRandom(5);
@@ -206,8 +204,7 @@ class HashTableTest {
   }
 
   /**
-   * Keys that share a hash with many others are found outside of their chain. Red when {@code
-   * collect}, {@code clear} or {@code remove} consider chains only.
+   * Keys that share a hash with many others are found outside of their chain.
    */
   @Test
   void findsCollectsAndRemovesKeysOutsideOfTheirChain() {

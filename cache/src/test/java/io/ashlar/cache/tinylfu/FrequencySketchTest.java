@@ -93,7 +93,6 @@ class FrequencySketchTest {
     }
   }
 
-  /** Red when {@code grow} copies the table as a whole behind itself. */
   @Test
   void keepsEveryEstimateWhenItGrows() {
     sketch.ensureCapacity(100);

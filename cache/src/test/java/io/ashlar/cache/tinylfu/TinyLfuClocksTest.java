@@ -59,7 +59,6 @@ class TinyLfuClocksTest {
     assertThat(nodes.get(0).uses()).isZero();
   }
 
-  /** Red when {@code unused} forgets to pass over entries that are gone: one would leave twice. */
   @Test
   void neverEvictsARemovedEntry() {
     TinyLfuClocks<Node> clocks = new TinyLfuClocks<>(10, 1);
@@ -96,7 +95,6 @@ class TinyLfuClocksTest {
     assertThat(linked).isLessThan(70);
   }
 
-  /** Red when {@code unused} has no end of scanLimit: it never returns. */
   @Test
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void evictsEvenIfAllEntriesAreConstantlyAccessed() {
@@ -137,7 +135,6 @@ class TinyLfuClocksTest {
     assertThat(Node.visits).isLessThan(2 * TinyLfuClocks.MAX_STEPS);
   }
 
-  /** Red when one removal sweeps the places of all those that were removed before. */
   @Test
   void oneRemovalVisitsABoundedNumberOfEntries() {
     TinyLfuClocks<Node> clocks = new TinyLfuClocks<>(10_000, 1);
@@ -177,7 +174,6 @@ class TinyLfuClocksTest {
         .isGreaterThanOrEqualTo(0.5);
   }
 
-  /** Red when {@code evict} lets an entry leave the window and does not add it to main. */
   @Test
   void losesNoEntryWhileItsWindowGrowsAndShrinks() {
     IntUnaryOperator growsAndShrinks =

@@ -66,7 +66,6 @@ class NumberFormatterTest {
     assertThat(NumberFormatter.money(Double.POSITIVE_INFINITY)).isEqualTo("unlimited");
   }
 
-  /** Red when a formatter uses the default locale. */
   @Test
   void writesTheSameInEveryLocale() {
     Locale before = Locale.getDefault();

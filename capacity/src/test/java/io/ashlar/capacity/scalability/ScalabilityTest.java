@@ -106,14 +106,12 @@ class ScalabilityTest {
     assertThat(fit.knee()).isEmpty();
   }
 
-  /** Red when the knee is 1 / alpha whatever beta is. */
   @Test
   void hasNoKneeBeyondThePeak() {
     assertThat(new ScalabilityFit(ScalabilityLaw.USL, 0.001, 0.001, 9, 0, 9).knee()).isEmpty();
     assertThat(new ScalabilityFit(ScalabilityLaw.USL, 0.1, 0.001, 9, 0, 9).knee()).hasValue(10);
   }
 
-  /** Red when the peak is reported without a word about the highest load measured. */
   @Test
   void warnsAgainstExtrapolation() {
     List<LoadPoint> rising = SPEC.subList(0, 3);

@@ -141,7 +141,6 @@ class HashRingTest {
     assertThat(movedNeedlessly(before, after, "n99", keys)).isZero();
   }
 
-  /** Red when the code builds a ring of the healthy ones with other points for each. */
   @Test
   void skipsAnUnavailableMemberAsIfItHadLeft() {
     List<KeyOwner<String>> members = members(20);
@@ -169,7 +168,6 @@ class HashRingTest {
     }
   }
 
-  /** Red when a point is the hash of the id and the number written one after the other. */
   @Test
   void similarIdsGetDistinctPoints() {
     List<KeyOwner<String>> alike = List.of(member("name1", 1), member("name12", 1));

@@ -40,7 +40,6 @@ class BoundedLoadTest {
     assertThat(atHome).isGreaterThan(30_000);
   }
 
-  /** Red when a ring in which all look full returns -1. */
   @Test
   void stillFindsAnEndpointWhenTheTotalIsOutOfDate() {
     BoundedLoad bounded = new BoundedLoad(ring, 1.25);

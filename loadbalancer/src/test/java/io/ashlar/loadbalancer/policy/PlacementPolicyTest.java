@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PlacementPolicyTest {
   private static final int KEYS = 20_000;
 
-  /** Red when tables are built from those that are available. */
   @ParameterizedTest
   @ValueSource(strings = {"ring", "bounded-ring", "ketama", "maglev", "rendezvous"})
   void movesOnlyTheKeysOfAnUnhealthyEndpoint(String policy) {
@@ -110,8 +109,8 @@ class PlacementPolicyTest {
   }
 
   /**
-   * One endpoint joins or leaves clusters of random weights, whose sizes lie around all limits that
-   * the tables have or had. Red if the size of a table depends on the number of endpoints.
+   * One endpoint joins or leaves clusters of random weights, whose sizes lie around all limits
+   * that the tables have or had.
    */
   @ParameterizedTest
   @CsvSource({"ring, 0", "bounded-ring, 0", "rendezvous, 0", "maglev, 0.04", "ketama, 0.06"})
@@ -156,7 +155,9 @@ class PlacementPolicyTest {
     assertThat(owners(running)).isEqualTo(owners(balancer(policy, new EndpointFeed(endpoints))));
   }
 
-  /** One key that everybody wants. Red when the total is not that of now. */
+  /**
+   * One key that everybody wants.
+   */
   @Test
   void spreadsAHotKey() {
     LoadBalancer balancer = balancer("bounded-ring", new EndpointFeed(endpoints(10)));

@@ -31,7 +31,6 @@ class PolicyOptionsTest {
         .filter(name -> !name.matches(".*ring|ketama|maglev|rendezvous"));
   }
 
-  /** Red if a policy uses the configured weights instead of the current ones. */
   @ParameterizedTest
   @MethodSource("policiesWithoutKeys")
   void sendsFewCallsToANewEndpoint(String policy) {
@@ -45,7 +44,6 @@ class PolicyOptionsTest {
     assertThat(calls.share("d")).as("its full share is 0.25").isBetween(0.001, 0.06);
   }
 
-  /** Red if a table has no place for a small weight. */
   @ParameterizedTest
   @MethodSource("policies")
   void acceptsAllWeights(String policy) {
@@ -61,7 +59,9 @@ class PolicyOptionsTest {
     assertThat(calls.share("c")).isZero();
   }
 
-  /** The policies that use weights according to the guide. Red if one ignores them when idle. */
+  /**
+   * The policies that use weights according to the guide.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {

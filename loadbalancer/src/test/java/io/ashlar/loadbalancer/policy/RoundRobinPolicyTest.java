@@ -34,7 +34,6 @@ class RoundRobinPolicyTest {
     assertThat(Picks.word(balancer, 200 * cycle.length())).isEqualTo(cycle.repeat(200));
   }
 
-  /** Red when {@code >} between two credits becomes {@code >=}. */
   @Test
   void givesTheSequenceOfNginxForRandomVectorsOfWeights() {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(7);
@@ -110,7 +109,6 @@ class RoundRobinPolicyTest {
     assertThat(Picks.word(balancer, 4)).isEqualTo("cabc");
   }
 
-  /** Red when the first cycle begins with its first turn. */
   @Test
   void balancersStartAtDifferentMembers() {
     StringBuilder first = new StringBuilder();

@@ -31,7 +31,6 @@ class TwoChoicesPolicyTest {
     assertThat(busy.close(Outcome.SUCCESS)).isTrue();
   }
 
-  /** Red when the member with the lower index is taken if both cost the same. */
   @ParameterizedTest
   @ValueSource(strings = {"two-choices", "peak-ewma", "least-connections", "least-response-time"})
   void prefersNoEndpointWhenAllAreAlike(String policy) {

@@ -62,7 +62,7 @@ class CallWindowTest {
 
   /**
    * The thread that has found its slice and is then held up adds to an object that no thread reads
-   * any more. Red when a slice is cleared and used again.
+   * any more.
    */
   @Test
   void keepsALateOutcomeOutOfTheSliceThatTookItsPlace() throws Exception {

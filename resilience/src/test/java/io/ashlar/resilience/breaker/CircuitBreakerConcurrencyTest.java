@@ -100,7 +100,6 @@ class CircuitBreakerConcurrencyTest {
     assertThat(wrong).isEmpty();
   }
 
-  /** Red when a transition is told without asking which thread won the comparison. */
   @Test
   void reportsOneTransitionWhenThreadsRaceToOpenTheCircuit() throws Exception {
     Queue<CircuitTransition> opened = new ConcurrentLinkedQueue<>();
@@ -129,7 +128,6 @@ class CircuitBreakerConcurrencyTest {
     assertThat(opened).isNotEmpty();
   }
 
-  /** Red when a call of a closed breaker allocates a permit, an outcome or a count. */
   @Test
   void allocatesNothingForACallThatPasses() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -41,10 +41,6 @@ class CircuitBreakerFaultTest {
     }
   }
 
-  /**
-   * Red when {@code startOrRelease} does not release, or {@code reportResult} does not contain what
-   * is thrown while reporting.
-   */
   @Seeds(1_000)
   void leaksNoProbesWhicheverCallbackThrows(SeededRandom random) {
     Plan plan = new Plan(random);

@@ -283,10 +283,6 @@ class CircuitBreakerModelTest {
     return builder.build();
   }
 
-  /**
-   * Red when: a window has one slot too many; the sum of a time window leaves out a slice; a report
-   * is not compared with the phase; an expired probe is taken back without counting.
-   */
   @Seeds(300)
   void agreesWithTheRules(SeededRandom random) {
     Setting setting = draw(random);

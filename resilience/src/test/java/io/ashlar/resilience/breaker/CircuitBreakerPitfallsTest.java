@@ -43,7 +43,6 @@ class CircuitBreakerPitfallsTest {
     clock.advance(WAIT);
   }
 
-  /** Red when neither the phase nor the stamp of a permit is compared. */
   @Test
   void staleSuccessesDoNotCloseTheCircuit() {
     CircuitBreaker breaker = builder().build();
@@ -63,7 +62,6 @@ class CircuitBreakerPitfallsTest {
     assertThat(breaker.state()).isEqualTo(CircuitState.HALF_OPEN);
   }
 
-  /** Red when {@code admit} does not look for leases that are over: rejected indefinitely. */
   @Test
   void isNotHalfOpenIndefinitelyWhenCallersDie() {
     CircuitBreaker breaker = builder().build();
@@ -106,9 +104,6 @@ class CircuitBreakerPitfallsTest {
     assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
   }
 
-  /**
-   * Red when the permit does not carry a stamp: the slot's first tenant ends the second's lease.
-   */
   @Test
   void distinguishesSuccessiveProbesInTheSameSlot() {
     CircuitBreaker breaker = builder().probes(1).build();
@@ -126,7 +121,6 @@ class CircuitBreakerPitfallsTest {
     assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
   }
 
-  /** Red when {@code release} leaves the slot leased. */
   @Test
   void keepsItsProbesWhenAnIgnoredExceptionTakesTheLastOne() {
     CircuitBreaker breaker = builder().probes(1).build();
@@ -145,7 +139,6 @@ class CircuitBreakerPitfallsTest {
     assertThat(breaker.stats().ignored()).isEqualTo(3);
   }
 
-  /** Red when {@code tests} lets the predicate's exception through. */
   @Test
   void keepsItsProbesAndTheCallersExceptionWhenAPredicateThrows() {
     CircuitBreaker breaker =

@@ -61,7 +61,6 @@ class BulkheadTest {
     assertThat(bulkhead.inFlight()).isZero();
   }
 
-  /** Red when {@code release} frees the place instead of handing it over: a later one takes it. */
   @Test
   void handsAPermitToTheFirstWaiter() {
     Bulkhead bulkhead = Bulkhead.builder(1).queue(2).build();
@@ -111,7 +110,6 @@ class BulkheadTest {
     assertThat(bulkhead.inFlight()).isEqualTo(1);
   }
 
-  /** Red when {@code admitWaiting} does not look at the deadline: a dead man gets the place. */
   @Test
   void skipsWaitersThatHaveTimedOut() {
     VirtualTime clock = new VirtualTime();
@@ -221,7 +219,6 @@ class BulkheadTest {
 
   /**
    * The place is given back a second time while it is being handed over to one whose time is over.
-   * Red when {@code handsOver} does not look at the calls in flight: then there are -1.
    */
   @Test
   void detectsADoubleReleaseWhileACallerWaits() {

@@ -244,7 +244,6 @@ class OverloadTest {
     assertThat(run.p99WaitMillis()).isLessThanOrEqualTo(105);
   }
 
-  /** Red when the turns of the lower classes are not denied while the critical one is late. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
   void servesAllCriticalRequestsWithinCapacity(long seed) {
@@ -255,10 +254,6 @@ class OverloadTest {
     assertThat(run.goodput()).isGreaterThan(0.98);
   }
 
-  /**
-   * Red when a class has no turn - then nothing is served of the lowest - or a caller that is
-   * overdue stays.
-   */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
   void starvesNoClassWhileTheCriticalOneFits(long seed) {
@@ -268,7 +263,6 @@ class OverloadTest {
     assertThat(run.served(Criticality.SHEDDABLE)).isGreaterThan(0.05);
   }
 
-  /** Red when a critical queue that has got too long is served in the order of arrival. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
   void keepsFullGoodputWhenCriticalRequestsAloneExceedCapacity(long seed) {

@@ -83,7 +83,6 @@ class SheddingTest {
     assertEmpty();
   }
 
-  /** Red when {@code release} frees the place instead of handing it over: a later one takes it. */
   @Test
   void handsAPermitToTheNextWaiter() {
     shedder.tryAcquire();
@@ -173,7 +172,6 @@ class SheddingTest {
     assertThat(real.inFlight()).isEqualTo(1);
   }
 
-  /** Red when the room does not look at the deadline: a dead man gets the place. */
   @Test
   void skipsWaitersThatHaveTimedOut() {
     shedder.tryAcquire();
@@ -217,7 +215,6 @@ class SheddingTest {
     assertEmpty();
   }
 
-  /** Red when {@code admit} does not leave the queue on completion. */
   @Test
   void forgetsAFutureThatIsCancelled() {
     shedder.tryAcquire();
@@ -233,7 +230,6 @@ class SheddingTest {
     assertEmpty();
   }
 
-  /** Red when {@code FutureWaiter.tell} does not look whether the future took it. */
   @Test
   void releasesThePermitOfACallCancelledDuringAdmission() {
     shedder.tryAcquire();
@@ -274,8 +270,8 @@ class SheddingTest {
   }
 
   /**
-   * Each admission is served on the spot and admits the next: a hundred thousand of them, one after
-   * the other. Red when {@code Deliveries} tells whom it should note.
+   * Each admission is served on the spot and admits the next: a hundred thousand of them, one
+   * after the other.
    */
   @Test
   void drainsALongQueueWhoseCallbacksReleasePermits() {
@@ -494,7 +490,6 @@ class SheddingTest {
     assertThat(shedder.name()).isEqualTo("door");
   }
 
-  /** Red when {@code handsOver} does not look at the calls in flight: then there are -1. */
   @Test
   void detectsADoubleReleaseWhileACallerWaits() {
     AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
@@ -522,7 +517,6 @@ class SheddingTest {
     assertThat(door.waiting()).isZero();
   }
 
-  /** Red when the result is left out because the place was given back by another caller. */
   @Test
   void completesEvenAfterADoubleRelease() {
     CompletableFuture<String> inner = new CompletableFuture<>();

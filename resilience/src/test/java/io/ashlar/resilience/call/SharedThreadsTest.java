@@ -8,10 +8,6 @@ import org.junit.jupiter.api.Test;
 
 class SharedThreadsTest {
 
-  /**
-   * Red when a time-out is lost because the machine has no thread left for the thread that waits
-   * for it.
-   */
   @Test
   void runsTheTaskInlineIfNoThreadCanBeCreated() {
     List<String> told = new ArrayList<>();

@@ -29,8 +29,7 @@ class KeyedConcurrencyTest {
   private static final int BURST = 3;
 
   /**
-   * Each new key is met by all threads at about the same time, and gets one burst. Red when {@code
-   * findOrIdle} does not look for the key again, under the lock.
+   * Each new key is met by all threads at about the same time, and gets one burst.
    */
   @Test
   void givesANewKeyOneBurstWhicheverThreadIsFirst() throws Exception {

@@ -146,7 +146,6 @@ class ResilienceMetricsTest {
         });
   }
 
-  /** Red when a second guard of a name has no meters, and no one notices. */
   @Test
   void laterGuardReplacesTheMetersOfOneWithTheSameName() {
     Bulkhead later = Bulkhead.builder(7).build();

@@ -74,7 +74,6 @@ class FallbackTest {
     assertThat(fallback.call(FallbackTest::down)).isEqualTo("unknown");
   }
 
-  /** Red when a cancelled call, which fails by that, makes the calls of all steps. */
   @Test
   void makesNoFurtherCallWhenTheCallerHasLeft() {
     Fallback<String> fallback = Fallback.<String>builder().to(failure -> "replica").build();
@@ -87,7 +86,6 @@ class FallbackTest {
     assertThat(fallback.degraded()).isZero();
   }
 
-  /** Red when a step sees the context of the thread that has noticed the failure. */
   @Test
   void runsItsStepsInTheCallersContext() {
     Fallback<String> fallback =
@@ -106,7 +104,6 @@ class FallbackTest {
     assertThat(future).isCompletedWithValue("for Ann");
   }
 
-  /** Red when a step's own failure takes the place of the call's. */
   @Test
   void throwsTheCallsOwnFailureWhenNoStepSucceeds() {
     Fallback<String> fallback =
@@ -177,7 +174,6 @@ class FallbackTest {
     assertThatThrownBy(() -> builder.toValue("").build().call(null)).hasMessage("call");
   }
 
-  /** Red when what steps throw is added to it each time, without end. */
   @Test
   void boundsTheSuppressedExceptionsOfAReusedException() {
     IllegalStateException always = new IllegalStateException("down");

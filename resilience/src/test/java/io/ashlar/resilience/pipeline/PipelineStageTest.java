@@ -84,7 +84,6 @@ class PipelineStageTest {
     assertThat(bulkhead.inFlight()).isZero();
   }
 
-  /** Red when a cancellation does not go inwards, or its probe stays leased. */
   @Test
   void cancelsTheStageAndGivesTheProbeBack() {
     breaker.transitionTo(CircuitState.HALF_OPEN);
@@ -101,7 +100,7 @@ class PipelineStageTest {
   }
 
   /**
-   * A stage that runs on when it is cancelled keeps its place. Red when the place is given back.
+   * A stage that runs on when it is cancelled keeps its place.
    */
   @Test
   void keepsThePermitOfAStageThatRunsOn() {

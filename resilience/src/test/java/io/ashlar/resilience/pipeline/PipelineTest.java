@@ -99,7 +99,6 @@ class PipelineTest {
     assertThat(breaker.stats().ignored()).isEqualTo(1);
   }
 
-  /** Red when the bulkhead is outside of the time limiter: its place is free too early. */
   @Test
   void keepsThePermitOfACallThatItsCallerHasGivenUp() throws Exception {
     Bulkhead bulkhead = Bulkhead.builder(1).build();
@@ -155,7 +154,6 @@ class PipelineTest {
     assertThat(caller.result()).isTrue();
   }
 
-  /** Red when the first of several attempts reads it again. */
   @Test
   void guardsShareOneClockReadOnEntry() {
     CircuitBreaker breaker = CircuitBreaker.builder().ticker(clock).build();
@@ -198,7 +196,6 @@ class PipelineTest {
     assertThat(fallback.degraded()).isEqualTo(1);
   }
 
-  /** Red when the bulkhead releases only what went well, or the breaker is not told of errors. */
   @Seeds(300)
   void leaksNoPermitsWhicheverCallbackThrows(SeededRandom random) {
     CircuitBreaker breaker =
@@ -244,7 +241,6 @@ class PipelineTest {
     }
   }
 
-  /** Red when a pipeline rejects calls for which the bulkhead has a queue. */
   @Test
   void usesTheQueueOfItsBulkhead() {
     Bulkhead bulkhead = Bulkhead.builder(1).queue(1).build();

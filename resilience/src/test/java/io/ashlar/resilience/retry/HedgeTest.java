@@ -72,7 +72,6 @@ class HedgeTest {
     assertThat(hedge.wonByExtra()).isEqualTo(1);
   }
 
-  /** Red when what a listener throws keeps the attempt from beginning. */
   @Test
   void reportsEachExtraAttempt() {
     Hedge hedge =
@@ -105,7 +104,6 @@ class HedgeTest {
     assertThat(hedge.wonByExtra()).isZero();
   }
 
-  /** Red when the first failure ends the race. */
   @Test
   void waitsForTheOtherWhenOneFails() {
     CompletableFuture<String> future =
@@ -131,7 +129,6 @@ class HedgeTest {
     assertThatThrownBy(future::join).hasRootCauseMessage("came first");
   }
 
-  /** Red when {@code Race.finished} puts a loser's failure in the place of the result. */
   @Test
   void ignoresALateLosingAttempt() {
     CompletableFuture<String> stubborn =
@@ -241,7 +238,6 @@ class HedgeTest {
     assertThat(attempt(1)).isCancelled();
   }
 
-  /** Red when an attempt that begins as the race ends is left alone. */
   @Test
   void cancelsAnAttemptThatBeginsAsTheCallIsCancelled() {
     List<CompletableFuture<String>> future = new CopyOnWriteArrayList<>();

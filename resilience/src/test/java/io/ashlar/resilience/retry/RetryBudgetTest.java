@@ -53,7 +53,6 @@ class RetryBudgetTest {
     assertThat(budget.tryWithdraw()).isFalse();
   }
 
-  /** Red when the balance is written without comparing. */
   @Test
   void concurrentWithdrawalsMatchTheDeposits() throws Exception {
     RetryBudget budget =

@@ -49,7 +49,6 @@ class RetryStageTest {
     return CompletableFuture.failedFuture(failure);
   }
 
-  /** Red when an attempt has the context of the thread that noticed the failure of the last one. */
   @Test
   void startsEachAttemptInTheCallersContext() {
     List<String> requests = new CopyOnWriteArrayList<>();
@@ -113,7 +112,6 @@ class RetryStageTest {
         .hasCauseInstanceOf(NullPointerException.class);
   }
 
-  /** Red when a cancellation does not look at the attempt in progress. */
   @Test
   void cancelsTheAttemptInProgress() {
     CompletableFuture<String> future = builder().build().callAsync(Call.cancellable(this::begin));
@@ -152,7 +150,6 @@ class RetryStageTest {
     assertThatThrownBy(future::join).hasCause(failure);
   }
 
-  /** Red when the attempt is made in the thread that tells the time to all. */
   @Test
   void usesASharedTimerByDefault() {
     int[] calls = new int[1];

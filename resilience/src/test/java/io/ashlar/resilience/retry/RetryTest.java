@@ -100,7 +100,6 @@ class RetryTest {
     assertThat(retry.call(() -> calls.incrementAndGet() < 9 ? 503 : 200)).isEqualTo(200);
   }
 
-  /** Red when the default predicate is "all": three attempts and a lost flag. */
   @Test
   void neverRetriesAnInterrupt() {
     Retry retry = builder().retryIf(failure -> true).build();
@@ -170,7 +169,6 @@ class RetryTest {
     assertThat(clock.now() - begin).isEqualTo(8 * SECOND.toNanos());
   }
 
-  /** Red when the default number of attempts ends a retry that is limited by a time alone. */
   @Test
   void triesUntilTheTimeHasExpiredIfOnlyATimeIsSet() throws Exception {
     Retry retry = builder().maxElapsed(Duration.ofMinutes(1)).build();
@@ -178,7 +176,6 @@ class RetryTest {
     assertThat(retry.call(failing(5, new IOException("down")))).isEqualTo("result");
   }
 
-  /** Red when the wait is begun and cut short instead. */
   @Test
   void doesNotBeginAWaitThatWouldTakeTooLong() {
     Retry retry = builder().maxAttempts(100).maxElapsed(Duration.ofSeconds(8)).build();
@@ -192,7 +189,6 @@ class RetryTest {
     assertThat(retry.stats().exhausted()).isEqualTo(1);
   }
 
-  /** Red when the flag is cleared, or the interrupt takes the place of the failure. */
   @Test
   void interruptEndsTheBackoffAndPreservesTheFlagAndTheFailure() {
     IOException failure = new IOException("down");
@@ -301,9 +297,6 @@ class RetryTest {
     assertThatThrownBy(() -> Retry.ofDefaults("retry").call(null)).hasMessage("call");
   }
 
-  /**
-   * Red when a time that no long can hold is an error, after which the call is retried immediately.
-   */
   @Test
   void givesUpIfRetryAfterIsTooLong() {
     IOException busy = new IOException("come again never");

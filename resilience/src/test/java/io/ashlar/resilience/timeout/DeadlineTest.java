@@ -43,7 +43,6 @@ class DeadlineTest {
     assertThat(Deadline.after(SECOND).leftNanos()).isPositive();
   }
 
-  /** Red when the inner deadline replaces the outer one. */
   @Test
   void neverExtendsAnEnclosingDeadline() throws Exception {
     Deadline outer = Deadline.after(SECOND, clock);
@@ -60,7 +59,6 @@ class DeadlineTest {
     assertThat(Deadline.current()).isNull();
   }
 
-  /** Red when a call that throws leaves its deadline to whatever the thread does next. */
   @Test
   void isClearedWhenTheCallThrows() {
     Deadline deadline = Deadline.after(SECOND, clock);
@@ -113,7 +111,6 @@ class DeadlineTest {
     return CompletableFuture.completedFuture(Deadline.current());
   }
 
-  /** Red when the limiter waits its own time: an hour. */
   @Test
   void endsTheWaitOfATimeLimiter() {
     // A call that has not begun in time is rejected instead. So the clock stands still, and the
@@ -136,7 +133,6 @@ class DeadlineTest {
     assertThat(limiter.exceeded()).as("its own limit").isZero();
   }
 
-  /** Red when a call is begun whose result no caller waits for. */
   @Test
   void timeLimiterRejectsCallsAfterTheDeadline() {
     TimeLimiter limiter = TimeLimiter.builder(SECOND).name("stock").build();
@@ -155,7 +151,6 @@ class DeadlineTest {
     assertThat(calls).hasValue(0);
   }
 
-  /** Red when a retry waits for an attempt that would begin after the deadline. */
   @Test
   void endsARetryWhoseWaitWouldEndLater() {
     Retry retry =
@@ -180,7 +175,6 @@ class DeadlineTest {
     assertThat(retry.stats().exhausted()).isEqualTo(1);
   }
 
-  /** Red when later attempts, made by the scheduler's thread, find no deadline. */
   @Test
   void propagatesToAsynchronousRetries() {
     Retry retry = Retry.builder().backoff(Backoff.none()).withoutBudget().ticker(clock).build();

@@ -75,7 +75,7 @@ class TimeLimiterTest {
   }
 
   /**
-   * The call heeds no interrupt and ends when the test says so. Red when the caller waits for it.
+   * The call heeds no interrupt and ends when the test says so.
    */
   @Test
   void timesOutWhateverTheCallDoes() throws Exception {
@@ -132,7 +132,6 @@ class TimeLimiterTest {
     await(interrupted);
   }
 
-  /** Red when {@code LimitedTask.run} does not wipe the flag: the next task finds it set. */
   @Test
   void leavesNoInterruptBehindInTheThread() throws Exception {
     AtomicBoolean flagged = new AtomicBoolean();
@@ -168,7 +167,6 @@ class TimeLimiterTest {
     assertThat(flagged).isFalse();
   }
 
-  /** Red when the interrupt of another thread is cleared with that of the limiter. */
   @Test
   void keepsAnInterruptThatCameBeforeItsOwn() {
     TimeLimiter limiter = TimeLimiter.builder(Duration.ofMillis(5)).inCallerThread().build();
@@ -290,7 +288,6 @@ class TimeLimiterTest {
     assertThat(limiter.exceeded()).isEqualTo(1);
   }
 
-  /** Red when cancelling the outside leaves the inside running. */
   @Test
   void cancelsTheStageWhenItsResultIsCancelled() {
     TimeLimiter limiter = TimeLimiter.of(LONG);
@@ -341,7 +338,6 @@ class TimeLimiterTest {
     assertThat(source.complete("late")).isTrue();
   }
 
-  /** Red when calls or timers use the common pool. */
   @Test
   void doesNotUseTheCommonPool() throws Exception {
     AtomicReference<String> thread = new AtomicReference<>("");
@@ -374,7 +370,6 @@ class TimeLimiterTest {
     }
   }
 
-  /** Red when a result is returned that the call made after its time. */
   @Test
   void dropsALateResultOfTheCallersThread() {
 

@@ -10,7 +10,6 @@ class LoadRegistryTest {
   private final LoadRegistry.Load<String> older = loads.begin(Set.of("a", "b"));
   private final LoadRegistry.Load<String> younger = loads.begin(Set.of("a", "b"));
 
-  /** Red when a load cannot be told from one that began later. */
   @Test
   void laterLoadSupersedesAnEarlierOne() {
     loads.setBy(older, "a");

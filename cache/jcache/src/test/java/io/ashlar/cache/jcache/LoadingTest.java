@@ -92,7 +92,6 @@ class LoadingTest {
     }
   }
 
-  /** Red when a cycle is a deadlock. */
   @Test
   void aCycleOfLoadsFails() {
     List<Cache<String, String>> self = new ArrayList<>();
@@ -154,7 +153,6 @@ class LoadingTest {
     assertThat(cache.get("a")).isEqualTo("processor");
   }
 
-  /** Red when {@code getAll} loads one key after another. */
   @Test
   void getAllLoadsAllMissingKeysWithOneCall() {
     Cache<String, String> cache = readThrough(key -> "value of " + key);
@@ -225,7 +223,9 @@ class LoadingTest {
     assertThat(cache.get("a")).isEqualTo("still usable");
   }
 
-  /** A loader written in Kotlin throws an IOException. Red when the listener is never called. */
+  /**
+   * A loader written in Kotlin throws an IOException.
+   */
   @Test
   void loadAllReportsAnUndeclaredCheckedException() {
     Cache<String, String> cache = readThrough(key -> throwUndeclared(new IOException("down")));
@@ -243,7 +243,6 @@ class LoadingTest {
     throw (X) failure;
   }
 
-  /** Red when the name of a management bean contains characters that JMX reserves. */
   @Test
   void cacheNameMayContainQuotesAndWildcards() {
     MutableConfiguration<String, String> configuration = new MutableConfiguration<>();

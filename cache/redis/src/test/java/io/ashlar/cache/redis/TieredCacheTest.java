@@ -202,7 +202,6 @@ class TieredCacheTest {
     assertThat(cache.get("a")).isEqualTo("new");
   }
 
-  /** Red if the value is put instead of exchanged for the lease. */
   @Test
   void discardsALoadIfTheKeyChangedMeanwhile() {
     TieredCache<String, String> cache = options.build();
@@ -230,8 +229,7 @@ class TieredCacheTest {
 
   /**
    * A caller that needs the key while it is loaded meets that load: another thread waits for it,
-   * and this one is told of the cycle. Red when the lease we lay down counts as a change of the
-   * key.
+   * and this one is told of the cycle.
    */
   @Test
   void concurrentCallersShareOneLoad() {
@@ -294,7 +292,6 @@ class TieredCacheTest {
     assertThat(remote.values).isEmpty();
   }
 
-  /** Red when {@code getAll} reads the two levels only, or fails although the loader can return. */
   @Test
   void loadsSeveralKeysEvenIfTheRemoteLevelFails() {
     TieredCache<String, String> cache = options.build(key -> key + " loaded");
@@ -365,7 +362,6 @@ class TieredCacheTest {
     assertThatThrownBy(() -> cache.invalidateAll()).isInstanceOf(IllegalStateException.class);
   }
 
-  /** Red when what a load leaves in the remote level insists on an open cache. */
   @Test
   void closesWhileAKeyIsBeingLoaded() {
     TieredCache<String, String> cache = options.build();

@@ -202,7 +202,6 @@ class ModelLanguageTest {
         .withMessageContaining(problem);
   }
 
-  /** Red when the message lacks the path. */
   @Test
   void showsThePathOfACycle() {
     assertThatExceptionOfType(InputFileException.class)
@@ -237,7 +236,6 @@ class ModelLanguageTest {
         .withMessageContaining("more than 2000 entries");
   }
 
-  /** Red when `month` has a default length. */
   @Test
   void requiresAnExplicitMonthLength() {
     assertThatExceptionOfType(InputFileException.class)
@@ -258,7 +256,6 @@ class ModelLanguageTest {
     }
   }
 
-  /** Red when the check of inputs is removed. */
   @ParameterizedTest
   @ValueSource(strings = {"-5 users", "-3 GB"})
   void rejectsNegativeInputs(String value) {

@@ -36,7 +36,6 @@ class UncertaintyTest {
     assertThat(model.value("p").number()).isCloseTo(median, withinPercentage(1e-9));
   }
 
-  /** Red when each mention of an input is sampled separately. */
   @Test
   void samplesAnInputOncePerTrial() {
     CapacityModel model = parse("inputs: {a: 1 to 100}\nresults: {b: 2 * a, c: b - a + -a}");

@@ -58,7 +58,6 @@ class MatchmakerTest {
     return new Request(id, now, Fleet.CENTER);
   }
 
-  /** Red when the assignment does not check {@code Condition.isHeld}. */
   @Test
   void nodeThatWakesUpWithoutItsLeaseCannotAssignTheDriver() {
     ReplicatedMap leases = ReplicatedMap.of(raft.client());

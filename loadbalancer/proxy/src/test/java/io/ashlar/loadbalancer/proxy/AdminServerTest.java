@@ -141,7 +141,6 @@ class AdminServerTest {
             "\"attempts\":1,\"protocol\":\"HTTP/1.1\",\"host\":\"shop.example\",\"userAgent\":\"\",\"requestId\":\"");
   }
 
-  /** Red if all requests share one thread. */
   @Test
   void respondsDespiteAnIncompleteRequest() throws IOException {
     try (Origin origin = Origin.of(BackEnd.RESPONSE);

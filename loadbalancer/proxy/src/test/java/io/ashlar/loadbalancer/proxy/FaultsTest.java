@@ -64,7 +64,6 @@ class FaultsTest {
     assertThat(clients.errors).isEmpty();
   }
 
-  /** Red without retries. */
   @Test
   void killOfOneOfThreeServers() throws Exception {
     try (ReverseProxy proxy = proxyOfProcesses("");
@@ -78,7 +77,6 @@ class FaultsTest {
     }
   }
 
-  /** Red if a server that accepts a request and never responds fails the request. */
   @Test
   void suspensionOfOneOfThreeServers() throws Exception {
     try (ReverseProxy proxy = proxyOfProcesses("    responseTimeout: 1s\n");

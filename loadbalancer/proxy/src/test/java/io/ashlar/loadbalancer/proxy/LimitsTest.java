@@ -70,7 +70,6 @@ class LimitsTest {
     }
   }
 
-  /** Red if a client that has left keeps its place, or takes a turn and never ends it. */
   @Test
   void clientsThatDisconnectLeaveTheQueue() throws Exception {
     CountDownLatch end = new CountDownLatch(1);
@@ -268,7 +267,6 @@ class LimitsTest {
     return ((ByteBufAllocatorMetricProvider) LoopBuffers.ALLOCATOR).metric().usedDirectMemory();
   }
 
-  /** Red if clients that stop in the middle of a request take a server out of service. */
   @Test
   void serversAreNotBlamedForUnfinishedRequests() throws IOException {
     List<Client> slow = new ArrayList<>();
@@ -295,7 +293,6 @@ class LimitsTest {
     }
   }
 
-  /** Red if clients that stop in the middle of a response take a server out of service. */
   @Test
   void serversAreNotBlamedForUnreadResponses() throws IOException {
     byte[] body = new byte[32 * MEBIBYTE];

@@ -64,7 +64,6 @@ class LingeringCloseTest {
     assertThat(client.rest().length()).isEqualTo(LARGE.length());
   }
 
-  /** Red if a connection counts as idle while its response is still being sent. */
   @Test
   void slowClientsGetTheWholeResponseWhenTheProxyStops() throws Exception {
     client.get("/").head();

@@ -75,7 +75,6 @@ class ProxyConfigTest {
         .isEqualTo(bytes);
   }
 
-  /** Red if an option is accepted although it cannot work as it reads. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -21,7 +21,6 @@ class ReloadTest {
     }
   }
 
-  /** Red if a change closes idle connections or starts new counts. */
   @Test
   void serversThatStayKeepConnectionsAndStatistics() throws IOException {
     try (Origin stays = Origin.of(BackEnd.RESPONSE);
@@ -102,7 +101,6 @@ class ReloadTest {
     }
   }
 
-  /** Red if a file with an error ends the proxy or its watch. */
   @Test
   void followsItsFileAndKeepsTheOldConfigurationAfterAnError(@TempDir Path folder)
       throws IOException {

@@ -78,7 +78,6 @@ class ReverseProxyTest {
     }
   }
 
-  /** Red if the text after a status must be ASCII. */
   @Test
   void forwardsNonAsciiReasonPhrases() throws IOException {
     String response = "HTTP/1.1 404 N\u00e3o encontrado\r\nContent-Length: 0\r\n\r\n";
@@ -89,7 +88,6 @@ class ReverseProxyTest {
     }
   }
 
-  /** Red if a header of one connection, or a second spelling of a managed one, is passed on. */
   @Test
   void removesHopByHopHeaders() throws IOException {
     try (Origin origin =
@@ -123,7 +121,6 @@ class ReverseProxyTest {
     }
   }
 
-  /** Red if a response is mixed up with the next one, or a connection is not used again. */
   @Test
   void servesPipelinedRequestsInOrderOnOneConnection() throws IOException {
     try (Origin origin =
@@ -302,7 +299,6 @@ class ReverseProxyTest {
     }
   }
 
-  /** Red if a part of a response looks like the whole. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -410,7 +406,6 @@ class ReverseProxyTest {
     }
   }
 
-  /** Red if a closed idle connection is replaced again and again. */
   @Test
   void givesUpIfTheServerOfAnIdleConnectionIsGone() throws IOException {
     try (Origin origin = Origin.of(OK);
@@ -556,7 +551,6 @@ class ReverseProxyTest {
     }
   }
 
-  /** Red if close ends a connection before its response. */
   @Test
   @Tag("ci")
   void completesRunningRequestsWhenClosed() throws Exception {

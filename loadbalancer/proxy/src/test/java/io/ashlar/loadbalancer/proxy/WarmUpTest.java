@@ -9,7 +9,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(NettyLeaks.class)
 class WarmUpTest {
-  /** Red if the requests of the warm-up reach the real server or its statistics. */
   @Test
   void leavesNoTraces() throws IOException {
     try (Origin origin = Origin.of(BackEnd.RESPONSE)) {

@@ -48,7 +48,6 @@ class FlashSaleTest {
     return FlashSale.of(connection.async(), name, PATIENCE);
   }
 
-  /** Red when {@code sale-buy.lua} does not ask whether the buyer has one, or what is left. */
   @Test
   void sellsExactlyAHundredOfAHundredToTenThousandBuyersOneEach() {
     FlashSale sale = sale("phone");
@@ -113,7 +112,6 @@ class FlashSaleTest {
     assertThat(sale.buy("ann")).isEqualTo(Purchase.ALREADY_BOUGHT);
   }
 
-  /** Red without {@code PEXPIRE} in {@code sale-open.lua}. */
   @Test
   void expiresWhenTheSaleEnds() {
     sale("chair").open(5, HOUR);

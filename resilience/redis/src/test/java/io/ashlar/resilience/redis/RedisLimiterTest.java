@@ -108,7 +108,6 @@ class RedisLimiterTest {
     assertThat(window("weight w", 5).build().request("key", 6)).isEqualTo(RateLimiter.NEVER);
   }
 
-  /** Red when a script's {@code SET} has no {@code PX}. */
   @Test
   void givesEachKeyATimeToLive() {
     bucket("ttl", 3).build().tryAcquire("key");
@@ -122,7 +121,6 @@ class RedisLimiterTest {
         .isLessThanOrEqualTo(DAY.toMillis() * 11 / 10 + 1);
   }
 
-  /** Red when {@code Script.run} does not catch {@code RedisNoScriptException}. */
   @Test
   void resendsTheScriptIfTheServerHasLostIt() {
     RedisLimiter limiter = bucket("script", 2).build();
@@ -168,7 +166,6 @@ class RedisLimiterTest {
         .isBetween(Duration.ofNanos(1), minute.multipliedBy(11).dividedBy(10));
   }
 
-  /** Red when the debt is kept as a time that was computed with the old limit. */
   @Test
   void grantsPermitsOfARaisedLimitToKeysThatWereOverTheOldOne() {
     RedisLimiter before = bucket("raised", 5).build();
@@ -215,7 +212,6 @@ class RedisLimiterTest {
     assertThat(old.decidedLocally() + fresh.decidedLocally()).isZero();
   }
 
-  /** Red when an asynchronous call waits for Redis in the thread of its caller. */
   @Test
   void startsAsynchronousCallsWithoutWaitingForRedis() {
     Guard guard = bucket("async", 1).build().forKey("key");
@@ -231,9 +227,6 @@ class RedisLimiterTest {
         .withCauseInstanceOf(RateLimitedException.class);
   }
 
-  /**
-   * Red when an asynchronous call fails while Redis does not respond, or has forgotten a script.
-   */
   @Test
   void asynchronousCallsUseTheLocalLimitWhileRedisIsDown() {
     try (RedisServer mortal = RedisServer.startOrSkip();
@@ -288,7 +281,6 @@ class RedisLimiterTest {
     }
   }
 
-  /** Red when limiters with different names use the same bucket. */
   @Test
   void countsLimitersWithDifferentNamesApart() {
     RedisLimiter logins = bucket("logins", 5).build();
@@ -328,10 +320,6 @@ class RedisLimiterTest {
     connection.sync().eval(script, ScriptOutputType.STATUS, key);
   }
 
-  /**
-   * Red when {@code RedisLimiter.ask} throws what the script's run throws; when the breaker is not
-   * told of responses, it stays open.
-   */
   @Test
   void fallsBackToALocalLimitUntilRedisRecovers() throws Exception {
     try (RedisServer mortal = RedisServer.startOrSkip();

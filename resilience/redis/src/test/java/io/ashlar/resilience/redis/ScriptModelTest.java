@@ -76,7 +76,6 @@ class ScriptModelTest {
     }
   }
 
-  /** Red when {@code token-bucket.lua} writes its time by {@code ..} instead of {@code format}. */
   @Seeds(6)
   void scriptsAgreeWithTheLocalLimiters(SeededRandom random) {
     long permits = 1 + random.nextLong(20);
@@ -134,11 +133,6 @@ class ScriptModelTest {
     assertThat(granted).hasSizeGreaterThan((int) (now / 1_000_000) * 6);
   }
 
-  /**
-   * Red when {@code ScriptArguments} lets sums grow beyond what a double holds exactly, to
-   * 2<sup>62</sup>: then the second half of the odd bucket is rejected; or when {@code
-   * token-bucket.lua} writes its time by {@code ..}.
-   */
   @Test
   void scriptsCountExactlyDespiteDoublePrecision() {
     ScriptArguments many =

@@ -66,7 +66,6 @@ class MarkdownSnippetsTest {
     assertThatCode(this::check).doesNotThrowAnyException();
   }
 
-  /** Red when the comparison in assertTested accepts every block. */
   @Test
   void showsTheBlockAndTheRegionMostLikeItWhenTheyDiffer() throws IOException {
     Files.writeString(
@@ -123,7 +122,6 @@ class MarkdownSnippetsTest {
     assertThatCode(this::check).doesNotThrowAnyException();
   }
 
-  /** Red when the check for an empty list of blocks is left out. */
   @Test
   void rejectsADocumentWithoutJavaBlocks() throws IOException {
     Files.writeString(readme, "# Words only\n");

@@ -118,7 +118,6 @@ class CrashFileChannelTest {
     assertThat(Files.readString(file)).isEqualTo("abcdef");
   }
 
-  /** Red when a positional write asks only where it was told to write. */
   @Test
   void appendModeAlsoAppliesToPositionalWrites() throws IOException {
     Files.writeString(file, "abc");

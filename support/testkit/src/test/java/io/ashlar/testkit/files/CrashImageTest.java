@@ -22,15 +22,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The image of a crash is a file system of its own; and what a killed process leaves in it. A
- * pitfall's comment says which one-line break turns its test red.
+ * The image of a crash is a file system of its own; and what a killed process leaves in it.
  */
 class CrashImageTest {
   private final CrashingDisk disk = new CrashingDisk();
 
   // Killed processes
 
-  /** Red when Disk.processKill copies what is stored and not what is unsettled. */
   @Test
   void unsyncedWritesSurviveAKillButMayNotSurviveALaterPowerLoss() throws IOException {
     Files.createDirectory(disk.at("/dir"));
@@ -46,7 +44,6 @@ class CrashImageTest {
     assertThat(Files.readString(unpowered.getPath("/dir/file"))).isEqualTo("aaa");
   }
 
-  /** Red when Disk.processKill counts the changes from the beginning again. */
   @Test
   void changesStayOrderedAcrossAKill() throws IOException {
     for (int i = 0; i < 5; i++) {
@@ -70,7 +67,6 @@ class CrashImageTest {
     assertThat(namesLeft).containsExactly(0, 1, 2, 3, 4, 5, 6);
   }
 
-  /** Red when Disk.processKill ignores the write in flight. */
   @Test
   void aKillCutsTheWriteInProgressAtAnyByte() throws IOException {
     disk.givenDurable("/file", 1, 'a');
@@ -88,7 +84,6 @@ class CrashImageTest {
     assertThat(outcomes).containsExactly("a", "ab", "abb", "abbb");
   }
 
-  /** Red when Inode.stateTo does not copy that an inode has diverged. */
   @Test
   void writesDroppedByAFailedForceSurviveAKillButNotAPowerLoss() throws IOException {
     disk.givenDurable("/file", 2, 'a');
@@ -126,7 +121,6 @@ class CrashImageTest {
 
   // Images
 
-  /** Red when Inode.OfFile.copy() copies the locks. */
   @ParameterizedTest
   @EnumSource
   void noLockOutlivesACrash(CrashPolicy policy) throws IOException {

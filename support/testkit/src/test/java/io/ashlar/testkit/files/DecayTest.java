@@ -36,7 +36,6 @@ class DecayTest {
         .isEqualTo(seen);
   }
 
-  /** Red when Disk.decay takes the first file, or the first byte of one. */
   @Test
   void anyStoredBitCanBeFlipped() throws IOException {
     Files.createDirectory(disk.at("/dir"));
@@ -56,7 +55,6 @@ class DecayTest {
     assertThat(struck).hasSize(3 * Byte.SIZE);
   }
 
-  /** Red when Disk.decay does not ask what unsynced changes cover. */
   @Test
   void rewritingAndForcingRepairsACorruptedByte() throws IOException {
     disk.givenDurable("/file", 4, 'a');
@@ -76,7 +74,6 @@ class DecayTest {
     }
   }
 
-  /** Red when Disk.decay looks at the unsynced changes only, which a failed fsync has dropped. */
   @Test
   void cachedDataFromAFailedForceIsNotCorrupted() throws IOException {
     disk.givenDurable("/file", 4, 'a');

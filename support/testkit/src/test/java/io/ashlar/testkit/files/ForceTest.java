@@ -19,15 +19,13 @@ import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
 
 /**
- * What {@code force} makes durable, of bytes and of names, and what it does not. A pitfall's
- * comment says which one-line break turns its test red.
+ * What {@code force} makes durable, of bytes and of names, and what it does not.
  */
 class ForceTest {
   private final CrashingDisk disk = new CrashingDisk();
 
   // Pitfalls
 
-  /** Red when Disk.force(OfFile) also fsyncs the root directory. */
   @Test
   void aFileCreatedAndForcedButNeverSyncedInItsDirectoryIsLost() throws IOException {
     try (FileChannel file = disk.open("/file", CREATE, WRITE)) {
@@ -41,7 +39,6 @@ class ForceTest {
         .containsExactly("-", "a".repeat(10));
   }
 
-  /** Red when CrashFileChannel.force skips files that this channel cannot write. */
   @Test
   void forceOnOneChannelSyncsWhatWasWrittenThroughAnother() throws IOException {
     disk.givenDurable("/file", 0, 'a');
@@ -55,7 +52,6 @@ class ForceTest {
     assertThat(disk.afterLosingUnsynced("/file")).isEqualTo("xxx");
   }
 
-  /** Red when CrashFileChannel.force calls Disk.sync() instead of Disk.force(OfFile). */
   @Test
   void forceOnOneFileDoesNotSyncAnother() throws IOException {
     disk.givenDurable("/one", 0, 'a');
@@ -119,7 +115,6 @@ class ForceTest {
     assertThat(disk.afterLosingUnsynced("/file")).isEqualTo("n".repeat(10));
   }
 
-  /** Red when Disk.failForce keeps the unsynced changes of a directory. */
   @Test
   void aFailedForceOfADirectoryLosesItsNames() throws IOException {
     disk.givenDurable("/old", 1, 'o');
@@ -144,7 +139,6 @@ class ForceTest {
     assertThat(Files.readString(killed.getPath("/other/moved"))).isEqualTo("o");
   }
 
-  /** Red when DurableState.apply removes a name whatever that stands for. */
   @Test
   void renamingAnEntryLostByAFailedForceDoesNotRemoveAnotherFile() throws IOException {
     disk.givenDurable("/name", 1, 'a');
@@ -199,7 +193,6 @@ class ForceTest {
     }
   }
 
-  /** Red when Disk.force takes a file without unsynced bytes for settled. */
   @Test
   void aModificationTimeIsDurableOnceItsFileOrDirectoryIsForced() throws IOException {
     FileTime time = FileTime.fromMillis(12_345);

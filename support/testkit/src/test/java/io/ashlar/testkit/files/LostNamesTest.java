@@ -24,8 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What a lost change of names takes along, so that a durable file is never without a name. Replay
- * one seed by {@code -Dashlar.seed=N}. A pitfall's comment says which one-line break turns its test
- * red.
+ * one seed by {@code -Dashlar.seed=N}.
  */
 @Tag("ci")
 class LostNamesTest {
@@ -37,7 +36,6 @@ class LostNamesTest {
     return SeedRange.select(1, 12).stream();
   }
 
-  /** Red when LostNames.add does not note the directory that a lost change left a name in. */
   @Test
   void removingADirectoryDependsOnEarlierMovesOutOfIt() throws IOException {
     moveAFileFromDirectoryToDirectory();
@@ -46,7 +44,6 @@ class LostNamesTest {
     assertFoundOnce("/a/x", "/b/x");
   }
 
-  /** Red when Change.Entry.directoryRemoved knows nothing of directories that are replaced. */
   @Test
   void replacingADirectoryDependsOnEarlierMovesOutOfIt() throws IOException {
     givenDurableDirectories("/c");
@@ -56,7 +53,6 @@ class LostNamesTest {
     assertFoundOnce("/a/x", "/b/x");
   }
 
-  /** Red when LostNames.add does not note the directories that were never made. */
   @Test
   void nothingMovesIntoADirectoryThatWasNeverMade() throws IOException {
     moveAFileIntoANewDirectory();
@@ -64,7 +60,6 @@ class LostNamesTest {
     assertFoundOnce("/b/x", "/a/s/x");
   }
 
-  /** Red when LostNames.isNeededBy lets directories move in any order. */
   @Test
   void noTwoDirectoriesEndUpWithinEachOther() throws IOException {
     moveADirectoryIntoOneThatLeftIt();
@@ -72,7 +67,6 @@ class LostNamesTest {
     assertFoundOnce("/b/a/x", "/p/a/x");
   }
 
-  /** Red when LostNames.add does not note the inode. */
   @Test
   void aFileThatWasNeverCreatedHasNoLinks() throws IOException {
     Files.createFile(disk.at("/f"));
@@ -89,7 +83,6 @@ class LostNamesTest {
 
   // The same when it is an fsync that stores one change and not another
 
-  /** Red when Disk.commitThrough does not commit what a move needs. */
   @Test
   void forcingTheSourceOfAMovePersistsItsNewTargetDirectory() throws IOException {
     moveAFileIntoANewDirectory();
@@ -99,7 +92,6 @@ class LostNamesTest {
     assertThat(disk.afterLosingUnsynced("/a/s/x")).isEqualTo("x");
   }
 
-  /** Red when Disk.commitNeedsOf does not look for earlier moves of directories. */
   @Test
   void forcingAMovedDirectoryPersistsTheMovesItDependsOn() throws IOException {
     moveADirectoryIntoOneThatLeftIt();

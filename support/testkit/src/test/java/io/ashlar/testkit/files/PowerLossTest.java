@@ -18,15 +18,13 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * What each power loss leaves of what was not fsynced. A pitfall's comment says which one-line
- * break turns its test red.
+ * What each power loss leaves of what was not fsynced.
  */
 class PowerLossTest {
   private final CrashingDisk disk = new CrashingDisk();
 
   // Pitfalls
 
-  /** Red when Disk.truncate stores the new content instead of recording a change. */
   @Test
   void losingAnUnsyncedTruncationRestoresTheBytes() throws IOException {
     disk.givenDurable("/file", 6, 'a');
@@ -102,7 +100,6 @@ class PowerLossTest {
     assertThat(found).as("the JDK deletes before it renames").containsExactly(false, true);
   }
 
-  /** Red when Change.Write.SECTOR_BYTES is 256. */
   @Test
   void aWriteTearsAtSectorBoundariesAndNowhereElse() throws IOException {
     disk.givenDurable("/file", 2048, 'a');
@@ -123,9 +120,6 @@ class PowerLossTest {
             "500a600b948a");
   }
 
-  /**
-   * Red when Disk.force(OfFile) stores the whole size as fsynced whatever {@code metadata} says.
-   */
   @Test
   void growthIsLostSinceTheLastForceWithMetadata() throws IOException {
     disk.givenDurable("/file", 4, 'a');
@@ -141,7 +135,6 @@ class PowerLossTest {
     assertThat(disk.outcomes(CrashPolicy.GROWTH_LOST, "/file")).containsExactly("aabbbbbb");
   }
 
-  /** Red when PowerLoss.restore leaves alone what has grown without unsynced changes. */
   @Test
   void growthThatSurvivedOneCrashIsNotLostInTheNext() throws IOException {
     disk.givenDurable("/file", 4, 'a');

@@ -26,7 +26,6 @@ class ConfigurationSetTest {
     assertThat(set.size()).isEqualTo(5);
   }
 
-  /** Red when the bitsets of unknown operations are compared for equality. */
   @Test
   void aConfigurationCoversThoseThatUsedMoreUnknownOperations() {
     ConfigurationSet set = new ConfigurationSet(2, 1 << 20);
@@ -56,7 +55,6 @@ class ConfigurationSetTest {
     assertThat(set.size()).isEqualTo(model.size());
   }
 
-  /** Red when the limit of memory is not looked at. */
   @Test
   void aFullSetReportsNewConfigurationsWithoutStoringThem() {
     ConfigurationSet set = new ConfigurationSet(0, 1_000);

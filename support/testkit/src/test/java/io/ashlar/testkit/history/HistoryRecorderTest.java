@@ -33,7 +33,6 @@ class HistoryRecorderTest {
             Operation.unknown(2, "c", 2));
   }
 
-  /** Red when open calls are left out of the history. */
   @Test
   void aCallStillOpenIsOfUnknownOutcome() {
     recorder.invoke(3, "a");
@@ -76,7 +75,6 @@ class HistoryRecorderTest {
     assertThatThrownBy(() -> Reply.value(null)).hasMessageContaining("empty string");
   }
 
-  /** Red when the number of a return is taken at the invocation. */
   @Test
   void concurrentRecordingNeverInventsAnOrdering() throws InterruptedException {
     AtomicInteger shared = new AtomicInteger();

@@ -50,7 +50,6 @@ class LinearizabilityCheckerTest {
     assertThat(verdict).hasToString("linearizable: 1 partition(s), " + verdict.steps() + " steps");
   }
 
-  /** Red when an operation of unknown outcome is passed over like a failed one. */
   @Test
   void anOperationOfUnknownOutcomeMayHaveTakenEffect() {
     recorder.invoke(0, new Write<>(1)).unknown();
@@ -59,7 +58,6 @@ class LinearizabilityCheckerTest {
     assertThat(verdict().kind()).isEqualTo(Verdict.Kind.LINEARIZABLE);
   }
 
-  /** Red when a search is done only once operations of unknown outcome are explained too. */
   @Test
   void anOperationOfUnknownOutcomeMayNeverTakeEffect() {
     recorder.invoke(0, new CompareAndSet<>(7, 8)).unknown();
@@ -68,7 +66,6 @@ class LinearizabilityCheckerTest {
     assertThat(verdict().kind()).isEqualTo(Verdict.Kind.LINEARIZABLE);
   }
 
-  /** Red when an operation of unknown outcome is tried only before the next completed one. */
   @Test
   void anOperationOfUnknownOutcomeMayTakeEffectLongAfterItsCallerGaveUp() {
     recorder.invoke(0, new Write<>(1)).unknown();
@@ -90,7 +87,6 @@ class LinearizabilityCheckerTest {
     assertThat(verdict().kind()).isEqualTo(Verdict.Kind.VIOLATION);
   }
 
-  /** Red when the invocation of an unknown operation is not compared with the first return. */
   @Test
   void anOperationOfUnknownOutcomeTakesNoEffectBeforeItsInvocation() {
     read(1, 1);
@@ -132,7 +128,7 @@ class LinearizabilityCheckerTest {
 
   /**
    * Found by a generated history: a write of the value that is there was taken immediately like a
-   * read, but was needed later. Red when isRead is not asked in takeReads.
+   * read, but was needed later.
    */
   @Test
   void aWriteOfTheCurrentValueIsNotTreatedAsARead() {
@@ -217,7 +213,6 @@ class LinearizabilityCheckerTest {
     assertThat(violation.stateAtEnd()).isZero();
   }
 
-  /** Red when check returns linearizable although partitions are undecided. */
   @Test
   void exhaustingTheStepBudgetYieldsUnknownAndFailsTheTest() {
     hardHistory();
@@ -232,7 +227,6 @@ class LinearizabilityCheckerTest {
         .hasMessageContaining("unknown whether linearizable: step budget 50 spent");
   }
 
-  /** Red when the time limit is not looked at. */
   @Test
   void exceedingTheTimeLimitYieldsUnknownAndFailsTheTest() {
     hardHistory();
@@ -271,7 +265,6 @@ class LinearizabilityCheckerTest {
     }
   }
 
-  /** Red when the budget is spent on partitions in the order of their appearance. */
   @Test
   void findsTheViolationInASmallPartitionBeforeItSpendsItsBudgetOnALargeOne() {
     var histories = new ArrayList<Operation<KeyValueModel.Input, Reply<String>>>();

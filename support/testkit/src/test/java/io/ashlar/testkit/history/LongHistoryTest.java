@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 @Tag("ci")
 class LongHistoryTest {
 
-  /** Red when the model has only one partition. */
   @Test
   void aHundredThousandOperationsOnAHundredKeysCostAStepOrTwoEach() {
     History<KeyValueModel.Input, Reply<String>> history = record(100_000, 100, 10, 0);

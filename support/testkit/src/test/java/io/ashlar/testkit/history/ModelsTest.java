@@ -24,7 +24,6 @@ class ModelsTest {
     assertThat(lockVerdict().kind()).isEqualTo(Verdict.Kind.LINEARIZABLE);
   }
 
-  /** Red when Lock takes place regardless of its holder. */
   @Test
   void aLockIsNotHeldByTwo() {
     done(0, new Lock("a"));

@@ -29,7 +29,6 @@ class OutageHistoryTest {
     assertThat(decide(new KeyValueModel(), recorder)).isEqualTo(Verdict.Kind.LINEARIZABLE);
   }
 
-  /** Red when the checker looks only at the next response: here it is that of another append. */
   @Test
   void decidesTwoOutagesWithAnAppendBetweenThem() {
     HistoryRecorder<KeyValueModel.Input, Reply<String>> recorder = new HistoryRecorder<>();

@@ -30,7 +30,6 @@ class ViolationPictureTest {
         .doesNotContain("<script", "http://", "https://", "src=", "<link");
   }
 
-  /** Red when texts are not escaped. */
   @Test
   void escapesSpecialCharacters() {
     recorder.invoke(0, new Get("<b>&\"")).ok(Reply.value("</svg>"));
@@ -124,7 +123,6 @@ class ViolationPictureTest {
         .allMatch(bar -> bar.right() - bar.left() > bar.label().length() * 7);
   }
 
-  /** Red when a picture starts after an operation that is shown has returned. */
   @Test
   void everyOperationShownHasAWidthHoweverManyMayComeNext() {
     for (int i = 0; i < 100; i++) {

@@ -72,10 +72,6 @@ class ChildJvmTest {
     }
   }
 
-  /**
-   * Red when killWhileItRuns() asks neither whether the child ran nor how it ended; and by the
-   * child that ends as if it were killed, when it only asks how.
-   */
   @ParameterizedTest
   @CsvSource({
     "exit 0, it has exited with 0",
@@ -100,7 +96,6 @@ class ChildJvmTest {
     }
   }
 
-  /** Red when what follows the last line break counts as a line. */
   @Test
   void aTornLastLineIsNotAcknowledged() {
     try (ChildJvm child = quick().start()) {
@@ -124,7 +119,6 @@ class ChildJvmTest {
     }
   }
 
-  /** Red when close() does not kill. */
   @Test
   void noChildOutlivesItsTest() {
     ChildJvm child = quick().start();

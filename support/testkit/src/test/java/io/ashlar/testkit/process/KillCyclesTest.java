@@ -47,7 +47,6 @@ class KillCyclesTest {
         .doesNotHaveDuplicates();
   }
 
-  /** Red when the check is not called, or called with less than all acknowledgements. */
   @Test
   void detectsAWriterThatAcknowledgesBufferedWrites() {
     Path file = directory.resolve("numbers");

@@ -63,7 +63,6 @@ class KeyDistributionTest {
     assertThat(chiSquare).isLessThan(freedom + 4 * Math.sqrt(2.0 * freedom) + 6);
   }
 
-  /** Red when the rank is returned as the key, {@code return k}. */
   @ParameterizedTest
   @ValueSource(doubles = {0, 0.5, 0.99, 1, 1.01, 2, 50, 100})
   void zipfOfOneKeyIsThatKey(double exponent) {
@@ -77,7 +76,6 @@ class KeyDistributionTest {
         .allMatch(key -> key >= 0 && key < 1L << 52);
   }
 
-  /** Red when the squeeze accepts all candidates: any change of the arithmetic shows here. */
   @Test
   @Tag("jdk")
   void zipfDrawsTheSameKeysOnEveryJdk() {

@@ -40,7 +40,6 @@ class CrashRecorderTest {
     public void close() {}
   }
 
-  /** Red when crashesToTheEnd() takes no more crashes. */
   @Test
   void theLastCrashComesAfterTheLastOperationWithAllThatWasAcknowledged() throws IOException {
     CrashFileSystem disk = LogDisk.empty();

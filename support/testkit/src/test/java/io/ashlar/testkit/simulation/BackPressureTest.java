@@ -149,7 +149,6 @@ class BackPressureTest {
     assertThat(writer.isWritable()).isFalse();
   }
 
-  /** Red when a power loss takes back bytes that are in flight, or sends those that are not. */
   @Test
   void aPowerLossLeavesTheBytesInFlight() {
     send(1);

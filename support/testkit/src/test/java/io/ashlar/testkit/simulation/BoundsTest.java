@@ -46,7 +46,6 @@ class BoundsTest {
     assertThatIllegalArgumentException().isThrownBy(() -> Simulation.builder(1).maxEvents(0));
   }
 
-  /** Red when a reduction looks only at the number of its runs. */
   @Test
   void aReductionEndsWhenItsTimeIsUsedUp() {
     SimulationCheck check =

@@ -76,7 +76,6 @@ class BrokenProtocolTest {
     SimulationCheck.of(world -> lease(world, 1_000)).check(seed);
   }
 
-  /** Red when the injector does not set the drift. */
   @Test
   void driftBeyondTheBoundIsFoundToBreakTheLease() {
     SimulationFailedError found = firstFailure(SimulationCheck.of(world -> lease(world, 100_000)));
@@ -90,7 +89,6 @@ class BrokenProtocolTest {
     SimulationCheck.of(world -> suspendedLease(world, Duration.ofMillis(50))).check(seed);
   }
 
-  /** Red when suspensions are rejected whatever the budget says. */
   @Test
   void aSuspensionBeyondTheMarginIsFoundToBreakTheLease() {
     SimulationFailedError found =
@@ -101,7 +99,6 @@ class BrokenProtocolTest {
         .containsOnly(FaultKind.CLOCK_SUSPEND);
   }
 
-  /** Red when the budget of a quorum spares one copy only. */
   @Seeds(50)
   void aMajorityRegisterToleratesTheQuorumFaultBudget(long seed) {
     SimulationResult result =
@@ -129,7 +126,6 @@ class BrokenProtocolTest {
     assertThat(result.faults()).isNotEmpty();
   }
 
-  /** Red when RecordLedger.canLose spares every copy. */
   @Test
   void destroyingTheLastCopyIsFoundToLoseARecord() {
     SimulationFailedError found = firstFailure(SimulationCheck.of(world -> replicate(world, 0)));

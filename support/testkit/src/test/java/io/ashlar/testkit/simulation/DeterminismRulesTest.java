@@ -57,7 +57,6 @@ class DeterminismRulesTest {
           .withImportOption(location -> !location.contains("/Sweep.class"))
           .importPackages("io.ashlar.testkit.simulation", "io.ashlar.testkit.random");
 
-  /** Red when SimulatedNetwork keeps its connections in a HashSet. */
   @Test
   void noDependenceOnHashTableOrder() {
     noClasses()
@@ -76,7 +75,6 @@ class DeterminismRulesTest {
         .check(DECIDING);
   }
 
-  /** Red when Swarm copies its map by Map.copyOf. */
   @Test
   void noSetOfAndNoMapOfWhoseOrderChangesWithEachStart() {
     noClasses()
@@ -92,7 +90,6 @@ class DeterminismRulesTest {
         .check(DECIDING);
   }
 
-  /** Red when NodeClock.nanoTime returns System.nanoTime(). */
   @Test
   void noRealTimeAndNoUnseededRandomness() {
     noClasses()
@@ -111,13 +108,11 @@ class DeterminismRulesTest {
         .check(DECIDING);
   }
 
-  /** Red when SimulatedNode keeps an executor of {@code Executors}. */
   @Test
   void noTimersAndNoThreadsOfTheJvm() {
     NO_TIMERS_AND_THREADS_OF_THE_JVM.check(DECIDING);
   }
 
-  /** Red when any of the leaks is taken out of the rule. */
   @Test
   void theRuleSeesEachTimerAndThread() {
     JavaClasses leaks = new ClassFileImporter().importClasses(Leaks.class);

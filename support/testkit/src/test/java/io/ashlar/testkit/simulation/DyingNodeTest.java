@@ -32,7 +32,6 @@ class DyingNodeTest {
         });
   }
 
-  /** Red when send asks for no life. */
   @Test
   void crashedNodeSendsNothing() {
     dying(node -> node.send("b", bytes("acknowledged")));
@@ -43,7 +42,6 @@ class DyingNodeTest {
     assertThat(simulation.network().sent()).isZero();
   }
 
-  /** Red when onMessage or listen registers for a dead node. */
   @Test
   void crashedNodeReceivesNothing() {
     SimulatedNode node =
@@ -68,7 +66,6 @@ class DyingNodeTest {
     assertThat(heard).isEmpty();
   }
 
-  /** Red when connect opens a connection for a dead node. */
   @Test
   void opensNoMoreConnections() {
     List<SimulatedConnection> connections = new ArrayList<>();
@@ -83,7 +80,6 @@ class DyingNodeTest {
     assertThat(connections).hasSize(1).noneMatch(SimulatedConnection::isOpen);
   }
 
-  /** Red when Simulation throws what an event throws, even if a node has died in it. */
   @Test
   void exceptionsFromACrashedNodeAreIgnored() {
     dying(node -> {
@@ -103,7 +99,6 @@ class DyingNodeTest {
     assertThat(simulation.nodes()).filteredOn(node -> !node.isUp()).hasSize(2);
   }
 
-  /** Red when everything is dropped once a node has died. */
   @Test
   void aLeakOfRealTimeIsNotDropped() {
     Future<?> never = simulation.executor().schedule(() -> {}, 1, TimeUnit.HOURS);
@@ -119,7 +114,6 @@ class DyingNodeTest {
         .isInstanceOf(VirtualTimeLeakException.class);
   }
 
-  /** Red when what is thrown is dropped because some node has died, not this one. */
   @Test
   void exceptionFromANodeThatCrashedAnotherNodeFailsTheRun() {
     SimulatedNode living = simulation.addNode("living", node -> {});
@@ -134,7 +128,6 @@ class DyingNodeTest {
     assertThatThrownBy(() -> simulation.runFor(SECOND)).hasMessage("thrown by the living");
   }
 
-  /** Red when the connection's handler is called outside of its node. */
   @Test
   void canCrashInAConnectionEndCallbackOutsideItsOwnEvent() {
     simulation.runFor(Duration.ofMillis(1));
@@ -183,7 +176,6 @@ class DyingNodeTest {
     assertThat(node.incarnations()).isEqualTo(2);
   }
 
-  /** Red when fileSystem hands the disk of the next life to the last one. */
   @Test
   void crashedNodeKeepsSeeingItsOldDisk() {
     List<FileSystem> seen = new ArrayList<>();

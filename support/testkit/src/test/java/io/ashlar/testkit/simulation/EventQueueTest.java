@@ -72,7 +72,6 @@ class EventQueueTest {
     assertThat(queue.size()).isLessThan(200);
   }
 
-  /** Red when firstTime looks at the head, cancelled or not. */
   @Test
   void aCancelledEventIsNotTheFirst() {
     EventQueue queue = new EventQueue();

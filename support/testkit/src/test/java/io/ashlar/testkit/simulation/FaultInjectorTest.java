@@ -102,7 +102,6 @@ class FaultInjectorTest {
     assertThat(simulation.nodes()).noneMatch(SimulatedNode::isUp);
   }
 
-  /** Red when crash counts all nodes, or weighs what is no target. */
   @Test
   void onlyTargetsCountAsDown() {
     simulation.addNode("client", node -> {});
@@ -122,7 +121,6 @@ class FaultInjectorTest {
     assertThat(faults.rejections()).isEqualTo(Map.of(FaultKind.POWER_LOSS, 1));
   }
 
-  /** Red when the fault of one life ends the pause or the suspension of a later one. */
   @Test
   void faultsOfOneIncarnationDoNotAffectTheNext() {
     faults.budget(FaultBudget.ofQuorum(3).withMaxClockSuspension(Duration.ofMinutes(1)));
@@ -182,7 +180,6 @@ class FaultInjectorTest {
         .isEqualTo(Map.of(FaultKind.CLOCK_DRIFT, 1, FaultKind.CLOCK_JUMP, 1));
   }
 
-  /** Red when the end of a drift lets the clock run right, whatever other drift lasts. */
   @Test
   void theNewestOverlappingDriftApplies() {
     faults.plan(drift("a", 1, 10, 200));
@@ -213,7 +210,6 @@ class FaultInjectorTest {
         .toList();
   }
 
-  /** Red when the faults of each stretch are sampled from the beginning of the same stream. */
   @Test
   void aSecondUnleashSamplesDifferentFaults() {
     Swarm swarm = new Swarm(LinkConditions.ofDefaults(), Map.of(FaultKind.NODE_PAUSE, SECOND));
@@ -234,7 +230,6 @@ class FaultInjectorTest {
     assertThat(stretches.get(0)).doesNotContainAnyElementsOf(stretches.get(1));
   }
 
-  /** Red when each jump is weighed by itself. */
   @Test
   void cumulativeJumpsStayWithinTheBudget() {
     Simulation world = Simulation.of(3);
@@ -260,7 +255,6 @@ class FaultInjectorTest {
     assertThat(world.faults().counts().get(FaultKind.CLOCK_JUMP)).isGreaterThan(300);
   }
 
-  /** Red when a suspension is not weighed against the budget, or is sampled longer than that. */
   @Test
   void suspensionsStayWithinTheBudget() {
     faults.propose(fault(FaultKind.CLOCK_SUSPEND, "a"));
@@ -282,7 +276,6 @@ class FaultInjectorTest {
     assertThat(simulation.nodes()).noneMatch(node -> node.clock().toString().contains("suspended"));
   }
 
-  /** Red when what is beyond the budget and what has nothing to strike are told as one. */
   @Test
   void theTraceTellsWhyAFaultDidNotHappen() {
     faults.propose(fault(FaultKind.CONNECTION_RESET, "a", "b"));
@@ -293,7 +286,6 @@ class FaultInjectorTest {
     assertThat(simulation.trace().last(2).get(1)).contains("beyond the budget: CLOCK_DRIFT");
   }
 
-  /** Red when cease leaves the conditions, what is planned or what lasts. */
   @Test
   void afterTheFaultsHaveCeasedNothingGoesWrong() {
     Simulation world = Simulation.builder(7).disk(name -> CrashFileSystem.create()).build();
@@ -487,7 +479,6 @@ class FaultInjectorTest {
     assertThat(world.faults().applied()).isEmpty();
   }
 
-  /** Red when Swarm.draw iterates over the set it is given. */
   @Test
   void aSwarmIsDrawnInTheOrderOfTheKinds() {
     Set<FaultKind> one = new java.util.LinkedHashSet<>(EnumSet.allOf(FaultKind.class));

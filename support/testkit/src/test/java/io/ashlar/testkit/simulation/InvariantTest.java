@@ -119,7 +119,6 @@ class InvariantTest {
         .endsWith("8 B, not described: java.lang.IllegalArgumentException: bad");
   }
 
-  /** Red when a reduction takes the failure of another condition for the same. */
   @Test
   void reductionPreservesTheViolatedInvariant() {
     SimulationCheck check =

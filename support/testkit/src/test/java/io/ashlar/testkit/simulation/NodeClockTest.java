@@ -75,7 +75,6 @@ class NodeClockTest {
     assertThat(rang).containsExactly(Duration.ofMillis(61_000));
   }
 
-  /** Red when a start leaves the clock as the last life had it. */
   @Test
   void aSuspendedClockResumesOnRestart() {
     clock.suspend();

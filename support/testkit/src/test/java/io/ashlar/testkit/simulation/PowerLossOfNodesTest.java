@@ -119,7 +119,6 @@ class PowerLossOfNodesTest {
     }
   }
 
-  /** Red when NodeDisk.corrupt corrupts nothing by default. */
   @Test
   void corruptionFlipsOneBitOnANodesDisk() throws IOException {
     Simulation simulation = Simulation.builder(1).disk(node -> CrashFileSystem.create()).build();
@@ -139,7 +138,6 @@ class PowerLossOfNodesTest {
     assertThat(onDisk(journal).containsAll(client.acknowledged)).isFalse();
   }
 
-  /** Red when NodeDisk.afterCrash keeps everything. */
   @Test
   void aJournalThatDoesNotForceIsFoundToLoseNumbers() {
     SimulationCheck broken =

@@ -78,7 +78,6 @@ class RecordingClientTest {
     assertThat(timedOut).isNotEmpty().startsWith(0).doesNotHaveDuplicates();
   }
 
-  /** Red when a new life of the client numbers its requests from 1 again. */
   @Test
   void ignoresAResponseToAnEarlierIncarnation() {
     simulation.addNode(

@@ -48,7 +48,6 @@ class SimulatedConnectionTest {
     assertThat(connection.peerName()).isEqualTo("b");
   }
 
-  /** Red when Pipe adds a segment before those that wait. */
   @Seeds(10)
   void preservesByteOrderButNotWriteBoundariesUnderAllFaults(SeededRandom random) {
     Simulation world = Simulation.of(random.seed());
@@ -205,7 +204,6 @@ class SimulatedConnectionTest {
     assertThat(connection.isOpen()).isFalse();
   }
 
-  /** Red when Pipe asks for partitions only: a machine that is off refuses nothing. */
   @Test
   void connectingToAMachineWithoutPowerTimesOut() {
     run(1);
@@ -216,7 +214,6 @@ class SimulatedConnectionTest {
     assertThat(client.events).containsExactly("TIMED_OUT");
   }
 
-  /** Red when only the request times out, and not the wait for its response. */
   @Test
   void connectingTimesOutWhenTheResponseDoesNotCome() {
     run(1);
@@ -234,7 +231,6 @@ class SimulatedConnectionTest {
     assertThat(server.events).containsExactly("open", "RESET");
   }
 
-  /** Red when only the request times out, and not the wait for its response. */
   @Test
   void connectingTimesOutWhenTheServerLosesPowerBeforeItsResponsePasses() {
     run(1);
@@ -251,7 +247,6 @@ class SimulatedConnectionTest {
     assertThat(server.events).containsExactly("open");
   }
 
-  /** Red when opening a connection leaves its timeout in the queue. */
   @Test
   void theConnectTimeoutIsCanceledOnceTheConnectionOpens() {
     open();
@@ -271,7 +266,6 @@ class SimulatedConnectionTest {
     assertThat(client.events).containsExactly("open");
   }
 
-  /** Red when a closed connection is forgotten before its bytes have left the machine. */
   @Test
   void aMachineWithoutPowerSendsNothingOfAClosedConnection() {
     crashBeforeTheBytesOfAClosedConnectionHaveLeft(CrashKind.POWER_LOSS);
@@ -299,7 +293,6 @@ class SimulatedConnectionTest {
     run(10);
   }
 
-  /** Red when what the last handler of a life throws leaves the segments behind it unscheduled. */
   @Test
   void aPeerNoticesACrashDuringATransfer() {
     network.conditions(LinkConditions.ofDefaults().withSplitting(0));
@@ -363,7 +356,6 @@ class SimulatedConnectionTest {
     assertThat(second.events).containsExactly("REFUSED");
   }
 
-  /** Red when a power loss resets its peers as a kill does. */
   @Test
   void aPowerLossLeavesItsPeersHalfOpenUntilTheyWrite() {
     SimulatedConnection connection = open();
@@ -400,7 +392,6 @@ class SimulatedConnectionTest {
     assertThat(network.resetConnections("a", "b")).isZero();
   }
 
-  /** Red when a crash forgets the segment that the paused node held back. */
   @Test
   void aCrashWhileANodeIsPausedDoesNotStopTheStream() {
     SimulatedConnection connection = open();

@@ -69,7 +69,6 @@ class SimulatedExecutorTest {
     assertThat(rate.isCancelled()).isTrue();
   }
 
-  /** Red when scheduleWithFixedDelay counts from when the run was due, as a fixed rate does. */
   @Test
   void aFixedDelayIsCountedFromTheLastRunAndAFixedRateIsCaughtUp() {
     SimulatedNode node =

@@ -60,7 +60,6 @@ class SimulatedNetworkTest {
         .allSatisfy((kind, count) -> assertThat(count).isBetween(150, 250));
   }
 
-  /** Red when SimulatedNetwork.send hands either delivery an array that it shares. */
   @Test
   void eachDeliveryOfADuplicatedMessageHasItsOwnArray() {
     network.conditions(LinkConditions.ofDefaults().withDuplication(1));
@@ -214,7 +213,6 @@ class SimulatedNetworkTest {
     assertThat(log).hasSize(5);
   }
 
-  /** Red when a partition visits the nodes in the order of the collection it was given. */
   @Test
   void nodeOrderDoesNotAffectTheRun() {
     long hash = 0;
@@ -236,7 +234,6 @@ class SimulatedNetworkTest {
     }
   }
 
-  /** Red when Link.reseed does not reset the stream, so that all links draw from one. */
   @Test
   void messageRandomnessIsIndependentOfOtherTraffic() {
     LinkConditions lossy = LinkConditions.ofDefaults().withLoss(0.5);

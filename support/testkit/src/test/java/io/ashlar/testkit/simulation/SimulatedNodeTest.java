@@ -207,7 +207,6 @@ class SimulatedNodeTest {
     }
   }
 
-  /** Red when afterCrash returns what it is given. */
   @Test
   void aCrashFileSystemMayLoseWhatWasNotForcedAndLosesItsLocks() {
     for (long seed = 1; seed <= 20; seed++) {
@@ -255,7 +254,6 @@ class SimulatedNodeTest {
     assertThat(Files.size(killed.getPath("/f"))).isEqualTo(600);
   }
 
-  /** Red when afterCrash keeps all of what it knows nothing about. */
   @Test
   void powerLossFailsOnAFileSystemThatCannotModelIt() {
     NodeDisk disk = node -> FileSystems.getDefault();

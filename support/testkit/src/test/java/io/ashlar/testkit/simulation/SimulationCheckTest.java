@@ -131,7 +131,6 @@ class SimulationCheckTest {
         .isInstanceOf(IllegalStateException.class);
   }
 
-  /** Red when checkReproducible looks at the traces only. */
   @Test
   void aReproducibleFailureStillFailsTheCheck() {
     SimulationCheck check = SimulationCheck.of(NEEDS_TWO_LOSSES);
@@ -143,7 +142,6 @@ class SimulationCheckTest {
     assertThat(error.schedule().faults()).hasSize(2);
   }
 
-  /** Red when checkReproducible looks at the traces and the first failure only. */
   @Test
   void aScenarioThatFailsInOneOfTwoRunsOnlyIsNotReproducible() {
     int[] run = {0};

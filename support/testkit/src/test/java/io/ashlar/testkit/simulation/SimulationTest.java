@@ -56,7 +56,6 @@ class SimulationTest {
     assertThat(simulation.elapsed()).isEqualTo(Duration.ofSeconds(3));
   }
 
-  /** Red when EventQueue.firstTime looks at the head, cancelled or not. */
   @Test
   void aCanceledTimerDoesNotKeepTheSimulationBusy() {
     Simulation simulation = Simulation.of(1);

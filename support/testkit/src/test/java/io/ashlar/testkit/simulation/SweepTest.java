@@ -53,7 +53,6 @@ class SweepTest {
     assertThat(result).asString().startsWith("20 seeds from 10: ").contains("the end=20");
   }
 
-  /** Red when {@code Sweep.run} adds the runs in the order in which they end. */
   @Test
   void parallelAndSequentialSweepsAgree() {
     SimulationCheck check =

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Timeout;
 class VirtualTimeLeakTest {
   private final Simulation simulation = Simulation.of(1);
 
-  /** Red when requireOwner does not throw. */
   @Test
   void rejectsCallsFromAnotherThread() throws Exception {
     SimulatedNode node = simulation.addNode("a", n -> {});
@@ -79,7 +78,6 @@ class VirtualTimeLeakTest {
     }
   }
 
-  /** Red when BlockingWatchdog.look never interrupts. */
   @Test
   @Timeout(20)
   void aBlockingTaskIsInterruptedAndFailsTheRun() {
@@ -111,7 +109,6 @@ class VirtualTimeLeakTest {
     assertThatCode(() -> watched.runFor(Duration.ofSeconds(1))).doesNotThrowAnyException();
   }
 
-  /** Red when BlockingWatchdog looks at all simulations whenever one begins. */
   @Test
   void aShortWaitIsNoLeakHoweverManyOtherSimulationsBegin() throws Exception {
     CountDownLatch waiting = new CountDownLatch(1);
@@ -141,7 +138,6 @@ class VirtualTimeLeakTest {
     return Simulation.builder(seed).blockedAfter(Duration.ofMinutes(1)).build();
   }
 
-  /** Red when checkReproducible compares the numbers of events only. */
   @Test
   void realTimeInADecisionShowsAsTwoRunsThatDiffer() {
     Scenario scenario =
@@ -158,7 +154,6 @@ class VirtualTimeLeakTest {
         .hasMessageContaining("second:");
   }
 
-  /** Red when checkReproducible compares the numbers of events only. */
   @Test
   void theOrderOfAHashTableShowsAsTwoRunsThatDiffer() {
     Scenario scenario =

@@ -43,7 +43,6 @@ class PolicyGoalsTest {
             scenario, SEEDS, (options, probe) -> options.policy(Policies.named(policy)));
   }
 
-  /** Red if a report of a server is used for more than one call. */
   @Test
   void probesKeepTheTailShortWithManyBalancers() {
     Scenario scenario = twoOfTwenty(10, 3_600);
@@ -65,7 +64,6 @@ class PolicyGoalsTest {
     assertThat(run.shareOfCalls(0, 25, 30)).isGreaterThan(0.8);
   }
 
-  /** Red if a server that fails fast looks idle. */
   @ParameterizedTest
   @ValueSource(strings = {"peak-ewma", "least-connections", "least-response-time", "prequal"})
   void serversThatRejectCallsGetHardlyAny(String policy) {

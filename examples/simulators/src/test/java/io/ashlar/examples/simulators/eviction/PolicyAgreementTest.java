@@ -19,7 +19,6 @@ class PolicyAgreementTest {
   private static final int CAPACITY = 200;
   private static final int REQUESTS = 200_000;
 
-  /** Red when prepare and add are told different fingerprints of a key: ghosts are not known. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
   void hitCountMatchesTheSimulator(String name, PolicyFactory policy) {

@@ -109,7 +109,6 @@ class MetastabilityTest {
     assertThat(run.goodput(150, 200)).isLessThan(0.01);
   }
 
-  /** Red when the budget is paid in each call instead of each success. */
   @Tag("behaviour")
   @ParameterizedTest
   @CsvSource({"0.7, 2", "0.85, 5"})

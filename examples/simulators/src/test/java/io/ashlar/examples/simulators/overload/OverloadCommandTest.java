@@ -58,7 +58,6 @@ class OverloadCommandTest {
     assertThat(out.toString()).contains("Your clients recover.");
   }
 
-  /** Red when the exit code does not depend on the last trial. */
   @Test
   void reportsOnceThatFreeRetriesDoNotRecover() {
     int code = run(SMALL + "--budget none --load 0.85");

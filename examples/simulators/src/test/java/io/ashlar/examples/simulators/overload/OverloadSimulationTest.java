@@ -65,7 +65,6 @@ class OverloadSimulationTest {
     assertThat(run.pressure(15, 60)).isCloseTo(0.5, within(0.05));
   }
 
-  /** Red when a cancelled attempt is not served. */
   @Test
   void servesCancelledRequests() {
     OverloadRun run =

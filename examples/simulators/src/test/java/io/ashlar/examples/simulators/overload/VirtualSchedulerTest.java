@@ -53,7 +53,6 @@ class VirtualSchedulerTest {
     assertThat(kept.getDelay(TimeUnit.SECONDS)).isEqualTo(-1);
   }
 
-  /** Red when an indefinite wait wraps round into the past. */
   @Test
   void neverEndsAnInfiniteWait() {
     time.runUntil(5);

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TraceFormatTest {
   @TempDir private Path folder;
 
-  /** Red when the halves of negative numbers are not known for signs. */
   @Test
   void recognizesHashCodesThatWereWrittenAsLongs() throws IOException {
     Path file = folder.resolve("names.trace");

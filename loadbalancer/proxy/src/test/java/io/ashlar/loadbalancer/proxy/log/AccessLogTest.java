@@ -53,7 +53,6 @@ class AccessLogTest {
         "");
   }
 
-  /** Red if the first error ends the log. */
   @Test
   void continuesWhenTheDiskHasSpaceAgain() {
     ListAppender<ILoggingEvent> reports = new ListAppender<>();

@@ -73,7 +73,6 @@ class MessageChannelTest {
     assertThat(sent()).containsExactly("10\r\n0123456789abcdef\r\n1\r\nx\r\n0\r\n\r\n");
   }
 
-  /** Red if a part overtakes the bytes before it. */
   @Test
   void sendsLargePartsInOrder() {
     String large = "x".repeat(5_000);
@@ -95,7 +94,6 @@ class MessageChannelTest {
     assertThat(String.join("", sent())).isEqualTo("first" + large);
   }
 
-  /** Red if two messages that wait at the same time share a buffer. */
   @Test
   void usesTheBufferOfTheLoopOnlyWhenItIsFree() {
     ByteBuf first = buffers.output(ByteBufAllocator.DEFAULT, 10);
@@ -110,7 +108,6 @@ class MessageChannelTest {
     third.release();
   }
 
-  /** Red if an incomplete message keeps the buffer into which the next connection reads. */
   @Test
   void copiesTheRestOfAnInputThatOthersUse() {
     ByteBuf input = Unpooled.copiedBuffer("a message and a half", ISO_8859_1);

@@ -43,7 +43,6 @@ class IdleConnectionsTest {
     return connection;
   }
 
-  /** Red if a request is sent on a connection that is known to be closed. */
   @Test
   void skipsClosedConnections() {
     Http1ServerConnection open = add(first);
