@@ -1,5 +1,7 @@
 package io.ashlar.cache;
 
+import java.lang.ref.WeakReference;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -310,5 +312,30 @@ class AsyncCacheTest {
     loads.get(0).complete("d");
 
     assertThat(future).isCompletedWithValue("dd");
+  }
+
+  @Test
+  void longLoadReleasesTheValuesThatItRequested() {
+    LocalCache<Integer, Object> cache = Cache.builder().maximumSize(10).build();
+
+    cache.get(
+        -1,
+        report -> {
+          WeakReference<Object> first = new WeakReference<>(request(cache, 0));
+          cache.invalidate(0);
+          for (int key = 1; key < 100; key++) {
+            request(cache, key);
+          }
+          await()
+              .until(() -> {
+                System.gc();
+                return first.get() == null;
+              });
+          return "done";
+        });
+  }
+
+  private static Object request(LocalCache<Integer, Object> cache, int key) {
+    return cache.async().get(key, any -> CompletableFuture.completedFuture(new Object())).join();
   }
 }

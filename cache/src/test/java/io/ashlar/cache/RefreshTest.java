@@ -1,5 +1,7 @@
 package io.ashlar.cache;
 
+import java.lang.ref.WeakReference;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -559,5 +561,23 @@ class RefreshTest {
     cache.get(1, appending);
     tasks.remove().run();
     assertThat(cache.getIfPresent(1)).isEqualTo("put again");
+  }
+
+  @Test
+  void refreshSeesTheClassesOfTheApplication() {
+    LocalCache<String, ClassLoader> cache =
+        Cache.builder()
+            .maximumSize(10)
+            .build(key -> Thread.currentThread().getContextClassLoader());
+    ClassLoader before = Thread.currentThread().getContextClassLoader();
+    ClassLoader application = new ClassLoader(before) {};
+    Thread.currentThread().setContextClassLoader(application);
+    try {
+      cache.get("key");
+
+      assertThat(cache.refresh("key").join()).isSameAs(application);
+    } finally {
+      Thread.currentThread().setContextClassLoader(before);
+    }
   }
 }

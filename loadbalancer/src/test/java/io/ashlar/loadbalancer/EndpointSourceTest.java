@@ -1,5 +1,20 @@
 package io.ashlar.loadbalancer;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import java.util.stream.IntStream;
+import java.util.concurrent.Executors;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.net.ConnectException;
+import io.ashlar.resilience.timeout.TimeLimiter;
+import io.ashlar.resilience.retry.RetryBudget;
+import io.ashlar.resilience.retry.Retry;
+import io.ashlar.resilience.retry.Hedge;
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.resilience.Guard;
+import io.ashlar.loadbalancer.policy.Policies;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -230,5 +245,20 @@ class EndpointSourceTest {
     new PolledSource("the DNS", List::of, MINUTE, scheduler).mayStartEmpty().subscribe(lists::add);
 
     assertThat(lists).containsExactly(List.of());
+  }
+
+  @Test
+  void feedNotifiesAllListenersAlthoughOneThrows() {
+    Endpoint first = Endpoint.of("a", "10.0.0.1", 80);
+    Endpoint second = Endpoint.of("b", "10.0.0.2", 80);
+    EndpointFeed feed = new EndpointFeed(List.of(first));
+    for (String message : List.of("first", "second")) {
+      feed.subscribe(list -> assertThat(list).withFailMessage(message).hasSize(1));
+    }
+    try (LoadBalancer balancer = LoadBalancer.builder().source(feed).build()) {
+      assertThatThrownBy(() -> feed.publish(List.of(first, second))).hasMessage("first");
+
+      assertThat(balancer.snapshot().availableCount()).isEqualTo(2);
+    }
   }
 }

@@ -1,5 +1,23 @@
 package io.ashlar.loadbalancer.policy;
 
+import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.Endpoint;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import java.util.stream.IntStream;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.net.ConnectException;
+import io.ashlar.resilience.timeout.TimeLimiter;
+import io.ashlar.resilience.retry.RetryBudget;
+import io.ashlar.resilience.retry.Retry;
+import io.ashlar.resilience.retry.Hedge;
+import io.ashlar.resilience.retry.Backoff;
+import io.ashlar.resilience.Guard;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.loadbalancer.EndpointFeed;
@@ -175,6 +193,22 @@ class RoundRobinPolicyTest {
       }
       current[best] -= total;
       return Character.toString('a' + best);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"smooth-weighted-round-robin", "interleaved-weighted-round-robin"})
+  void weightsHoldInALargeCluster(String policy) {
+    List<Endpoint> endpoints =
+        IntStream.range(0, 2_000).mapToObj(i -> Endpoint.of("n" + i, "host" + i, 80).withWeight(i == 0 ? 1 : 100)).toList();
+    try (LoadBalancer balancer = LoadBalancer.builder().policy(Policies.named(policy)).source(EndpointSource.fixed(endpoints)).build()) {
+      long canary =
+          IntStream.range(0, 10 * 199_901)
+              .filter(call -> balancer.pick().endpoint().id().equals("n0"))
+              .count();
+
+      assertThat(canary).isBetween(7L, 13L);
+      assertThat(balancer.lease(e -> e.id().equals("n0")).endpoint().id()).isEqualTo("n0");
     }
   }
 }

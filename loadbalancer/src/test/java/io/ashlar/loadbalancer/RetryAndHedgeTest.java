@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A balancer among guards, other listeners and large clusters. */
-class EverydayTroubleTest {
+/** A retry or a hedge around a balancer sends each attempt to another endpoint. */
+class RetryAndHedgeTest {
   private final List<String> called = new CopyOnWriteArrayList<>();
 
   private static List<Endpoint> endpoints(int count) {
@@ -108,35 +108,6 @@ class EverydayTroubleTest {
       }
     } finally {
       scheduler.shutdownNow();
-    }
-  }
-
-  @Test
-  void feedNotifiesAllListenersAlthoughOneThrows() {
-    EndpointFeed feed = new EndpointFeed(endpoints(1));
-    for (String message : List.of("first", "second")) {
-      feed.subscribe(list -> assertThat(list).withFailMessage(message).hasSize(1));
-    }
-    try (LoadBalancer balancer = LoadBalancer.builder().source(feed).build()) {
-      assertThatThrownBy(() -> feed.publish(endpoints(2))).hasMessage("first");
-
-      assertThat(balancer.snapshot().availableCount()).isEqualTo(2);
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"smooth-weighted-round-robin", "interleaved-weighted-round-robin"})
-  void weightsHoldInALargeCluster(String policy) {
-    List<Endpoint> endpoints =
-        endpoints(2_000).stream().map(e -> e.withWeight(e.id().equals("n0") ? 1 : 100)).toList();
-    try (LoadBalancer balancer = balancer(policy, endpoints)) {
-      long canary =
-          IntStream.range(0, 10 * 199_901)
-              .filter(call -> balancer.pick().endpoint().id().equals("n0"))
-              .count();
-
-      assertThat(canary).isBetween(7L, 13L);
-      assertThat(balancer.lease(e -> e.id().equals("n0")).endpoint().id()).isEqualTo("n0");
     }
   }
 }

@@ -13,9 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The mistakes that circuit breakers are known for, one test each. */
+/** The rules of a circuit breaker, and the mistakes that breakers are known for. */
 @Tag("jdk")
-class CircuitBreakerPitfallsTest {
+class CircuitBreakerTest {
   private static final Duration WAIT = Duration.ofSeconds(5);
   private static final Duration LEASE = Duration.ofSeconds(3);
 
