@@ -1,5 +1,15 @@
 package io.ashlar.spring;
 
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.cache.CacheManager;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.Map;
+import java.lang.reflect.Proxy;
+import java.lang.reflect.InvocationHandler;
+import io.ashlar.resilience.limiter.RateLimitedException;
+import io.ashlar.cache.LocalCache;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.Guard;
@@ -91,5 +101,13 @@ class ActivationTest {
                       guards.withoutRetry("stock")))
               .containsOnly(Guard.none());
         });
+  }
+
+  @Test
+  void clientStartsBeforeItsDnsNameResolves() {
+    Applications.runner()
+        .withPropertyValues(
+            "ashlar.http.services.a.dns=[zz::]:80", "ashlar.rpc.clients.a.dns=[zz::]:80")
+        .run(context -> assertThat(context).hasNotFailed());
   }
 }

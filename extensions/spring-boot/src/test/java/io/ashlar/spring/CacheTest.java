@@ -1,5 +1,8 @@
 package io.ashlar.spring;
 
+import java.lang.reflect.Proxy;
+import java.lang.reflect.InvocationHandler;
+import io.ashlar.resilience.limiter.RateLimitedException;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -474,5 +477,32 @@ class CacheTest {
         .run(context ->
             assertThat(Applications.messages(context.getStartupFailure()))
                 .contains("must not contain ::"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"app:users, app:users", "user-cache, userCache", "[user.info], user.info"})
+  void cacheKeepsItsSettingsHoweverItsNameIsSpelt(String configured, String used) {
+    Applications.runner(Caching.class)
+        .withInitializer(context ->
+            context
+                .getEnvironment()
+                .getPropertySources()
+                .addFirst(
+                    new MapPropertySource(
+                        "own", Map.of("ashlar.cache.caches." + configured + ".maximum-size", 7))))
+        .run(context -> {
+          Object cache = context.getBean(CacheManager.class).getCache(used).getNativeCache();
+          assertThat(((LocalCache<?, ?>) cache).maximum()).isEqualTo(7);
+        });
+  }
+
+  @Test
+  void specificationOfCaffeineIsNotIgnored() {
+    Applications.runner(Caching.class)
+        .withPropertyValues(
+            "ashlar.cache.enabled=true", "spring.cache.caffeine.spec=expireAfterWrite=1s")
+        .run(context ->
+            assertThat(Applications.messages(context.getStartupFailure()))
+                .contains("spring.cache.caffeine.spec", "ashlar.cache.defaults"));
   }
 }

@@ -1,5 +1,11 @@
 package io.ashlar.spring;
 
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.cache.CacheManager;
+import java.util.Map;
+import java.lang.reflect.Proxy;
+import java.lang.reflect.InvocationHandler;
+import io.ashlar.cache.LocalCache;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -469,6 +475,44 @@ class GuardedTest {
 
           assertThat(stock.mono(Mono.empty()).block()).isNull();
           assertThat(signals).containsExactly("cancel");
+        });
+  }
+
+  interface Client {
+    @Guarded(value = "api", key = "#user", fallback = "unknown")
+    String find(Object user);
+
+    default String unknown(Object user, RateLimitedException rejection) {
+      return "later";
+    }
+  }
+
+  /** As the clients of HTTP interfaces, of rpc and of Spring Data are. */
+  @Test
+  void guardsTheInterfaceOfAJdkProxyAndComparesKeysByValue() {
+    InvocationHandler handler =
+        (proxy, method, arguments) ->
+            method.isDefault()
+                ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                : method.getName().equals("find") ? "found" : method.invoke(this, arguments);
+    Applications.runner()
+        .withBean(
+            Client.class,
+            () ->
+                (Client)
+                    Proxy.newProxyInstance(
+                        Client.class.getClassLoader(), new Class<?>[] {Client.class}, handler))
+        .withPropertyValues(
+            "ashlar.guards.api.rate-limit.permits=1",
+            "ashlar.guards.api.rate-limit.period=1h",
+            "ashlar.guards.api.rate-limit.per-key=true")
+        .run(context -> {
+          Client client = context.getBean(Client.class);
+
+          assertThat(client.find(new String[] {"ada"})).isEqualTo("found");
+          assertThat(client.find(new String[] {"ada"})).isEqualTo("later");
+          assertThatThrownBy(() -> client.find(new Object()))
+              .hasMessageContaining("needs a toString()");
         });
   }
 }

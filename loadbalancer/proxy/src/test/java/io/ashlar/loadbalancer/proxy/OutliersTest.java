@@ -1,5 +1,15 @@
 package io.ashlar.loadbalancer.proxy;
 
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
+import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
+import java.util.ArrayList;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import io.ashlar.conventions.NettyLeaks;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -19,9 +29,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Passive health checks, and what counts against a server. */
+@ExtendWith(NettyLeaks.class)
 class OutliersTest {
   private static final String CONFIG =
-      "clusters: {a: {endpoints: ['%s', '%s'], %s}}\nroutes: [{cluster: a}]";
+      "clusters: {a: {endpoints: ['%s', '%s'], %s}}\nroutes: [{cluster: a}]\n";
+  private static final String UNHEALTHY = "endpoint_healthy\\{.*} 0";
 
   private volatile String brokenServer = "";
 
@@ -202,6 +214,110 @@ class OutliersTest {
       }
 
       assertThat(a.requests).hasSizeBetween(10, 30);
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void oneBrokenPageDoesNotEjectAServer() throws IOException {
+    String broken = "HTTP/1.1 500 Bug\r\nContent-Length: 0\r\n\r\n";
+    try (Origin first = Origin.of(broken);
+        Origin second = Origin.of(broken);
+        ReverseProxy proxy = Proxies.start(CONFIG, first, second, "")) {
+      for (int i = 0; i < 24; i++) {
+        Proxies.get(proxy, "/bug");
+      }
+      assertThat(Proxies.admin(proxy, "/metrics"))
+          .doesNotContainPattern(UNHEALTHY)
+          .doesNotContainPattern("failures_total\\{.*} [1-9]");
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void serverThatFailsWhereOthersSucceedIsEjected() throws IOException {
+    try (Origin sick = Origin.of(Origin.response(503, ""));
+        Origin well = Origin.named("ok");
+        ReverseProxy proxy = Proxies.start(CONFIG, sick, well, "policy: round-robin")) {
+      for (int i = 0; i < 20; i++) {
+        Proxies.get(proxy, "/");
+      }
+      assertThat(Proxies.admin(proxy, "/status"))
+          .contains("\"reasons\":\"ejected\",\"lastFailure\":\"status 503\"");
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void quietEventStreamsDoNotEjectAServer() throws IOException {
+    String events = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\ndata: welcome\n\n";
+    try (Origin first = Origin.of(events);
+        Origin second = Origin.of(events);
+        ReverseProxy proxy = Proxies.start("timeout: 100ms\n" + CONFIG, first, second, "")) {
+      List<Client> tabs = new ArrayList<>();
+      for (int i = 0; i < 12; i++) {
+        tabs.add(new Client(proxy.address()).get("/events"));
+      }
+      Proxies.awaitCause(proxy, "stream-timeout", 12);
+      assertThat(Proxies.admin(proxy, "/metrics")).doesNotContainPattern(UNHEALTHY);
+      for (Client tab : tabs) {
+        tab.close();
+      }
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void equalServersShareSequentialRequests() throws IOException {
+    try (Origin first = Origin.named("a");
+        Origin second = Origin.named("b");
+        ReverseProxy proxy = Proxies.start(CONFIG, first, second, "")) {
+      for (int i = 0; i < 20; i++) {
+        Proxies.get(proxy, "/");
+      }
+      assertThat(first.requests).hasSizeBetween(8, 12);
+    }
+  }
+
+  /** Requests that never end held all probes, so the circuit of a healthy server stayed open. */
+  @ParameterizedTest
+  @CsvSource({"GET /tunnel, Upgrade: tcp", "GET /events, Accept: */*", "POST /, Content-Length: 9"})
+  @Tag("ci")
+  void longRequestsDoNotKeepACircuitOpen(String start, String field) throws IOException {
+    AtomicLong nanos = new AtomicLong();
+    UnaryOperator<String> server =
+        request ->
+            request.startsWith("GET /tunnel")
+                ? "HTTP/1.1 101 Go\r\nUpgrade: tcp\r\n\r\n"
+                : request.startsWith("GET /events")
+                    ? "HTTP/1.1 200 OK\r\n\r\n"
+                    : Origin.response(request.startsWith("GET /fail") ? 503 : 200, "");
+    String yaml =
+        """
+        timeout: none
+        tunnelTimeout: none
+        clusters: {a: {endpoints: '%s', responseTimeout: none, ejection: {duration: 1ms, failureRate: 0.5}}}
+        routes: [{cluster: a}]
+        """;
+    try (Origin origin = Origin.responding(server);
+        ReverseProxy proxy = ReverseProxy.start(Proxies.yaml(yaml, origin), Map.of(), nanos::get)) {
+      for (int i = 0; i < 10; i++) {
+        Proxies.get(proxy, "/fail");
+      }
+      // The circuit has the real clock, and admits three probes after a millisecond.
+      // At this failure rate, one successful probe does not close it yet.
+      await().until(() -> Proxies.get(proxy, "/").startsWith("HTTP/1.1 200"));
+      try (Client probe = new Client(proxy.address())) {
+        probe.request(start, "Connection: upgrade", field);
+        Proxies.awaitAdmin(proxy, "/status", "\"inFlight\":1");
+
+        await()
+            .untilAsserted(() -> {
+              nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+              assertThat(Proxies.admin(proxy, "/status")).contains("\"inFlight\":0");
+            });
+        assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 200");
+      }
     }
   }
 }

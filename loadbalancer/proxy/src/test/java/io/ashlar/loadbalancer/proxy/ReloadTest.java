@@ -1,5 +1,19 @@
 package io.ashlar.loadbalancer.proxy;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Tag;
+import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.List;
+import java.util.ArrayList;
+import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -148,6 +162,52 @@ class ReloadTest {
       proxy.reload(Proxies.yaml("rateLimit: 1000/s\nroutes: [{respond: 202}]"));
 
       assertThat(Proxies.get(proxy, "/")).startsWith("HTTP/1.1 202");
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void failedReloadChangesNothingAndLaterReloadsWork(@TempDir Path folder) throws IOException {
+    String yaml =
+        "listen: 127.0.0.1:0\nadmin: none\nwarmUp: 0s\nclusters: {a: {endpoints: '%s'}, b: {%s}}\nroutes: [{cluster: a}]";
+    Path file = folder.resolve("lb.yaml");
+    try (Origin old = Origin.named("old");
+        Origin next = Origin.named("new");
+        ReverseProxy proxy =
+            ReverseProxy.start(
+                ProxyConfig.parse("lb", yaml.formatted(old, "endpoints: '127.0.0.1:1'")))) {
+      ConfigWatch watch = new ConfigWatch(file, proxy);
+      for (String mistake : List.of("endpoints: '127.0.0.1:1', check: health", "source: missing")) {
+        Files.writeString(file, yaml.formatted(next, mistake));
+        watch.check(false);
+        assertThat(Proxies.get(proxy, "/")).endsWith("old");
+      }
+      Files.writeString(file, yaml.formatted(next, "endpoints: '127.0.0.1:1'"));
+      watch.check(false);
+      assertThat(Proxies.get(proxy, "/")).endsWith("new");
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void reloadKeepsTheHealthOfServers() throws IOException {
+    String twoServers = "clusters: {a: {endpoints: ['%s', '%s'], %s}}\nroutes: [{cluster: a}]\n";
+    try (Origin sick = Origin.of(Origin.response(503, ""));
+        Origin well = Origin.named("ok");
+        ReverseProxy proxy =
+            Proxies.start(twoServers, sick, well, "check: {path: /, interval: 20ms, timeout: 1m}")) {
+      Proxies.awaitAdmin(proxy, "/status", "probe failed");
+
+      proxy.reload(
+          Proxies.yaml(
+              twoServers,
+              sick,
+              well,
+              "check: {path: /other, timeout: 1m}, slowStart: 1s, ejection: {window: 20}, maxRequests: 5"));
+
+      for (int i = 0; i < 10; i++) {
+        assertThat(Proxies.get(proxy, "/")).endsWith("ok");
+      }
     }
   }
 }

@@ -30,8 +30,8 @@ import javax.cache.integration.CacheWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Loaders, writers, processors and listeners that use the cache themselves, or fail. */
-class EverydayTroubleTest {
+/** A cache with a loader and a writer, whose callbacks may use the cache themselves, or fail. */
+class ReadAndWriteThroughTest {
   private final CacheManager manager =
       Caching.getCachingProvider().getCacheManager(URI.create("test:" + UUID.randomUUID()), null);
   private final Map<String, Object> store = new HashMap<>();

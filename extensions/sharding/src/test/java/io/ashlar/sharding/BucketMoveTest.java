@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("ci")
 @Timeout(300)
-class MoveTroubleTest {
+class BucketMoveTest {
   private static final String GRANTS =
       "create role app login replication password 'secret'; grant pg_create_subscription, pg_read_all_stats to app;"
           + " grant set on parameter session_replication_role to app";

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(300)
 @Tag("ci")
-class TransactionTroubleTest {
+class SagaTest {
   private static final Bank BANK = new Bank();
   private static final LocalAction DEBIT = (connection, call) -> add(connection, -30, 0);
   private static final LocalAction REFUND = (connection, call) -> add(connection, 30, 0);

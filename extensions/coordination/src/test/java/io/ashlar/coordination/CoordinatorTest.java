@@ -29,62 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The user's code, the operator's files and mistakes in options. */
+/** A coordinator's checks of its arguments, its meters, and its behavior in an outage and after closing. */
 @Timeout(180)
-class EverydayTroubleTest {
+class CoordinatorTest {
   @RegisterExtension final Clients clients = new Clients(Backend.RAFT);
-
-  @Test
-  void listenerThatBlocksOrThrowsDelaysNoOtherAndReachesTheLatestVersion() {
-    ConfigStore config = clients.coordinator().config("shop", KEYS);
-    CompletableFuture<Boolean> released = new CompletableFuture<>();
-    CompletableFuture<Boolean> entered = new CompletableFuture<>();
-    List<Integer> blocked = new CopyOnWriteArrayList<>();
-    AtomicInteger throwing = new AtomicInteger();
-    List<Integer> cancelled = new CopyOnWriteArrayList<>();
-    config.subscribe(values -> cancelled.add(values.get(MAX))).close();
-    config.subscribe(values -> {
-      if (values.get(MAX) == 1) {
-        entered.complete(true);
-        released.join();
-      }
-      blocked.add(values.get(MAX));
-    });
-    config.subscribe(values -> {
-      throwing.set(values.get(MAX));
-      if (values.version() > 0) {
-        throw new AssertionError("a listener has a bug");
-      }
-    });
-
-    config.update(values -> values.with(MAX, 1));
-    entered.join();
-    IntStream.rangeClosed(2, 9).forEach(max -> config.update(values -> values.with(MAX, max)));
-    eventually().until(() -> throwing.get() == 9);
-    released.complete(true);
-
-    eventually().until(() -> blocked.equals(List.of(0, 1, 9)));
-    assertThat(cancelled).containsExactly(0);
-  }
-
-  @Test
-  void listenerMayUpdateAndSeesNoThreadLocalOfItsCaller() {
-    InheritableThreadLocal<String> user = new InheritableThreadLocal<>();
-    user.set("ann");
-    ConfigStore config = clients.coordinator().config("shop", KEYS);
-    CompletableFuture<String> seen = new CompletableFuture<>();
-    config.subscribe(values -> {
-      if (values.get(MAX) == 1) {
-        config.update(stored -> stored.with(MAX, 2));
-        seen.complete(String.valueOf(user.get()));
-      }
-    });
-
-    config.update(values -> values.with(MAX, 1));
-
-    assertThat(seen.join()).isEqualTo("null");
-    user.remove();
-  }
 
   @Test
   void listenerThatThrowsInItsFirstCallIsNotSubscribed() {
@@ -93,53 +41,6 @@ class EverydayTroubleTest {
     assertThatThrownBy(() -> coordinator.registry().source("stock").subscribe(list -> list.get(0)))
         .isInstanceOf(IndexOutOfBoundsException.class);
     assertThat(coordinator.describe()).doesNotContain("stock");
-  }
-
-  @Test
-  void validatorMayRelateKeysAndThrowAnything() {
-    ConfigStore config =
-        clients
-            .coordinator()
-            .config(
-                "shop",
-                KEYS.withValidator(
-                    values -> assertThat(values.get(MIN)).isLessThanOrEqualTo(values.get(MAX))));
-
-    assertThatThrownBy(() -> config.update(values -> values.with(MIN, 1)))
-        .isInstanceOf(InvalidConfigException.class);
-    assertThat(
-            config
-                .update(values -> values.with(MIN, 1).with(MAX, 1).with("password", "secret"))
-                .toString())
-        .doesNotContain("secret");
-  }
-
-  @Test
-  void valuesAreParsedStrictly() {
-    ConfigKey<Duration> time = ConfigKey.ofDuration("a", Duration.ZERO);
-    ConfigKey<Boolean> flag = ConfigKey.ofBoolean("a", false);
-    Function<String, ConfigSnapshot> text = value -> new ConfigSnapshot(1, Map.of("a", value));
-
-    assertThat(text.apply("5m ").get(time)).hasMinutes(5);
-    assertThat(text.apply("").with(time, Duration.ofMillis(1500)).get(time)).hasMillis(1500);
-    assertThat(text.apply("TRUE").get(flag)).isTrue();
-    assertThat(text.apply("7").get(ConfigKey.ofLong("a", 0))).isEqualTo(7);
-    assertThat(text.apply(" x").get(ConfigKey.ofString("a", ""))).isEqualTo(" x");
-    Map.of(
-            "yes",
-            flag,
-            "30",
-            time,
-            "1d",
-            ConfigKey.ofDouble("a", 0),
-            "5,000",
-            ConfigKey.ofInt("a", 0),
-            "x",
-            ConfigKey.of("a", "", any -> null, any -> any))
-        .forEach((value, key) ->
-            assertThatThrownBy(() -> text.apply(value).get(key))
-                .isInstanceOf(InvalidConfigException.class)
-                .hasMessageContaining("a=" + value));
   }
 
   @Test

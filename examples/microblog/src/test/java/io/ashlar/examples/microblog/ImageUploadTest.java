@@ -1,0 +1,108 @@
+package io.ashlar.examples.microblog;
+
+import static io.ashlar.examples.microblog.RunningSite.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.microblog.RunningSite.User;
+import io.ashlar.examples.microblog.image.Images;
+import io.ashlar.examples.microblog.lab.Landscapes;
+import io.ashlar.examples.microblog.node.Gateway;
+import io.ashlar.examples.microblog.node.Instance;
+import io.ashlar.examples.microblog.node.Operations;
+import io.ashlar.examples.microblog.platform.Hashes;
+import io.ashlar.examples.microblog.platform.Shards;
+import io.ashlar.kv.Bucket;
+import java.net.CookieManager;
+import java.net.Socket;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Images, as a browser uploads and fetches them. */
+@ExtendWith(RunningSite.Shared.class)
+class ImageUploadTest {
+
+  @Test
+  void imageIsStoredOnceServedInThreeSizesAndGoneWithItsLastPost(RunningSite site)
+      throws Exception {
+    User ada = site.signUp("ada");
+    byte[] file = Landscapes.draw(1);
+    Browser browser = new Browser(site.url);
+
+    JsonNode first = site.client.upload(ada.token(), "", "k1", file).join();
+    JsonNode second = site.client.upload(ada.token(), "again", "k2", file).join();
+
+    String hash = Hashes.of(file);
+    String folder = "/images/" + hash;
+    assertThat(List.of(first, second)).allMatch(reply -> reply.get("image").asText().equals(hash));
+    Bucket<String, byte[]> sizes = site.store.bucket("sizes", String.class, byte[].class);
+    eventually(() ->
+        assertThat(sizes.get(hash + "/LARGE"))
+            .as("the event resizes it before any request")
+            .isNotNull());
+    for (var size : Map.of("small", 240, "medium", 720, "large", 1_000).entrySet()) {
+      assertThat(
+              ImageIO.read(site.url.resolve(folder + "/" + size.getKey() + ".jpg").toURL())
+                  .getWidth())
+          .isEqualTo(size.getValue());
+    }
+    assertThat(
+            browser
+                .get(folder + "/small.jpg", "If-None-Match", "\"a\", W/\"" + hash + '"')
+                .statusCode())
+        .isEqualTo(304);
+    assertThat(browser.get(folder + "/original.jpg").statusCode()).isEqualTo(404);
+
+    ada.send("/users/" + ada.name() + "/posts/" + first.get("id").asText() + "/delete");
+    site.services.images().collect(Instant.MAX);
+    site.rpc.service(Operations.class).purgeImages();
+    assertThat(browser.get(folder + "/small.jpg").statusCode()).isEqualTo(200);
+
+    ada.send("/users/" + ada.name() + "/posts/" + second.get("id").asText() + "/delete");
+    eventually(() -> assertThat(browser.get(folder + "/small.jpg").statusCode()).isEqualTo(404));
+    site.services.images().collect(Instant.EPOCH);
+    assertThat(sizes.get(hash + "/SMALL")).as("a recent upload may still get its post").isNotNull();
+    site.services.images().collect(Instant.MAX);
+    assertThat(sizes.get(hash + "/SMALL")).isNull();
+  }
+
+  @Test
+  void oversizedAndMalformedUploadsAreExplainedAndPostNothing(RunningSite site)
+      throws SQLException {
+    User ada = site.signUp("ada");
+    Map<String, byte[]> uploads =
+        Map.of(
+            "413 {\"error\":\"The image is too large. The limit is 5 MB", new byte[8_000_000],
+            "The limit is 5 MB", new byte[Images.MAX_BYTES + 1],
+            "no JPEG, PNG or GIF", "<svg onload='alert(1)'/>".getBytes(UTF_8),
+            "415", new byte[0],
+            "damaged or incomplete", Arrays.copyOf(Landscapes.draw(2), 5_000));
+
+    uploads.forEach((reason, file) ->
+        assertThatThrownBy(site.client.upload(ada.token(), "text", "k", file)::join)
+            .hasMessageContaining(reason));
+    assertThat(ada.feed()).isEmpty();
+  }
+}
