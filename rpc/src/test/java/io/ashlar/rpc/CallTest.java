@@ -1,5 +1,39 @@
 package io.ashlar.rpc;
 
+import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Tag;
+import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Deque;
+import java.util.ArrayDeque;
+import java.security.KeyStore;
+import java.net.URLClassLoader;
+import java.net.URL;
+import java.net.ConnectException;
+import java.lang.ref.WeakReference;
+import io.netty.pkitesting.X509Bundle;
+import io.netty.pkitesting.CertificateBuilder;
+import io.ashlar.testkit.process.FreePorts;
+import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.Tls;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.Level;
+import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.ashlar.rpc.Resources.patient;
+import io.ashlar.rpc.Resources.Task;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -592,5 +626,18 @@ class CallTest {
     RpcServerBuilder second = RpcServer.builder().port(server.port()).service(Echo.class, handler);
 
     assertThatThrownBy(second::build).hasMessageContaining(String.valueOf(server.port()));
+  }
+
+  interface Untyped {
+    @SuppressWarnings("rawtypes")
+    CompletableFuture start();
+  }
+
+  /** The method counted as void, so its result arrived as null. */
+  @Test
+  @Tag("ci")
+  void futureWithoutATypeArgumentIsRejected() {
+    assertThatThrownBy(() -> RpcServer.builder().service(Untyped.class, () -> null))
+        .hasMessageContaining("needs a type argument");
   }
 }

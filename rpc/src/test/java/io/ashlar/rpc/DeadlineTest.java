@@ -1,5 +1,35 @@
 package io.ashlar.rpc;
 
+import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.Timeout;
+import java.util.stream.Stream;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Deque;
+import java.util.ArrayDeque;
+import java.security.KeyStore;
+import java.net.URLClassLoader;
+import java.net.URL;
+import java.net.Socket;
+import java.net.ConnectException;
+import java.lang.ref.WeakReference;
+import java.io.IOException;
+import io.netty.pkitesting.X509Bundle;
+import io.netty.pkitesting.CertificateBuilder;
+import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.Tls;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.Level;
+import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.ashlar.rpc.Resources.patient;
+import io.ashlar.rpc.Resources.Task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -406,5 +436,18 @@ class DeadlineTest {
     Awaitility.await().until(() -> worker.results.size() == 1);
     worker.results.remove().complete("served");
     assertThat(early.join()).isEqualTo("served");
+  }
+
+  @Test
+  @Tag("ci")
+  @Timeout(60)
+  void methodHasItsOwnTimeout() {
+    RpcServer server =
+        resources.serve(() -> Duration.ofNanos(Deadline.current().leftNanos()).toHours() + " h");
+    RpcClientBuilder builder =
+        patient()
+            .timeoutOf(method -> method.getName().equals("run") ? Duration.ofMinutes(150) : null);
+
+    assertThat(resources.connect(server, builder).service(Task.class).run()).isEqualTo("2 h");
   }
 }

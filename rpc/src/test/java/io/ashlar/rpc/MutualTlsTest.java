@@ -1,5 +1,43 @@
 package io.ashlar.rpc;
 
+import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Tag;
+import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.util.List;
+import java.util.Deque;
+import java.util.ArrayDeque;
+import java.time.Duration;
+import java.security.KeyStore;
+import java.net.URLClassLoader;
+import java.net.URL;
+import java.net.Socket;
+import java.net.ConnectException;
+import java.lang.ref.WeakReference;
+import java.io.IOException;
+import io.ashlar.testkit.process.FreePorts;
+import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.network.codec.CompactCodec;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.Level;
+import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.ashlar.rpc.Resources.patient;
+import io.ashlar.rpc.Resources.Task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.network.TcpTransport;
@@ -13,6 +51,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The TLS setup of the operations page, with certificates that Netty generates. */
 class MutualTlsTest {
+  @RegisterExtension final Resources resources = new Resources();
+
   interface Identity {
     String whoAmI();
   }
@@ -49,5 +89,43 @@ class MutualTlsTest {
             RpcClient.builder().transport(transport).address("localhost", server.port()).build()) {
       assertThat(client.service(Identity.class).whoAmI()).isEqualTo("CN=node");
     }
+  }
+
+  @Test
+  @Tag("ci")
+  @Timeout(60)
+  void serverWithMutualTlsAnswersProbesAndKeepsItsProcessAlive() throws Exception {
+    X509Bundle own =
+        new CertificateBuilder()
+            .ecp256()
+            .subject("CN=own")
+            .addSanDnsName("localhost")
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned();
+    KeyStore keys = own.toKeyStore("secret".toCharArray());
+    Tls tls =
+        Tls.ofIdentity(keys, "secret".toCharArray())
+            .withTrust(keys)
+            .withClientAuth(Tls.ClientAuth.REQUIRED);
+    TcpTransport transport = resources.closing(TcpTransport.builder().tls(tls).build());
+    RpcServer server =
+        resources.serve(
+            RpcServer.builder()
+                .transport(transport)
+                .service(Task.class, () -> RpcServer.currentCall().peer().getName()));
+
+    try (Socket probe = new Socket("localhost", server.port())) {
+      probe.getOutputStream().write("GET /health HTTP/1.1\r\n\r\n".getBytes(UTF_8));
+      assertThat(probe.getInputStream().readAllBytes()).asString(UTF_8).startsWith("HTTP/1.1 200");
+    }
+    assertThat(resources.connect(server, patient().tls(tls)).service(Task.class).run()).isEqualTo("CN=own");
+    assertThat(Thread.getAllStackTraces().keySet())
+        .anyMatch(
+            thread -> !thread.isDaemon() && thread.getName().contains("-" + server.port() + "-"));
+    assertThatThrownBy(() -> resources.connect(server, patient().tls(tls).transport(transport)))
+        .hasMessageContaining("both set");
+    assertThatThrownBy(
+            RpcServer.builder().service(Task.class, () -> "").tls(tls).transport(transport)::build)
+        .hasMessageContaining("both set");
   }
 }

@@ -1,0 +1,113 @@
+package io.ashlar.rpc;
+
+import io.ashlar.rpc.Resources.Task;
+import static io.ashlar.rpc.Resources.patient;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.network.TcpTransport;
+import io.ashlar.network.Tls;
+import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.resilience.Outcome;
+import io.ashlar.testkit.process.FreePorts;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.slf4j.LoggerFactory;
+
+/** Calls of a client whose connection is not ready. */
+@Timeout(60)
+@Tag("ci")
+class ConnectionTest {
+  @RegisterExtension final Resources resources = new Resources();
+
+  @Test
+  void failFastWaitsForTheFirstConnectionButNotForAServerThatIsDown() {
+    RpcServer server = resources.serve(() -> "ok");
+    RpcClientBuilder builder = RpcClient.builder().timeout(Duration.ofHours(1)).failFast();
+    assertThat(resources.connect(server, builder).service(Task.class).run()).isEqualTo("ok");
+
+    server.close();
+
+    assertThatThrownBy(resources.connect(server, builder).service(Task.class)::run)
+        .hasMessageContaining("UNAVAILABLE: no connection");
+  }
+
+  /** A slow log holds the client between checking a new connection and publishing it. */
+  @Test
+  void clientReconnectsIfAConnectionEndsWhileItBecomesReady() {
+    int port = FreePorts.next();
+    RpcServerBuilder servers =
+        RpcServer.builder().port(port).drainTime(Duration.ZERO).service(Task.class, () -> "done");
+    CompletableFuture<Void> failed = new CompletableFuture<>();
+    CompletableFuture<Void> connected = new CompletableFuture<>();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    UnsynchronizedAppenderBase<ILoggingEvent> slowLog =
+        new UnsynchronizedAppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            if (event.getFormattedMessage().matches("no connection with \\S+:" + port + " .*")) {
+              failed.complete(null);
+            } else if (event.getFormattedMessage().matches("connected with \\S+:" + port + " .*")) {
+              connected.complete(null);
+              released.join();
+            }
+          }
+        };
+    slowLog.start();
+    Logger logger = (Logger) LoggerFactory.getLogger("io.ashlar.rpc.client.EndpointLink");
+    logger.setLevel(Level.INFO);
+    logger.addAppender(slowLog);
+    try {
+      TcpTransport transport = resources.closing(TcpTransport.builder().threads(8).build());
+      RpcClient client =
+          resources.closing(patient().transport(transport).address("localhost", port).build());
+      failed.join();
+      RpcServer first = resources.serve(servers);
+      connected.join();
+      first.close();
+      released.complete(null);
+
+      resources.serve(servers);
+
+      await()
+          .atMost(Duration.ofSeconds(50))
+          .ignoreExceptions()
+          .until(() -> client.service(Task.class).run().equals("done"));
+    } finally {
+      released.complete(null);
+      logger.detachAppender(slowLog);
+      logger.setLevel(null);
+    }
+  }
+}

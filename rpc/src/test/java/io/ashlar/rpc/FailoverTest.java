@@ -1,0 +1,171 @@
+package io.ashlar.rpc;
+
+import io.ashlar.rpc.SimulatedCluster.Store;
+import static io.ashlar.rpc.SimulatedCluster.PORT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointFeed;
+import io.ashlar.loadbalancer.policy.Policies;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.HandlerFactory;
+import io.ashlar.network.Transport;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.simulation.SimulatedTransport;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.retry.RetryBudget;
+import io.ashlar.rpc.wire.FrameLayout;
+import io.ashlar.rpc.wire.Preface;
+import io.ashlar.testkit.simulation.CrashKind;
+import io.ashlar.testkit.simulation.SimulatedNode;
+import io.ashlar.testkit.simulation.Simulation;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Servers that fail, join, leave or respond slowly, in virtual time. */
+class FailoverTest {
+  private final SimulatedCluster cluster = new SimulatedCluster();
+  private final Simulation simulation = cluster.simulation;
+
+  /** A machine without power resets no connection: only the keep-alive notices its end. */
+  @Test
+  void callsSucceedWithFewRetriesWhileOneOfThreeServersIsGone() {
+    cluster.startThree(options -> options.keepAlive(Duration.ofMillis(300)));
+    simulation
+        .executor()
+        .schedule(
+            () -> simulation.node("b").crash(CrashKind.POWER_LOSS), 500, TimeUnit.MILLISECONDS);
+
+    cluster.callFor(Duration.ofSeconds(60), true);
+
+    assertThat(cluster.calls).allSatisfy(call -> assertThat(call).isCompleted());
+    double perCall = (double) cluster.attempts() / cluster.calls.size();
+    System.out.printf("%.3f attempts per call%n", perCall);
+    assertThat(perCall).isGreaterThan(1.0).isLessThanOrEqualTo(1.10);
+  }
+
+  @Test
+  void newServerGetsItsShareWithoutARestartOfTheClient() {
+    cluster.startThree(options -> options);
+    cluster.callFor(Duration.ofSeconds(1), false);
+    cluster.startServer("d");
+    simulation.runFor(Duration.ofSeconds(1));
+    cluster.publish("a", "b", "c", "d");
+    cluster.executions.clear();
+
+    cluster.callFor(Duration.ofSeconds(4), false);
+
+    assertThat(cluster.executions.get("d")).isBetween(90, 110);
+    assertThat(cluster.calls).allSatisfy(call -> assertThat(call).isCompleted());
+  }
+
+  @Test
+  void removedServerGetsNoFurtherCalls() {
+    cluster.startThree(options -> options);
+    cluster.callFor(Duration.ofSeconds(1), false);
+    cluster.publish("a", "c");
+    simulation.runFor(Duration.ofMillis(100));
+    cluster.executions.clear();
+
+    cluster.callFor(Duration.ofSeconds(1), false);
+
+    assertThat(cluster.executions).containsOnlyKeys("a", "c");
+    assertThat(cluster.client.describe()).doesNotContain("b at");
+  }
+
+  /** Its registry forgets a server before the server has finished its work. */
+  @Test
+  void callsToARemovedServerStillEnd() {
+    cluster.startThree(options -> options);
+    cluster.delayMillis.putAll(Map.of("a", 5_000, "b", 5_000, "c", 5_000));
+    Store store = cluster.client.service(Store.class);
+    clientNode
+        .executor()
+        .execute(() -> {
+          for (int i = 0; i < 9; i++) {
+            cluster.calls.add(store.write(i));
+          }
+        });
+    simulation.runFor(Duration.ofSeconds(1));
+    cluster.publish("a", "c");
+
+    simulation.runFor(Duration.ofSeconds(6));
+
+    assertThat(cluster.calls).hasSize(9).allSatisfy(call -> assertThat(call).isCompleted());
+    assertThat(cluster.calls).anyMatch(call -> call.join().equals("b"));
+  }
+
+  @Test
+  void hedgeGoesToAnotherServer() {
+    cluster.startThree(options ->
+        options.hedge(hedge ->
+            hedge
+                .after(Duration.ofMillis(50))
+                .budget(
+                    RetryBudget.builder()
+                        .perSuccess(1)
+                        .capacity(1_000)
+                        .oneFreeEvery(Duration.ZERO)
+                        .build())));
+    cluster.delayMillis.put("b", 1_000);
+
+    cluster.callFor(Duration.ofSeconds(3), true);
+
+    assertThat(cluster.calls).allSatisfy(call -> assertThat(call).isCompleted());
+    assertThat(cluster.calls).noneMatch(call -> call.join().equals("b"));
+    assertThat(cluster.executions.get("b")).isPositive();
+  }
+
+  @Test
+  void hedgedCallsAreAlsoRetried() {
+    cluster.startThree(options -> options.hedge(hedge -> hedge.after(Duration.ofSeconds(1))));
+    cluster.delayMillis.putAll(Map.of("a", 50, "b", 50, "c", 50));
+    simulation
+        .executor()
+        .schedule(
+            () -> simulation.node("b").crash(CrashKind.PROCESS_KILL), 500, TimeUnit.MILLISECONDS);
+
+    cluster.callFor(Duration.ofSeconds(1), true);
+
+    assertThat(cluster.calls).allSatisfy(call -> assertThat(call).isCompleted());
+  }
+
+  @Test
+  void callsThatMayHaveBeenExecutedAreNotRetried() {
+    cluster.startThree(options -> options);
+    cluster.delayMillis.putAll(Map.of("a", 500, "b", 500, "c", 500));
+    Store store = cluster.client.service(Store.class);
+    clientNode
+        .executor()
+        .execute(() -> {
+          for (int i = 0; i < 30; i++) {
+            cluster.calls.add(store.write(i));
+          }
+        });
+    simulation.runFor(Duration.ofMillis(100));
+    simulation.node("a").crash(CrashKind.PROCESS_KILL);
+    simulation.runFor(Duration.ofSeconds(5));
+
+    assertThat(cluster.calls.stream().filter(CompletableFuture::isCompletedExceptionally)).hasSize(10);
+    assertThat(cluster.calls.stream().filter(CompletableFuture::isCompletedExceptionally))
+        .allSatisfy(call ->
+            assertThat(call)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .havingCause()
+                .withMessageContaining("maybe executed"));
+    assertThat(cluster.executions.values().stream().mapToInt(Integer::intValue).sum()).isEqualTo(30);
+  }
+}

@@ -1,0 +1,218 @@
+package io.ashlar.rpc;
+
+import io.ashlar.rpc.SimulatedCluster.Store;
+import static io.ashlar.rpc.SimulatedCluster.PORT;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointFeed;
+import io.ashlar.loadbalancer.policy.Policies;
+import io.ashlar.network.ConnectionHandler;
+import io.ashlar.network.HandlerFactory;
+import io.ashlar.network.Transport;
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.simulation.SimulatedTransport;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.retry.RetryBudget;
+import io.ashlar.rpc.wire.FrameLayout;
+import io.ashlar.rpc.wire.Preface;
+import io.ashlar.testkit.simulation.CrashKind;
+import io.ashlar.testkit.simulation.SimulatedNode;
+import io.ashlar.testkit.simulation.Simulation;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Connections that are idle, old or broken, in virtual time. */
+class KeepAliveTest {
+  private final SimulatedCluster cluster = new SimulatedCluster();
+  private final Simulation simulation = cluster.simulation;
+  private final List<Duration> ends = new ArrayList<>();
+
+  /** The connection was forgotten by everything between the two sides, without a reset. */
+  @Test
+  void firstCallAfterALongIdlePeriodSucceeds() {
+    cluster.startServer("a");
+    cluster.startClient(options -> options);
+    simulation.runFor(Duration.ofSeconds(1));
+    cluster.publish("a");
+    cluster.callFor(Duration.ofSeconds(1), false);
+    simulation.node("a").crash(CrashKind.POWER_LOSS);
+    simulation.node("a").restart();
+    simulation.runFor(Duration.ofHours(8));
+    cluster.calls.clear();
+
+    cluster.callFor(Duration.ofMillis(10), false);
+
+    assertThat(cluster.calls).hasSize(1).allSatisfy(call -> assertThat(call).isCompleted());
+  }
+
+  /** So the first call after a quiet time need not spend its deadline on a check. */
+  @Test
+  void deadConnectionIsReplacedWhileNoCallIsMade() {
+    cluster.startServer("a");
+    cluster.startClient(options -> options.keepAlive(Duration.ofSeconds(1)));
+    simulation.runFor(Duration.ofSeconds(1));
+    cluster.publish("a");
+    cluster.callFor(Duration.ofMillis(10), false);
+    simulation.runFor(Duration.ofSeconds(10));
+    assertThat(cluster.connects).hasSize(1);
+
+    simulation.node("a").crash(CrashKind.POWER_LOSS);
+    simulation.node("a").restart();
+    simulation.runFor(Duration.ofSeconds(10));
+
+    assertThat(cluster.connects).hasSize(2);
+  }
+
+  @Test
+  void oldConnectionsAreReplacedWithoutFailedCalls() {
+    cluster.startThree(options -> options.maxAge(Duration.ofSeconds(10)).keepAlive(Duration.ofMillis(200)));
+
+    cluster.callFor(Duration.ofSeconds(60), false);
+
+    assertThat(cluster.calls).allSatisfy(call -> assertThat(call).isCompleted());
+    assertThat(cluster.connects).hasSizeBetween(15, 25);
+    assertThat(cluster.connects.subList(3, 6)).as("not all at a time").doesNotHaveDuplicates();
+  }
+
+  /** One side of a connection without the client's code. Notes when the connection ends. */
+  private class RawHandler implements ConnectionHandler {
+    @Override
+    public void onRead(ByteBuffer bytes) {}
+
+    @Override
+    public void onClosed(IOException cause) {
+      ends.add(simulation.elapsed());
+    }
+  }
+
+  private void connect(String server, HandlerFactory handlers) {
+    simulation.addNode(
+        "raw",
+        node ->
+            SimulatedTransport.of(node)
+                .connect(InetSocketAddress.createUnresolved(server, PORT), handlers));
+  }
+
+  @Test
+  void silentConnectionEndsAfterFiveSeconds() {
+    cluster.startServer("a");
+    connect("a", connection -> new RawHandler());
+
+    simulation.runFor(Duration.ofSeconds(10));
+
+    assertThat(ends).hasSize(1);
+    assertThat(ends.get(0)).isBetween(Duration.ofSeconds(5), Duration.ofMillis(5_500));
+  }
+
+  interface Archive {
+    String page();
+  }
+
+  /** Returns the beginning of a connection, with the only method. */
+  private static ByteOutput handshake(String method) {
+    ByteOutput frames = new ByteOutput(100);
+    byte[] preface = Preface.of(1 << 22, 10).encode();
+    frames.writeBytes(preface, 0, preface.length);
+    frames.writeInt((2 + method.length()) << 8 | FrameLayout.METHOD);
+    frames.writeBytes(new byte[7], 0, 7);
+    frames.writeText(method);
+    return frames;
+  }
+
+  /** Returns a call without arguments that may take four minutes. */
+  private static ByteOutput request(int stream) {
+    ByteOutput frame = new ByteOutput(15);
+    frame.writeInt(5 << 8 | FrameLayout.REQUEST);
+    frame.writeByte(0);
+    frame.writeByte(1);
+    frame.writeInt(stream);
+    frame.writeByte(0);
+    frame.writeInt(0xFFFFFF7F);
+    return frame;
+  }
+
+  /** A suspended process keeps its connections, and with them the memory of its servers. */
+  @Test
+  void clientThatReadsNoResponsesIsDisconnected() {
+    AtomicReference<RpcServer> archive = new AtomicReference<>();
+    simulation.addNode(
+        "archive",
+        node ->
+            archive.set(
+                RpcServer.builder()
+                    .transport(SimulatedTransport.of(node))
+                    .listenAddress(InetSocketAddress.createUnresolved("archive", PORT))
+                    .ticker(node.clock().ticker())
+                    .nonBlocking()
+                    .service(Archive.class, () -> "a".repeat(1_000_000))
+                    .build()));
+    connect(
+        "archive",
+        connection ->
+            new RawHandler() {
+              @Override
+              public void onOpen() {
+                connection.pauseReading();
+                send(handshake(Archive.class.getName() + "/page"));
+                for (int i = 1; i <= 5; i++) {
+                  ByteOutput request = request(i);
+                  connection.executor().schedule(() -> send(request), i, TimeUnit.SECONDS);
+                }
+              }
+
+              private void send(ByteOutput bytes) {
+                connection.write(bytes.array(), 0, bytes.size());
+                connection.flush();
+              }
+            });
+
+    simulation.runFor(Duration.ofSeconds(60));
+    assertThat(archive.get().engine().connections()).hasSize(1);
+    simulation.runFor(Duration.ofSeconds(10));
+
+    assertThat(archive.get().engine().connections()).isEmpty();
+  }
+
+  /**
+   * It accepts connections, sends its preface, and ends them: only responses to calls are a
+   * success.
+   */
+  @Test
+  void brokenServerDoesNotGetANewConnectionEveryFewMilliseconds() {
+    simulation.addNode(
+        "broken",
+        node ->
+            SimulatedTransport.of(node)
+                .listen(
+                    InetSocketAddress.createUnresolved("broken", PORT),
+                    connection ->
+                        new RawHandler() {
+                          @Override
+                          public void onRead(ByteBuffer bytes) {
+                            bytes.position(bytes.limit());
+                            byte[] preface = Preface.of(1 << 20, 10).encode();
+                            connection.write(preface, 0, preface.length);
+                            connection.close();
+                          }
+                        }));
+    cluster.startClient(options -> options);
+    simulation.runFor(Duration.ofSeconds(1));
+    cluster.publish("broken");
+
+    simulation.runFor(Duration.ofSeconds(60));
+
+    assertThat(cluster.connects).hasSizeBetween(10, 40);
+  }
+}
