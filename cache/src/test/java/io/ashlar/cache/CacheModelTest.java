@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Random operations, compared with a model that is trivially right: a {@link LinkedHashMap} in
  * access order and a loop. After each operation: same result, same removals, same counts, sound
- * structure. A failure names its seed; {@code -Dashlar.cache.seed=N} runs that one alone.
+ * structure. A failure names its seed; {@code -Dashlar.seed=N} runs that one alone.
  */
 class CacheModelTest {
   private static final int OPERATIONS = 400;
@@ -133,7 +134,7 @@ class CacheModelTest {
     "100, 12, 60, 60",
   })
   void agreesWithTheModel(long maximum, int heaviest, int keys, int hashes) {
-    Seeds.forEach(SEEDS, seed -> run(seed, maximum, heaviest, keys, hashes));
+    SeedRange.select(0, SEEDS).forEach(seed -> run(seed, maximum, heaviest, keys, hashes));
   }
 
   private static void run(long seed, long maximum, int heaviest, int keys, int hashes) {

@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.policy.PolicyFactory;
@@ -74,7 +75,7 @@ class CacheStressTest {
   @ParameterizedTest(name = "LRU: {0}")
   @ValueSource(booleans = {false, true})
   void accountsForEveryValueAndEveryRequest(boolean lru) {
-    Seeds.forEach(ROUNDS, seed -> account(lru, new SplittableRandom(seed)));
+    SeedRange.select(0, ROUNDS).forEach(seed -> account(lru, new SplittableRandom(seed)));
   }
 
   private void account(boolean lru, SplittableRandom seeds) {
@@ -142,7 +143,7 @@ class CacheStressTest {
    */
   @Test
   void losesAndRepeatsNoUpdate() {
-    Seeds.forEach(ROUNDS, seed -> count(new SplittableRandom(seed)));
+    SeedRange.select(0, ROUNDS).forEach(seed -> count(new SplittableRandom(seed)));
   }
 
   private static void count(SplittableRandom seeds) {

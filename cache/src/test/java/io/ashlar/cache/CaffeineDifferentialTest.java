@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The test avoids size evictions, because the two caches choose different victims. Time advances
  * by at least two seconds, because Caffeine does not record timestamps that are within a second of
- * the previous one. A failure names its seed; {@code -Dashlar.cache.seed=N} runs that one alone.
+ * the previous one. A failure names its seed; {@code -Dashlar.seed=N} runs that one alone.
  * This test fails if {@code putIfAbsent} only peeks at the value it finds.
  */
 class CaffeineDifferentialTest {
@@ -39,7 +40,7 @@ class CaffeineDifferentialTest {
   @ParameterizedTest
   @ValueSource(strings = {"for ever", "write", "access", "write and access", "each"})
   void givesTheSameResultsAndCauses(String rule) {
-    Seeds.forEach(SEEDS, seed -> run(seed, rule));
+    SeedRange.select(0, SEEDS).forEach(seed -> run(seed, rule));
   }
 
   private void run(long seed, String rule) {

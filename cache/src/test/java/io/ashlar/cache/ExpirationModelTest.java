@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.policy.PolicyFactory;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Random operations and random time, compared with a map of values and their expiration times. A
- * failure names its seed; {@code -Dashlar.cache.seed=N} runs that one alone.
+ * failure names its seed; {@code -Dashlar.seed=N} runs that one alone.
  */
 class ExpirationModelTest {
   private static final int OPERATIONS = 500;
@@ -86,7 +87,7 @@ class ExpirationModelTest {
   })
   void behavesLikeABoundedMapWithExpiration(
       String policy, String rule, long maximum, int heaviest, int keys) {
-    Seeds.forEach(SEEDS, seed -> run(seed, policy(policy), rule, maximum, heaviest, keys));
+    SeedRange.select(0, SEEDS).forEach(seed -> run(seed, policy(policy), rule, maximum, heaviest, keys));
   }
 
   private static void run(

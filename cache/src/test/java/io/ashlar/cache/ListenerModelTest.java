@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -40,7 +41,7 @@ class ListenerModelTest {
     Level level = log.getLevel();
     log.setLevel(Level.OFF); // failed listeners are expected
     try {
-      Seeds.forEach(Tier.select(40, 400, 50_000), seed -> new Run(seed).play());
+      SeedRange.select(0, Tier.select(40, 400, 50_000)).forEach(seed -> new Run(seed).play());
     } finally {
       log.setLevel(level);
     }

@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -121,7 +122,7 @@ class OverlapModelTest {
     Level level = log.getLevel();
     log.setLevel(Level.OFF); // failed refreshes and listeners are expected
     try {
-      Seeds.forEach(SEEDS, seed -> new Run(seed).play());
+      SeedRange.select(0, SEEDS).forEach(seed -> new Run(seed).play());
     } finally {
       log.setLevel(level);
     }

@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.policy.PolicyFactory;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Checks the invariants that hold with every policy: each removal is reported, nothing is evicted
  * while there is free capacity, and the bound is never exceeded. A failure names its seed; {@code
- * -Dashlar.cache.seed=N} runs that one alone.
+ * -Dashlar.seed=N} runs that one alone.
  */
 class PolicyCacheModelTest {
   private static final int OPERATIONS = 600;
@@ -61,7 +62,7 @@ class PolicyCacheModelTest {
     "SIEVE, 30, 8, 20, 20",
   })
   void isABoundedMap(String policy, long maximum, int heaviest, int keys, int hashes) {
-    Seeds.forEach(SEEDS, seed -> run(seed, policy(policy), maximum, heaviest, keys, hashes));
+    SeedRange.select(0, SEEDS).forEach(seed -> run(seed, policy(policy), maximum, heaviest, keys, hashes));
   }
 
   private static void run(

@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.Tier;
@@ -28,7 +29,7 @@ class WaitCycleModelTest {
 
   @Test
   void rejectsOneCallInEachCycle() {
-    Seeds.forEach(Tier.select(40, 300, 10_000), this::run);
+    SeedRange.select(0, Tier.select(40, 300, 10_000)).forEach(this::run);
 
     assertThat(cycleLengths).contains(1, 2, 3);
   }

@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.loadbalancer.policy.Policies;
@@ -44,7 +45,7 @@ class SwitchUnderLoadTest {
       Future<Integer> switches = threads.submit(this::changeEverything);
       List<Future<Integer>> callers = new ArrayList<>();
       for (int i = 0; i < CALLERS; i++) {
-        callers.add(threads.submit(caller(i)));
+        callers.add(threads.submit(caller(SeedRange.selectOne(0) + i)));
       }
       int wrong = 0;
       for (Future<Integer> caller : callers) {
@@ -124,7 +125,7 @@ class SwitchUnderLoadTest {
   }
 
   /** Returns how often it was sent to an endpoint that drains, or that was never listed. */
-  private Callable<Integer> caller(int seed) {
+  private Callable<Integer> caller(long seed) {
     return () -> {
       SplittableRandom random = new SplittableRandom(seed);
       List<Lease> open = new ArrayList<>();

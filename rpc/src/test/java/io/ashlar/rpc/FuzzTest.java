@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("ci")
 class FuzzTest {
   private static final int SESSIONS =
-      Integer.getInteger("ashlar.rpc.fuzz", Tier.select(500, 5_000, 20_000));
+      Tier.select(500, 5_000, 20_000);
 
   @Seeds(1)
   void damagedMessagesAreRejectedInASmallHeap(long seed) {

@@ -1,12 +1,12 @@
 package io.ashlar.rpc;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
-import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.simulation.SimulationCheck;
 import io.ashlar.testkit.simulation.SimulationResult;
 import io.ashlar.testkit.simulation.SweepResult;
@@ -65,9 +65,11 @@ class RpcSimulationTest {
 
   @Test
   void guaranteesHoldUnderFaults() {
-    SweepResult result =
-        check.sweep(FIRST, Integer.getInteger("ashlar.rpc.seeds", Tier.select(14, 20, 300)));
-    System.out.println(result);
+    sweep(SeedRange.select(FIRST, Tier.select(14, 20, 300)));
+  }
+
+  private void sweep(SeedRange seeds) {
+    System.out.println(check.sweep(seeds.first(), seeds.count()));
   }
 
   /** The same on each JDK. A change of what is sent, or when, changes the number. */
@@ -95,9 +97,9 @@ class RpcSimulationTest {
     System.out.println(check.check(0xab5d0003b377031fL));
   }
 
-  @Seeds(1)
+  @Test
   @Tag("soak")
-  void guaranteesHoldUnderFaultsInALongRun(long seed) {
-    System.out.println(check.sweep(seed, Integer.getInteger("ashlar.rpc.seeds", 10_000)));
+  void guaranteesHoldUnderFaultsInALongRun() {
+    sweep(SeedRange.select(FIRST + 300, 10_000));
   }
 }

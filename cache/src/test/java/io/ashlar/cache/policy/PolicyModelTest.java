@@ -1,5 +1,6 @@
 package io.ashlar.cache.policy;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.Tier;
@@ -18,27 +19,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compares each policy with its textbook implementation on random requests, and checks the policy
- * contract. A failure names its seed; {@code -Dashlar.cache.seed=N} runs that one alone.
+ * contract. A failure names its seed; {@code -Dashlar.seed=N} runs that one alone.
  */
 class PolicyModelTest {
   private static final int SEEDS = Tier.select(30, 150, 5_000);
   private static final int REQUESTS = 600;
-
-  @FunctionalInterface
-  private interface Run {
-    void of(long seed);
-  }
-
-  private static void forEachSeed(Run run) {
-    Long only = Long.getLong("ashlar.cache.seed");
-    for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
-      try {
-        run.of(seed);
-      } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError("seed " + seed + " (-Dashlar.cache.seed=" + seed + ")", e);
-      }
-    }
-  }
 
   static Stream<Arguments> textbooks() {
     return Stream.of(
@@ -58,7 +43,7 @@ class PolicyModelTest {
   @MethodSource("textbooks")
   void matchesTheTextbookImplementationOnEveryRequest(
       String name, PolicyFactory policy, IntFunction<TextbookPolicy> textbook) {
-    forEachSeed(seed -> {
+    SeedRange.select(0, SEEDS).forEach(seed -> {
       Random random = new Random(seed);
       int capacity = 1 + random.nextInt(30);
       int keys = capacity + 1 + random.nextInt(3 * capacity);
@@ -88,7 +73,7 @@ class PolicyModelTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
   void evictsOnlyPresentEntriesAndEachAtMostOnce(String name, PolicyFactory factory) {
-    forEachSeed(seed -> {
+    SeedRange.select(0, SEEDS).forEach(seed -> {
       Random random = new Random(seed);
       int capacity = 1 + random.nextInt(60);
       int keys = 1 + random.nextInt(2 * capacity);

@@ -1,5 +1,6 @@
 package io.ashlar.cache.protection;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -7,7 +8,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ashlar.cache.CacheLoadException;
-import io.ashlar.cache.Seeds;
 import io.ashlar.testkit.Tier;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,7 +62,7 @@ class GuardedCacheModelTest {
     Level level = log.getLevel();
     log.setLevel(Level.OFF); // failed loads are expected
     try {
-      Seeds.forEach(Tier.select(60, 600, 100_000), seed -> new Run(seed).play());
+      SeedRange.select(0, Tier.select(60, 600, 100_000)).forEach(seed -> new Run(seed).play());
     } finally {
       log.setLevel(level);
     }

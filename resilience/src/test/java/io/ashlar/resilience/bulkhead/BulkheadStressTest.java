@@ -1,5 +1,6 @@
 package io.ashlar.resilience.bulkhead;
 
+import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.CallAbandonedException;
@@ -35,8 +36,9 @@ class BulkheadStressTest {
     ExecutorService executor = Executors.newFixedThreadPool(THREADS);
     List<Future<Integer>> all = new ArrayList<>();
 
+    long firstSeed = SeedRange.selectOne(0);
     for (int t = 0; t < THREADS; t++) {
-      int seed = t;
+      long seed = firstSeed + t;
       all.add(executor.submit(() -> come(bulkhead, inside, most, new Random(seed))));
     }
     int admitted = 0;
