@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
  * A call in another thread. The test continues only when that call has returned or is waiting, so a
  * seed determines the schedule. Threads are reused, as they are in a server.
  */
-record Caller<T>(Thread thread, CompletableFuture<T> result) {
+public record Caller<T>(Thread thread, CompletableFuture<T> result) {
   private static final long TIMEOUT_NANOS = SECONDS.toNanos(20);
   private static final Executor THREADS =
       Executors.newCachedThreadPool(task -> {
@@ -21,7 +21,7 @@ record Caller<T>(Thread thread, CompletableFuture<T> result) {
         return thread;
       });
 
-  static <T> Caller<T> start(Callable<T> call) {
+  public static <T> Caller<T> start(Callable<T> call) {
     CompletableFuture<Thread> thread = new CompletableFuture<>();
     CompletableFuture<T> result = new CompletableFuture<>();
     THREADS.execute(() -> {
@@ -38,7 +38,7 @@ record Caller<T>(Thread thread, CompletableFuture<T> result) {
   }
 
   /** Waits until a running thread is parked, either in the cache or in its pool. */
-  static void awaitIdle(Thread thread) {
+  public static void awaitIdle(Thread thread) {
     await(
         "a call returns or waits",
         () ->
@@ -49,7 +49,7 @@ record Caller<T>(Thread thread, CompletableFuture<T> result) {
   }
 
   /** Polls without a pause, because a test does this thousands of times for microseconds. */
-  static void await(String event, BooleanSupplier condition) {
+  public static void await(String event, BooleanSupplier condition) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - start > TIMEOUT_NANOS) {
@@ -59,7 +59,7 @@ record Caller<T>(Thread thread, CompletableFuture<T> result) {
     }
   }
 
-  T join() {
+  public T join() {
     await("a call returns", result::isDone);
     return result.join();
   }

@@ -15,15 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Builds the bytes of a client that need not follow the rules. */
-final class Frames {
-  static final int FRAGMENT = FrameLayout.FRAGMENT;
+public final class Frames {
+  public static final int FRAGMENT = FrameLayout.FRAGMENT;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final List<String> methods = new ArrayList<>();
   private int stream;
 
   /** Begins with the preface and the methods of a service. */
-  Frames(Class<?> service) {
+  public Frames(Class<?> service) {
     out.writeBytes(Preface.of(4 << 20, 1).encode());
     for (MethodSignature method : MethodSignature.of(service)) {
       ByteOutput body = new ByteOutput(64);
@@ -41,7 +41,7 @@ final class Frames {
    *
    * @param announcedBytes the size of the pieces that are said to follow
    */
-  Frames request(String method, String token, byte[] arguments, int announcedBytes) {
+  public Frames request(String method, String token, byte[] arguments, int announcedBytes) {
     ByteOutput body = new ByteOutput(64);
     if (announcedBytes > 0) {
       body.writeInt(announcedBytes);
@@ -58,7 +58,7 @@ final class Frames {
   }
 
   /** Adds a complete request, in as many frames as it needs. */
-  Frames request(String method, String token, byte[] arguments) {
+  public Frames request(String method, String token, byte[] arguments) {
     int first = Math.min(arguments.length, FRAGMENT / 2);
     request(method, token, Arrays.copyOf(arguments, first), arguments.length - first);
     for (int from = first; from < arguments.length; from += FRAGMENT) {
@@ -72,7 +72,7 @@ final class Frames {
   }
 
   /** Announces a method that the service does not have. */
-  Frames unknownMethod(String name) {
+  public Frames unknownMethod(String name) {
     ByteOutput body = new ByteOutput(64);
     body.writeVarint(methods.size());
     body.writeText(name);
@@ -80,7 +80,7 @@ final class Frames {
     return frame(FrameLayout.METHOD, 0, body.toByteArray());
   }
 
-  Frames dropLast(int count) {
+  public Frames dropLast(int count) {
     byte[] all = out.toByteArray();
     out.reset();
     out.write(all, 0, all.length - count);
@@ -88,7 +88,7 @@ final class Frames {
   }
 
   /** Adds a frame for the latest request. */
-  Frames frame(int type, int flags, byte... body) {
+  public Frames frame(int type, int flags, byte... body) {
     byte[] header = new byte[FrameLayout.HEADER_SIZE];
     FrameLayout.writeHeader(header, body.length, type, flags, 1, stream);
     out.writeBytes(header);
@@ -96,14 +96,14 @@ final class Frames {
     return this;
   }
 
-  Frames repeat(int times, Consumer<Frames> step) {
+  public Frames repeat(int times, Consumer<Frames> step) {
     for (int i = 0; i < times; i++) {
       step.accept(this);
     }
     return this;
   }
 
-  byte[] toBytes() {
+  public byte[] toBytes() {
     return out.toByteArray();
   }
 }

@@ -7,16 +7,16 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Closes the clients and servers of a test at its end, the last one first. */
-final class Resources implements AfterEachCallback {
+public final class Resources implements AfterEachCallback {
   /** A service for tests that need only some method to call. */
-  interface Task {
+  public interface Task {
     @Idempotent
     String run();
   }
 
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
-  <T extends AutoCloseable> T closing(T resource) {
+  public <T extends AutoCloseable> T closing(T resource) {
     open.push(resource);
     return resource;
   }
@@ -24,24 +24,24 @@ final class Resources implements AfterEachCallback {
   /**
    * Returns a builder of a client of a server, with a time-out that a busy machine does not reach.
    */
-  static RpcClientBuilder clientOf(RpcServer server) {
+  public static RpcClientBuilder clientOf(RpcServer server) {
     return patient().address("localhost", server.port());
   }
 
   /** Returns a builder without an address, with the same timeout. */
-  static RpcClientBuilder patient() {
+  public static RpcClientBuilder patient() {
     return RpcClient.builder().timeout(Duration.ofMinutes(1));
   }
 
-  RpcServer serve(RpcServerBuilder builder) {
+  public RpcServer serve(RpcServerBuilder builder) {
     return closing(builder.build());
   }
 
-  RpcServer serve(Task task) {
+  public RpcServer serve(Task task) {
     return serve(RpcServer.builder().service(Task.class, task));
   }
 
-  RpcClient connect(RpcServer server, RpcClientBuilder builder) {
+  public RpcClient connect(RpcServer server, RpcClientBuilder builder) {
     return closing(builder.address("localhost", server.port()).build());
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.cache.policy;
 
+import org.junit.jupiter.api.Tag;
 import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Compares each policy with its textbook implementation on random requests, and checks the policy
  * contract. A failure names its seed; {@code -Dashlar.seed=N} runs that one alone.
  */
+@Tag("generated")
 class PolicyModelTest {
   private static final int SEEDS = Tier.select(30, 150, 5_000);
   private static final int REQUESTS = 600;

@@ -78,6 +78,7 @@ class BloomGuardTest {
    * when {@code add} adds to the current filter only.
    */
   @Seeds(200)
+  @Tag("generated")
   void missesNoKeyThatIsCreatedDuringARebuild(SeededRandom random) {
     TreeSet<Integer> store = new TreeSet<>();
     BloomGuard<Integer> guard = BloomGuard.of(100, 0.01);

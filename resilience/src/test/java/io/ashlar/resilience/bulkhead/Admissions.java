@@ -6,11 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /** Requests that wait without a thread, and whose permits a test returns manually. */
-final class Admissions {
+public final class Admissions {
   private Admissions() {}
 
   /** Returns a future that completes when the request has a permit. */
-  static CompletableFuture<Void> admit(
+  public static CompletableFuture<Void> admit(
       Bulkhead shedder, Criticality criticality, Duration patience, LongSupplier ticker) {
     CompletableFuture<Void> admission = new CompletableFuture<>();
     CompletableFuture<Void> call =

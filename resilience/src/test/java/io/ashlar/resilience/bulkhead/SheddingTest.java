@@ -419,6 +419,7 @@ class SheddingTest {
    * has got exactly one result.
    */
   @Seeds(300)
+  @Tag("generated")
   void losesNoRequest(SeededRandom random) {
     int limit = 1 + random.nextInt(3);
     Bulkhead door =

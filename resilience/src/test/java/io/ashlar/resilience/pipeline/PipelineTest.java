@@ -197,6 +197,7 @@ class PipelineTest {
   }
 
   @Seeds(300)
+  @Tag("generated")
   void leaksNoPermitsWhicheverCallbackThrows(SeededRandom random) {
     CircuitBreaker breaker =
         CircuitBreaker.builder()

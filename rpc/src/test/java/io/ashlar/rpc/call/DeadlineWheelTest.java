@@ -1,5 +1,6 @@
 package io.ashlar.rpc.call;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,6 +40,7 @@ class DeadlineWheelTest {
   }
 
   @Seeds(20)
+  @Tag("generated")
   void firesWithinATickOfTheDeadlineUnlessRemoved(SeededRandom random) {
     List<Entry> kept = new ArrayList<>();
     List<Entry> removed = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.ashlar.rpc.wire;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.random.SeededRandom;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** The table of calls, compared with a map. */
+@Tag("generated")
 class StreamTableTest {
   @Seeds(20)
   void agreesWithAMap(SeededRandom random) {

@@ -1,0 +1,241 @@
+package io.ashlar.cache.examples;
+
+import io.ashlar.cache.AsyncCache;
+import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.CacheLoadException;
+import io.ashlar.cache.CacheStats;
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.RemovalCause;
+import static io.ashlar.testkit.Eventually.eventually;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.cache.policy.PolicyFactory;
+import java.io.FileNotFoundException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The most common uses of this library. Begin reading here. */
+@Tag("jdk")
+class CacheExampleTest {
+
+  @Test
+  void comparesLruLfuAndTheDefaultOnTheSameRequests() {
+    // snippet: three-policies
+    List<LocalCache<Integer, Integer>> caches =
+        List.of(
+            Cache.builder().maximumSize(100).policy(PolicyFactory.LRU).build(),
+            Cache.builder().maximumSize(100).policy(PolicyFactory.LFU).build(),
+            Cache.builder().maximumSize(100).build());
+    for (LocalCache<Integer, Integer> cache : caches) {
+      for (int i = 0; i < 50_000; i++) {
+        int popular = i / 10_000 * 80 + i % 80; // 80 keys, replaced by others four times
+        cache.get(popular, key -> key);
+        if (i >= 200) {
+          cache.get(-i, key -> key); // a scan begins, whose keys never return
+        }
+      }
+      System.out.println(cache + " " + cache.stats());
+    }
+    // end
+
+    assertThat(caches.get(0).stats().hitRate()).as("the scan defeats LRU").isLessThan(0.01);
+    assertThat(caches.get(1).stats().hitRate()).as("LFU keeps old favorites").isLessThan(0.15);
+    assertThat(caches.get(2).stats().hitRate()).as("0.5 is the limit").isGreaterThan(0.35);
+  }
+
+  @Test
+  void loadsEachUserOnce() {
+    Users repository = new Users();
+
+    // snippet: first
+    Cache<Long, User> users = Cache.builder().maximumSize(10_000).build(repository::find);
+    User user = users.get(42L); // asks the repository
+    User again = users.get(42L); // does not
+    users.invalidate(42L); // the user has changed
+    // end
+
+    assertThat(again).isSameAs(user).isEqualTo(new User(42, "user 42"));
+    assertThat(repository.queries).isEqualTo(1);
+    assertThat(users.get(42L)).isNotSameAs(user);
+  }
+
+  @Test
+  void evictionKeepsTheEntryThatWasRead() {
+    LocalCache<String, Integer> ages = Cache.builder().maximumSize(2).build();
+    ages.put("Ann", 30);
+    ages.put("Bob", 41);
+    Integer ann = ages.getIfPresent("Ann"); // 30, so Ann was requested, Bob was not
+    ages.put("Cem", 52); // there is space for two: Bob goes
+
+    assertThat(ann).isEqualTo(30);
+    assertThat(ages.getIfPresent("Ann")).isEqualTo(30);
+    assertThat(ages.getIfPresent("Bob")).isNull();
+    assertThat(ages.getIfPresent("Cem")).isEqualTo(52);
+    assertThat(ages)
+        .hasToString("Cache[name=cache, policy=AdaptiveTinyLFU, size=2, maximumSize=2]");
+  }
+
+  @Test
+  void evictsInTheOrderOfTheTextbookExample() {
+    List<Integer> evicted = new ArrayList<>();
+    LocalCache<Integer, String> cache =
+        Cache.builder()
+            .policy(PolicyFactory.LRU)
+            .maximumSize(2)
+            .removalListener((Integer key, String value, RemovalCause cause) -> evicted.add(key))
+            .build();
+
+    cache.put(1, "one");
+    cache.put(2, "two");
+    cache.getIfPresent(1);
+    cache.put(3, "three");
+    cache.put(4, "four");
+
+    assertThat(evicted).containsExactly(2, 1);
+  }
+
+  @Test
+  void usesTheChosenEvictionPolicy() {
+    // snippet: policy
+    LocalCache<String, Integer> cache =
+        Cache.builder().policy(PolicyFactory.ARC).maximumSize(1_000).build();
+    // end
+
+    assertThat(cache).hasToString("Cache[name=cache, policy=ARC, size=0, maximumSize=1000]");
+  }
+
+  record User(long id, String name) {}
+
+  private static final class Users {
+    int queries;
+
+    User find(long id) throws FileNotFoundException {
+      queries++;
+      if (id < 0) {
+        throw new FileNotFoundException("no user " + id);
+      }
+      return new User(id, "user " + id);
+    }
+
+    CompletableFuture<User> findLater(long id) throws FileNotFoundException {
+      return CompletableFuture.completedFuture(find(id));
+    }
+  }
+
+  @Test
+  void loadsAMissingValue() {
+    Users repository = new Users();
+
+    // snippet: loading
+    LocalCache<Long, User> users = Cache.builder().name("users").maximumSize(10_000).build();
+    User first = users.get(42L, repository::find); // asks the repository
+    User again = users.get(42L, repository::find); // does not
+    CacheStats stats = users.stats(); // hits=1, misses=1, loadSuccesses=1
+    // end
+
+    assertThat(again).isSameAs(first).isEqualTo(new User(42, "user 42"));
+    assertThat(repository.queries).isEqualTo(1);
+    assertThat(stats.hits()).isEqualTo(1);
+    assertThat(stats.misses()).isEqualTo(1);
+    assertThat(stats.loadSuccesses()).isEqualTo(1);
+    assertThat(stats.hitRate()).isEqualTo(0.5);
+  }
+
+  @Test
+  void loadsAsynchronously() {
+    Users repository = new Users();
+    LocalCache<Long, User> users = Cache.builder().name("users").maximumSize(10_000).build();
+
+    // snippet: async
+    AsyncCache<Long, User> later = users.async();
+    CompletableFuture<User> user = later.get(42L, repository::findLater); // never blocks
+    // end
+
+    assertThat(user).isCompletedWithValue(new User(42, "user 42"));
+    assertThat(users.getIfPresent(42L)).isEqualTo(new User(42, "user 42"));
+  }
+
+  @Test
+  void propagatesTheLoadersException() {
+    Users repository = new Users();
+    LocalCache<Long, User> users = Cache.builder().name("users").maximumSize(10_000).build();
+
+    assertThatThrownBy(() -> users.get(-1L, repository::find))
+        .isInstanceOf(CacheLoadException.class)
+        .cause()
+        .isInstanceOf(FileNotFoundException.class);
+    assertThat(users.size()).isZero();
+  }
+
+  @Test
+  void doesNotCacheANullResult() {
+    LocalCache<Long, User> users = Cache.builder().maximumSize(10_000).build();
+
+    User absent = users.get(7L, id -> null);
+    User present = users.get(7L, id -> new User(id, "late"));
+
+    assertThat(absent).isNull();
+    assertThat(present).isEqualTo(new User(7, "late"));
+  }
+
+  @Test
+  void evictsByWeightAndReportsRemovals() {
+    List<String> log = new ArrayList<>();
+
+    // snippet: weight
+    LocalCache<String, byte[]> pages =
+        Cache.builder()
+            .maximumWeight(1_000)
+            .weigher((String url, byte[] page) -> page.length)
+            .removalListener(
+                (String url, byte[] page, RemovalCause cause) -> log.add(url + " " + cause))
+            .build();
+    pages.put("/a", new byte[600]);
+    pages.put("/b", new byte[300]);
+    pages.put("/c", new byte[200]); // 1,100 in all: "/a SIZE" is logged before put returns
+    pages.put("/b", new byte[301]); // "/b REPLACED"
+    pages.invalidate("/c"); // "/c EXPLICIT"
+    // end
+
+    assertThat(log).containsExactly("/a SIZE", "/b REPLACED", "/c EXPLICIT");
+    assertThat(pages.weightedSize()).isEqualTo(301);
+    assertThat(pages)
+        .hasToString(
+            "Cache[name=cache, policy=AdaptiveTinyLFU, size=1, weightedSize=301,"
+                + " maximumWeight=1000]");
+  }
+
+  @Test
+  void expiresByACoarseClock() {
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    try {
+      // snippet: coarse-clock
+      AtomicLong now = new AtomicLong(System.nanoTime());
+      var ticking =
+          timer.scheduleAtFixedRate(() -> now.set(System.nanoTime()), 10, 10, MILLISECONDS);
+      LocalCache<String, Integer> prices =
+          Cache.builder()
+              .maximumSize(10_000)
+              .expireAfterWrite(Duration.ofMillis(50))
+              .ticker(now::get)
+              .build();
+      // end
+
+      prices.put("tea", 3);
+
+      eventually(() -> assertThat(prices.getIfPresent("tea")).isNull());
+      ticking.cancel(false);
+    } finally {
+      timer.shutdown();
+    }
+  }
+}

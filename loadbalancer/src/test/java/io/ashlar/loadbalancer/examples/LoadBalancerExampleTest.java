@@ -1,0 +1,184 @@
+package io.ashlar.loadbalancer.examples;
+
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.NoEndpointException;
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.loadbalancer.HealthState;
+import io.ashlar.loadbalancer.Lease;
+import io.ashlar.loadbalancer.EndpointFeed;
+import io.ashlar.loadbalancer.EndpointSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.loadbalancer.health.ActiveChecks;
+import io.ashlar.loadbalancer.health.HttpProbe;
+import io.ashlar.loadbalancer.policy.Policies;
+import io.ashlar.resilience.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** The most common uses of the load balancer. The marked regions are shown in the guide. */
+class LoadBalancerExampleTest {
+  private final Endpoint a = Endpoint.of("a", "10.0.0.1", 8080);
+  private final Endpoint b = Endpoint.of("b", "10.0.0.2", 8080);
+  private final Endpoint c = Endpoint.of("c", "10.0.0.3", 8080);
+
+  private final Stock stock = endpoint -> endpoint.id().length();
+
+  /** A client of some service. */
+  private interface Stock {
+    int query(Endpoint endpoint);
+  }
+
+  @Test
+  void sharesCallsByWeightAndFollowsAServerThatDiesAndReturns() {
+    AtomicLong nanos = new AtomicLong();
+    LoadBalancer balancer =
+        LoadBalancer.builder()
+            .source(EndpointSource.fixed(a.withWeight(5), b, c))
+            .policy(Policies.smoothWeightedRoundRobin())
+            .ticker(nanos::get)
+            .build();
+
+    // The cycle starts at a random position, but seven calls always make a whole cycle.
+    assertThat(send(balancer, 7, Set.of())).isEqualTo(Map.of("a", 5, "b", 1, "c", 1));
+
+    // Server a dies. After a few failed calls it is ejected.
+    send(balancer, 14, Set.of("a"));
+    assertThat(send(balancer, 6, Set.of("a"))).isEqualTo(Map.of("b", 3, "c", 3));
+
+    // It returns. Within 30 seconds it gets calls again, and its circuit closes.
+    nanos.addAndGet(Duration.ofSeconds(30).toNanos());
+    send(balancer, 7, Set.of());
+    assertThat(send(balancer, 7, Set.of())).isEqualTo(Map.of("a", 5, "b", 1, "c", 1));
+  }
+
+  /** Makes calls, and returns how many each endpoint got. */
+  private static Map<String, Integer> send(LoadBalancer balancer, int calls, Set<String> dead) {
+    Map<String, Integer> counts = new HashMap<>();
+    for (int i = 0; i < calls; i++) {
+      Lease lease = balancer.lease();
+      String id = lease.endpoint().id();
+      counts.merge(id, 1, Integer::sum);
+      lease.close(dead.contains(id) ? Outcome.FAILURE : Outcome.SUCCESS);
+    }
+    return counts;
+  }
+
+  @Test
+  void picksAnEndpointForACall() {
+    // snippet: first
+    LoadBalancer balancer =
+        LoadBalancer.builder()
+            .source(
+                EndpointSource.fixed(
+                    Endpoint.of("a", "10.0.0.1", 8080), Endpoint.of("b", "10.0.0.2", 8080)))
+            .build();
+
+    int left = balancer.call(endpoint -> stock.query(endpoint));
+    // end
+
+    assertThat(left).isEqualTo(1);
+    assertThat(balancer.snapshot().members())
+        .allSatisfy(member -> assertThat(member.inFlight()).isZero());
+  }
+
+  @Test
+  void countsACallFromItsLeaseToItsOutcome() {
+    LoadBalancer balancer = LoadBalancer.builder().source(EndpointSource.fixed(a)).build();
+
+    // snippet: lease
+    try (Lease lease = balancer.lease()) {
+      stock.query(lease.endpoint());
+      lease.close(Outcome.SUCCESS); // without it, the call counts as failed
+    }
+    // end
+
+    assertThat(balancer.pick().inFlight()).isZero();
+    assertThat(balancer.pick().totals().succeeded()).isEqualTo(1);
+    assertThat(balancer.pick().totals().failed()).isZero();
+  }
+
+  @Test
+  void roundRobinRotatesThroughTheEndpoints() {
+    LoadBalancer balancer =
+        LoadBalancer.builder()
+            .source(EndpointSource.fixed(a, b, c))
+            .policy(Policies.roundRobin())
+            .random(() -> () -> 0) // begin with the first
+            .build();
+
+    List<String> called = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      called.add(balancer.call(Endpoint::id));
+    }
+
+    assertThat(called).containsExactly("a", "b", "c", "a");
+  }
+
+  @Test
+  void triesAnotherEndpointAfterAFailure() {
+    LoadBalancer balancer = LoadBalancer.builder().source(EndpointSource.fixed(a, b)).build();
+    Endpoint first = balancer.pick().endpoint();
+
+    // snippet: retry
+    Lease second = balancer.lease(endpoint -> !endpoint.id().equals(first.id()));
+    // end
+
+    assertThat(second.endpoint()).isNotEqualTo(first);
+  }
+
+  @Test
+  void followsTheListOfEndpoints() {
+    EndpointFeed registry = new EndpointFeed(List.of(a));
+    LoadBalancer balancer = LoadBalancer.builder().name("stock").source(registry).build();
+
+    registry.publish(List.of(b));
+    assertThat(balancer.pick().endpoint()).isEqualTo(b);
+
+    registry.publish(List.of());
+    assertThatThrownBy(balancer::pick)
+        .isInstanceOf(NoEndpointException.class)
+        .hasMessageContaining("stock");
+  }
+
+  @Test
+  void canBeReconfiguredDuringACall() {
+    LoadBalancer balancer = LoadBalancer.builder().source(EndpointSource.fixed(a, b, c)).build();
+
+    // snippet: change
+    balancer.setPolicy(Policies.ring());
+    Lease lease = balancer.lease("user 42"); // the same key, the same endpoint
+
+    balancer.drain(lease.endpoint().id()); // no new calls; this one goes on
+    // end
+
+    assertThat(lease.member().health()).isEqualTo(HealthState.DRAINING);
+    assertThat(lease.member().inFlight()).isEqualTo(1);
+    assertThat(balancer.lease("user 42").endpoint()).isNotEqualTo(lease.endpoint());
+  }
+
+  @Test
+  void monitorsTheHealthOfItsEndpoints() {
+    EndpointSource endpoints = EndpointSource.fixed(a, b);
+
+    // snippet: health
+    LoadBalancer balancer =
+        LoadBalancer.builder()
+            .source(endpoints)
+            .checks(ActiveChecks.by(new HttpProbe("/health")).within(Duration.ofMillis(500)))
+            .breaker(breaker -> breaker.failureRate(0.3))
+            .slowStart(Duration.ofSeconds(30))
+            .build();
+    // end
+
+    assertThat(balancer.pick().endpoint()).isIn(a, b);
+    balancer.close();
+  }
+}

@@ -1,0 +1,18 @@
+package io.ashlar.loadbalancer.examples;
+
+import io.ashlar.conventions.MarkdownLinks;
+import io.ashlar.conventions.MarkdownSnippets;
+import org.junit.jupiter.api.Test;
+
+class ReadmeTest {
+  @Test
+  void showsOnlyJavaThatIsCompiledAndRun() {
+    MarkdownSnippets.assertTested("README.md", "src/test/java");
+    MarkdownSnippets.assertTested("docs/guide.md", "src/test/java");
+  }
+
+  @Test
+  void readmeLinksToTestsAndPagesThatExist() {
+    MarkdownLinks.assertValid("README.md");
+  }
+}

@@ -1,0 +1,53 @@
+package io.ashlar.resilience.examples;
+
+import io.ashlar.resilience.bulkhead.Bulkhead;
+import io.ashlar.resilience.bulkhead.Criticality;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.netflix.concurrency.limits.limit.AIMDLimit;
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+
+/** A bulkhead in front of a server, and one whose limit adapts to its service. */
+class BulkheadExampleTest {
+  @Test
+  void shedsLoadInFrontOfAServer() {
+    // snippet: door
+    Bulkhead door = Bulkhead.builder(20).targetDelay(Duration.ofMillis(5)).build();
+    int reply = door.forCriticality(Criticality.CRITICAL).call(() -> 7);
+    // end
+
+    assertThat(reply).isEqualTo(7);
+  }
+
+  /** Netflix's {@code concurrency-limits-core} finds the limit, and the bulkhead enforces it. */
+  @Test
+  void followsAnAdaptiveLimit() {
+    AIMDLimit limit = AIMDLimit.newBuilder().initialLimit(20).minLimit(1).backoffRatio(0.5).build();
+    Bulkhead bulkhead = Bulkhead.builder(limit.getLimit()).build();
+    limit.notifyOnChange(bulkhead::setLimit);
+
+    assertThatThrownBy(() ->
+            bulkhead.run(() -> {
+              long start = System.nanoTime();
+              boolean timedOut = false;
+              try {
+                queryOverloadedService();
+              } catch (TimeoutException e) {
+                timedOut = true;
+                throw e;
+              } finally {
+                limit.onSample(start, System.nanoTime() - start, bulkhead.inFlight(), timedOut);
+              }
+            }))
+        .isInstanceOf(TimeoutException.class);
+
+    assertThat(bulkhead.limit()).isEqualTo(10);
+  }
+
+  private static void queryOverloadedService() throws TimeoutException {
+    throw new TimeoutException();
+  }
+}
