@@ -26,32 +26,6 @@ import org.junit.jupiter.api.Test;
 /** The most common uses of this library. Begin reading here. */
 @Tag("jdk")
 class CacheExampleTest {
-
-  @Test
-  void comparesLruLfuAndTheDefaultOnTheSameRequests() {
-    // snippet: three-policies
-    List<LocalCache<Integer, Integer>> caches =
-        List.of(
-            Cache.builder().maximumSize(100).policy(PolicyFactory.LRU).build(),
-            Cache.builder().maximumSize(100).policy(PolicyFactory.LFU).build(),
-            Cache.builder().maximumSize(100).build());
-    for (LocalCache<Integer, Integer> cache : caches) {
-      for (int i = 0; i < 50_000; i++) {
-        int popular = i / 10_000 * 80 + i % 80; // 80 keys, replaced by others four times
-        cache.get(popular, key -> key);
-        if (i >= 200) {
-          cache.get(-i, key -> key); // a scan begins, whose keys never return
-        }
-      }
-      System.out.println(cache + " " + cache.stats());
-    }
-    // end
-
-    assertThat(caches.get(0).stats().hitRate()).as("the scan defeats LRU").isLessThan(0.01);
-    assertThat(caches.get(1).stats().hitRate()).as("LFU keeps old favorites").isLessThan(0.15);
-    assertThat(caches.get(2).stats().hitRate()).as("0.5 is the limit").isGreaterThan(0.35);
-  }
-
   @Test
   void loadsEachUserOnce() {
     Users repository = new Users();
@@ -69,6 +43,24 @@ class CacheExampleTest {
   }
 
   @Test
+  void entryExpiresFiveMinutesAfterItWasWritten() {
+    AtomicLong nanos = new AtomicLong(); // replaces System.nanoTime, so that the test need not wait
+    LocalCache<String, Integer> prices =
+        Cache.builder()
+            .maximumSize(10_000)
+            .expireAfterWrite(Duration.ofMinutes(5))
+            .ticker(nanos::get)
+            .build();
+    prices.put("tea", 3);
+
+    nanos.set(Duration.ofMinutes(4).toNanos());
+    assertThat(prices.getIfPresent("tea")).isEqualTo(3);
+
+    nanos.set(Duration.ofMinutes(5).toNanos());
+    assertThat(prices.getIfPresent("tea")).isNull();
+  }
+
+  @Test
   void evictionKeepsTheEntryThatWasRead() {
     LocalCache<String, Integer> ages = Cache.builder().maximumSize(2).build();
     ages.put("Ann", 30);
@@ -82,6 +74,32 @@ class CacheExampleTest {
     assertThat(ages.getIfPresent("Cem")).isEqualTo(52);
     assertThat(ages)
         .hasToString("Cache[name=cache, policy=AdaptiveTinyLFU, size=2, maximumSize=2]");
+  }
+
+  @Test
+  void comparesLruLfuAndTheDefaultOnTheSameRequests() {
+    // snippet: three-policies
+    List<LocalCache<Integer, Integer>> caches =
+        List.of(
+            Cache.builder().maximumSize(100).policy(PolicyFactory.LRU).build(),
+            Cache.builder().maximumSize(100).policy(PolicyFactory.LFU).build(),
+            Cache.builder().maximumSize(100).build());
+    for (LocalCache<Integer, Integer> cache : caches) {
+      for (int request = 0; request < 50_000; request++) {
+        int phase = request / 10_000; // each of the five phases has its own 80 popular keys
+        int popularKey = 80 * phase + request % 80;
+        cache.get(popularKey, key -> key);
+        if (request >= 200) {
+          cache.get(-request, key -> key); // a scan begins, whose keys never return
+        }
+      }
+      System.out.println(cache + " " + cache.stats());
+    }
+    // end
+
+    assertThat(caches.get(0).stats().hitRate()).as("the scan defeats LRU").isLessThan(0.01);
+    assertThat(caches.get(1).stats().hitRate()).as("LFU keeps old favorites").isLessThan(0.15);
+    assertThat(caches.get(2).stats().hitRate()).as("0.5 is the limit").isGreaterThan(0.35);
   }
 
   @Test

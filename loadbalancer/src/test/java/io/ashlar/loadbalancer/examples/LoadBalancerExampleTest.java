@@ -37,6 +37,24 @@ class LoadBalancerExampleTest {
   }
 
   @Test
+  void picksAnEndpointForACall() {
+    // snippet: first
+    LoadBalancer balancer =
+        LoadBalancer.builder()
+            .source(
+                EndpointSource.fixed(
+                    Endpoint.of("a", "10.0.0.1", 8080), Endpoint.of("b", "10.0.0.2", 8080)))
+            .build();
+
+    int left = balancer.call(endpoint -> stock.query(endpoint));
+    // end
+
+    assertThat(left).isEqualTo(1);
+    assertThat(balancer.snapshot().members())
+        .allSatisfy(member -> assertThat(member.inFlight()).isZero());
+  }
+
+  @Test
   void sharesCallsByWeightAndFollowsAServerThatDiesAndReturns() {
     AtomicLong nanos = new AtomicLong();
     LoadBalancer balancer =
@@ -69,24 +87,6 @@ class LoadBalancerExampleTest {
       lease.close(dead.contains(id) ? Outcome.FAILURE : Outcome.SUCCESS);
     }
     return counts;
-  }
-
-  @Test
-  void picksAnEndpointForACall() {
-    // snippet: first
-    LoadBalancer balancer =
-        LoadBalancer.builder()
-            .source(
-                EndpointSource.fixed(
-                    Endpoint.of("a", "10.0.0.1", 8080), Endpoint.of("b", "10.0.0.2", 8080)))
-            .build();
-
-    int left = balancer.call(endpoint -> stock.query(endpoint));
-    // end
-
-    assertThat(left).isEqualTo(1);
-    assertThat(balancer.snapshot().members())
-        .allSatisfy(member -> assertThat(member.inFlight()).isZero());
   }
 
   @Test
