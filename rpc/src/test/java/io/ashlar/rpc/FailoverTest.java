@@ -107,6 +107,31 @@ class FailoverTest {
     assertThat(cluster.calls).anyMatch(call -> call.join().equals("b"));
   }
 
+  /** A timer notices a deadline up to a tick late, and each further connection would add a tick. */
+  @Test
+  void overdueCallIsNotPassedFromConnectionToConnection() {
+    cluster.serverOptions = options -> options.maxCalls(1);
+    cluster.startThree(options -> options);
+    cluster.delayMillis.putAll(Map.of("a", 5_000, "b", 5_000, "c", 5_000));
+    callEachServer(Duration.ofSeconds(10));
+    callEachServer(Duration.ofMillis(100)); // These wait at the client, behind the first ones.
+    simulation.runFor(Duration.ofMillis(100).plusNanos(1_000));
+    assertThat(cluster.calls).noneMatch(CompletableFuture::isDone);
+
+    cluster.publish("b", "c");
+    simulation.runFor(Duration.ofNanos(1_000));
+
+    assertThat(cluster.calls).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(1);
+  }
+
+  private void callEachServer(Duration timeout) {
+    Store store = cluster.client.service(Store.class);
+    Deadline deadline = Deadline.after(timeout, cluster.clientNode.clock().ticker());
+    for (int i = 0; i < 3; i++) {
+      cluster.clientNode.executor().execute(() -> cluster.calls.add(deadline.call(() -> store.write(1))));
+    }
+  }
+
   @Test
   void hedgeGoesToAnotherServer() {
     cluster.startThree(options ->

@@ -47,6 +47,7 @@ final class SimulatedCluster {
   final Map<String, Integer> delayMillis = new TreeMap<>();
   private final EndpointFeed feed = new EndpointFeed(List.of());
   final List<CompletableFuture<String>> calls = new ArrayList<>();
+  UnaryOperator<RpcServerBuilder> serverOptions = options -> options;
   RpcClient client;
   final List<Duration> connects = new ArrayList<>();
   SimulatedNode clientNode;
@@ -74,7 +75,7 @@ final class SimulatedCluster {
                   return read(key);
                 }
               };
-          RpcServer.builder()
+          serverOptions.apply(RpcServer.builder())
               .transport(SimulatedTransport.of(node))
               .listenAddress(InetSocketAddress.createUnresolved(name, PORT))
               .ticker(node.clock().ticker())

@@ -84,13 +84,6 @@ class RpcSimulationTest {
     assertThat(result.traceHash()).isEqualTo(0x35d82d72f5fdc039L);
   }
 
-  /** With this seed, a connection ends while a call that it has not sent is overdue. */
-  @Test
-  @Tag("ci")
-  void overdueCallIsNotPassedFromConnectionToConnection() {
-    System.out.println(check.check(0xe35e26aa86987554L));
-  }
-
   /** With this seed, an overdue call finds no connection, and used to wait for another tick. */
   @Test
   @Tag("ci")
