@@ -12,6 +12,7 @@ final class MeterSet {
   private static final Logger LOG = LoggerFactory.getLogger(MeterSet.class);
 
   private final MeterRegistry registry;
+
   @GuardedBy("this")
   private boolean hasWarned;
 

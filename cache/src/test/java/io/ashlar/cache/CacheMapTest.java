@@ -119,9 +119,7 @@ class CacheMapTest {
     assertThat(map.get("b")).isEqualTo(20_000);
   }
 
-  /**
-   * What is computed is for one caller.
-   */
+  /** What is computed is for one caller. */
   @Test
   void waitingLoaderRunsAfterAFunctionFails() {
     CountDownLatch began = new CountDownLatch(1);

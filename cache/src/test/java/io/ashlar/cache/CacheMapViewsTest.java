@@ -138,9 +138,7 @@ class CacheMapViewsTest {
     }
   }
 
-  /**
-   * The inherited bulk operations assume that nothing changes while they run.
-   */
+  /** The inherited bulk operations assume that nothing changes while they run. */
   @Test
   void viewsOverrideEveryBulkOperation() {
     for (Collection<?> view : List.of(map.keySet(), map.values(), map.entrySet())) {

@@ -78,9 +78,7 @@ class EvictionListenerTest {
     assertThat(evicted).containsExactly("eviction", "removal");
   }
 
-  /**
-   * Another thread is telling the listener: a removal listener's notice would be left to it.
-   */
+  /** Another thread is telling the listener: a removal listener's notice would be left to it. */
   @Test
   void runsBeforeTheEvictingOperationReturns() {
     CountDownLatch slow = new CountDownLatch(1);

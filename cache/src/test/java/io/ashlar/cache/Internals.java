@@ -1,6 +1,5 @@
 package io.ashlar.cache;
 
-
 /** Gives the generated tests access to package-private code. */
 public final class Internals {
   private Internals() {}

@@ -230,9 +230,7 @@ class LoadingTest {
     assertThat(removed).containsExactly("other=1 EXPLICIT", "k=1 EXPLICIT");
   }
 
-  /**
-   * Keys must not change, but one that does costs its own value and nothing else.
-   */
+  /** Keys must not change, but one that does costs its own value and nothing else. */
   @Test
   void forgetsTheLoadsOfKeysThatChangedMeanwhile() {
     BoundedCache<List<Integer>, Integer> byList =

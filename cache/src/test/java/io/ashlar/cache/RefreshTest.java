@@ -1,7 +1,5 @@
 package io.ashlar.cache;
 
-import java.lang.ref.WeakReference;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

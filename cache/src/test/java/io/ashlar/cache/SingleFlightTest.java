@@ -116,9 +116,7 @@ class SingleFlightTest {
     assertThat(waiter.failure()).isSameAs(error);
   }
 
-  /**
-   * An interrupt concerns the thread that runs the loader, not the key.
-   */
+  /** An interrupt concerns the thread that runs the loader, not the key. */
   @Test
   void anotherCallerLoadsWhenTheLoaderIsInterrupted() {
     List<CacheLoader<String, Integer>> interrupted =

@@ -134,7 +134,8 @@ final class ActiveProber {
         turn(healthy, failure);
       }
       asked = true;
-      clusterContext.now(); // Updates the weights, even if the balancer is only used through pick().
+      clusterContext
+          .now(); // Updates the weights, even if the balancer is only used through pick().
       long interval = (contradictions > 0 ? checks.fastInterval() : checks.interval()).toNanos();
       next((long) (interval * (1 - checks.jitter() * random.get().nextDouble())));
     }

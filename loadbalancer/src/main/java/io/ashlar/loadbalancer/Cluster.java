@@ -47,19 +47,27 @@ final class Cluster implements HealthEvaluator {
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
+  @SuppressWarnings("GuardedBy") // it creates members only in calls that hold the lock
   private final Membership membership = new Membership(this::newMember);
+
   @GuardedBy("lock")
   private final WeightAdjuster weightAdjuster;
+
   @GuardedBy("lock")
   private @Nullable ScheduledExecutorService ownScheduler;
+
   @GuardedBy("lock")
   private @Nullable ActiveProber prober;
+
   @GuardedBy("lock")
   private @Nullable UnaryOperator<CircuitBreakerBuilder> breakerOptions;
+
   @GuardedBy("lock")
   private BalancingPolicy policy;
+
   @GuardedBy("lock")
   private String policyName;
+
   @GuardedBy("lock")
   private boolean closed;
 
@@ -104,13 +112,16 @@ final class Cluster implements HealthEvaluator {
               Threads.daemonFactory("ashlar-probes-" + options.name));
       ownScheduler = scheduler;
     }
-    return new ActiveProber(checks, scheduler, options.random, healthTracker, clusterContext, this::refresh);
+    return new ActiveProber(
+        checks, scheduler, options.random, healthTracker, clusterContext, this::refresh);
   }
 
   @GuardedBy("lock")
   private Member newMember(Endpoint endpoint) {
     return new Member(
-        endpoint, clusterContext, breakerOptions == null ? null : newBreaker(breakerOptions, endpoint.id()));
+        endpoint,
+        clusterContext,
+        breakerOptions == null ? null : newBreaker(breakerOptions, endpoint.id()));
   }
 
   private CircuitBreaker newBreaker(UnaryOperator<CircuitBreakerBuilder> breaker, String id) {
@@ -181,7 +192,8 @@ final class Cluster implements HealthEvaluator {
     } else {
       membership
           .members()
-          .forEach(member -> healthTracker.clear(member, HealthReason.PROBE_FAILED, "no longer probed"));
+          .forEach(
+              member -> healthTracker.clear(member, HealthReason.PROBE_FAILED, "no longer probed"));
     }
   }
 
@@ -401,6 +413,7 @@ final class Cluster implements HealthEvaluator {
     Tiers tiers = Tiers.of(members, options.zone);
     weightAdjuster.serve(
         members.stream().filter(Member::isHealthy).collect(Collectors.toSet()), now);
+    @SuppressWarnings("GuardedBy") // the stream runs before the lock is released
     ClusterSnapshot snapshot =
         new ClusterSnapshot(
             membership.topology(),

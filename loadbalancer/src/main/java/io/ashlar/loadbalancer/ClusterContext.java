@@ -55,8 +55,8 @@ final class ClusterContext {
   }
 
   /**
-   * Returns the time. Every 100 ms, the calling thread also evaluates the health of all members. So a balancer needs
-   * no thread of its own, and an unused one does nothing.
+   * Returns the time. Every 100 ms, the calling thread also evaluates the health of all members. So
+   * a balancer needs no thread of its own, and an unused one does nothing.
    */
   long now() {
     long now = ticker.getAsLong();

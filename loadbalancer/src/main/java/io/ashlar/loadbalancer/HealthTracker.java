@@ -9,8 +9,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Sets and clears the reasons why members are unhealthy, and logs the changes. Thread-safe.
  *
- * <p>A change is logged by {@link #logChanges}, after the balancer has published it. So a slow or broken
- * log delays no change.
+ * <p>A change is logged by {@link #logChanges}, after the balancer has published it. So a slow or
+ * broken log delays no change.
  */
 final class HealthTracker {
   private static final Logger LOG = LoggerFactory.getLogger(LoadBalancer.class);

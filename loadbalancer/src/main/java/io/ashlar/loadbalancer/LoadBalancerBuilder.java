@@ -78,7 +78,8 @@ public final class LoadBalancerBuilder {
   /**
    * Sets the source of random numbers. Default: {@link ThreadLocalRandom#current}.
    *
-   * @param random called by each thread for each use; a shared generator must be thread-safe, and must not throw
+   * @param random called by each thread for each use; a shared generator must be thread-safe, and
+   *     must not throw
    * @return this
    */
   public LoadBalancerBuilder random(Supplier<? extends RandomGenerator> random) {

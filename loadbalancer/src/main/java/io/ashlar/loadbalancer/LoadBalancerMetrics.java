@@ -112,8 +112,10 @@ public final class LoadBalancerMetrics implements MeterBinder {
 
     @GuardedBy("this")
     private final List<Meter> shared = new ArrayList<>();
+
     @GuardedBy("this")
     private final Map<Member, List<Meter>> byMember = new HashMap<>();
+
     @GuardedBy("this")
     private boolean removed;
 

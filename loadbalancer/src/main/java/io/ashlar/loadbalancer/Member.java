@@ -134,7 +134,9 @@ public final class Member {
     if (measured == 0) {
       return usual;
     }
-    float kept = PackedEwma.remaining(PackedEwma.age(clusterContext.tick(), measured), clusterContext.latencyLife);
+    float kept =
+        PackedEwma.remaining(
+            PackedEwma.age(clusterContext.tick(), measured), clusterContext.latencyLife);
     return usual + kept * (PackedEwma.value(measured) - usual);
   }
 
@@ -147,7 +149,8 @@ public final class Member {
     return measured == 0
         ? 0
         : PackedEwma.value(measured)
-            * PackedEwma.remaining(PackedEwma.age(clusterContext.tick(), measured), clusterContext.failureLife);
+            * PackedEwma.remaining(
+                PackedEwma.age(clusterContext.tick(), measured), clusterContext.failureLife);
   }
 
   /**

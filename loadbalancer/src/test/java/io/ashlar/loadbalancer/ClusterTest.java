@@ -144,8 +144,8 @@ class ClusterTest {
   }
 
   /**
-   * The network is down, and every call fails. Each view takes time proportional to the number of endpoints, so
-   * it is counted. Red if each ejection publishes its own view: then there are 3,000.
+   * The network is down, and every call fails. Each view takes time proportional to the number of
+   * endpoints, so it is counted. Red if each ejection publishes its own view: then there are 3,000.
    */
   @Test
   void publishesFewSnapshotsWhenALargeClusterFails() {

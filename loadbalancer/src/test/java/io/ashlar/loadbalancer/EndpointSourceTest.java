@@ -1,24 +1,10 @@
 package io.ashlar.loadbalancer;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.MethodSource;
-import java.util.stream.IntStream;
-import java.util.concurrent.Executors;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CompletableFuture;
-import java.net.ConnectException;
-import io.ashlar.resilience.timeout.TimeLimiter;
-import io.ashlar.resilience.retry.RetryBudget;
-import io.ashlar.resilience.retry.Retry;
-import io.ashlar.resilience.retry.Hedge;
-import io.ashlar.resilience.retry.Backoff;
-import io.ashlar.resilience.Guard;
-import io.ashlar.loadbalancer.policy.Policies;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;

@@ -1,16 +1,18 @@
 package io.ashlar.loadbalancer;
 
 import java.net.InetAddress;
-import java.time.Duration;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.List;
 import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 
 /** Gives the generated tests access to package-private code. */
 public final class Internals {
   private Internals() {}
 
-  /** Returns a source that resolves a name to the current addresses, and fails if there are none. */
+  /**
+   * Returns a source that resolves a name to the current addresses, and fails if there are none.
+   */
   public static EndpointSource dnsSource(
       List<InetAddress> addresses, Duration interval, ScheduledExecutorService scheduler) {
     HostLookup.Resolver resolver =

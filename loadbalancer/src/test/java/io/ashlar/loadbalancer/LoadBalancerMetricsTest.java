@@ -47,9 +47,7 @@ class LoadBalancerMetricsTest {
     assertThat(registry.get("ashlar.loadbalancer.ejections").functionCounter().count()).isZero();
   }
 
-  /**
-   * An application refreshes its configuration.
-   */
+  /** An application refreshes its configuration. */
   @Test
   void showsTheBalancerThatReplacesAClosedOne() {
     new LoadBalancerMetrics(balancer).bindTo(registry);

@@ -1,37 +1,16 @@
 package io.ashlar.rpc;
 
-import io.ashlar.rpc.SimulatedCluster.Store;
-import static io.ashlar.rpc.SimulatedCluster.PORT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.loadbalancer.Endpoint;
-import io.ashlar.loadbalancer.EndpointFeed;
-import io.ashlar.loadbalancer.policy.Policies;
-import io.ashlar.network.ConnectionHandler;
-import io.ashlar.network.HandlerFactory;
-import io.ashlar.network.Transport;
-import io.ashlar.network.bytes.ByteOutput;
-import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.retry.RetryBudget;
-import io.ashlar.rpc.wire.FrameLayout;
-import io.ashlar.rpc.wire.Preface;
+import io.ashlar.rpc.SimulatedCluster.Store;
 import io.ashlar.testkit.simulation.CrashKind;
-import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
-import java.io.IOException;
-import java.lang.reflect.Proxy;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Servers that fail, join, leave or respond slowly, in virtual time. */
@@ -91,7 +70,8 @@ class FailoverTest {
     cluster.startThree(options -> options);
     cluster.delayMillis.putAll(Map.of("a", 5_000, "b", 5_000, "c", 5_000));
     Store store = cluster.client.service(Store.class);
-    clientNode
+    cluster
+        .clientNode
         .executor()
         .execute(() -> {
           for (int i = 0; i < 9; i++) {
@@ -128,7 +108,10 @@ class FailoverTest {
     Store store = cluster.client.service(Store.class);
     Deadline deadline = Deadline.after(timeout, cluster.clientNode.clock().ticker());
     for (int i = 0; i < 3; i++) {
-      cluster.clientNode.executor().execute(() -> cluster.calls.add(deadline.call(() -> store.write(1))));
+      cluster
+          .clientNode
+          .executor()
+          .execute(() -> cluster.calls.add(deadline.call(() -> store.write(1))));
     }
   }
 
@@ -172,7 +155,8 @@ class FailoverTest {
     cluster.startThree(options -> options);
     cluster.delayMillis.putAll(Map.of("a", 500, "b", 500, "c", 500));
     Store store = cluster.client.service(Store.class);
-    clientNode
+    cluster
+        .clientNode
         .executor()
         .execute(() -> {
           for (int i = 0; i < 30; i++) {
@@ -183,7 +167,8 @@ class FailoverTest {
     simulation.node("a").crash(CrashKind.PROCESS_KILL);
     simulation.runFor(Duration.ofSeconds(5));
 
-    assertThat(cluster.calls.stream().filter(CompletableFuture::isCompletedExceptionally)).hasSize(10);
+    assertThat(cluster.calls.stream().filter(CompletableFuture::isCompletedExceptionally))
+        .hasSize(10);
     assertThat(cluster.calls.stream().filter(CompletableFuture::isCompletedExceptionally))
         .allSatisfy(call ->
             assertThat(call)
@@ -191,6 +176,7 @@ class FailoverTest {
                 .withThrowableThat()
                 .havingCause()
                 .withMessageContaining("maybe executed"));
-    assertThat(cluster.executions.values().stream().mapToInt(Integer::intValue).sum()).isEqualTo(30);
+    assertThat(cluster.executions.values().stream().mapToInt(Integer::intValue).sum())
+        .isEqualTo(30);
   }
 }

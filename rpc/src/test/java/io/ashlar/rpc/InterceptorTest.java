@@ -1,49 +1,17 @@
 package io.ashlar.rpc;
 
-import io.ashlar.rpc.Resources.Task;
 import static io.ashlar.rpc.Resources.patient;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.UnsynchronizedAppenderBase;
-import ch.qos.logback.core.read.ListAppender;
-import io.ashlar.network.TcpTransport;
-import io.ashlar.network.Tls;
-import io.ashlar.network.codec.CompactCodec;
-import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.DeadlineExceededException;
-import io.ashlar.resilience.Outcome;
-import io.ashlar.testkit.process.FreePorts;
-import io.netty.pkitesting.CertificateBuilder;
-import io.netty.pkitesting.X509Bundle;
-import java.io.IOException;
-import java.lang.ref.WeakReference;
-import java.net.ConnectException;
-import java.net.Socket;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.security.KeyStore;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+
+import io.ashlar.rpc.Resources.Task;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.slf4j.LoggerFactory;
 
 /** What the interceptors of a client and of a server see, and when they run. */
 @Timeout(60)
@@ -104,7 +72,8 @@ class InterceptorTest {
         resources.serve(
             RpcServer.builder().nonBlocking().interceptor(deny).service(Upload.class, value -> {}));
 
-    assertThatThrownBy(() -> resources.connect(server, patient()).service(Upload.class).take(new Expensive()))
+    assertThatThrownBy(
+            () -> resources.connect(server, patient()).service(Upload.class).take(new Expensive()))
         .hasMessageContaining("no token");
     assertThat(Expensive.CREATED).hasValue(1);
   }

@@ -1,36 +1,24 @@
 package io.ashlar.rpc;
 
-import io.ashlar.rpc.SimulatedCluster.Store;
 import static io.ashlar.rpc.SimulatedCluster.PORT;
 import static org.assertj.core.api.Assertions.assertThat;
-import io.ashlar.loadbalancer.Endpoint;
-import io.ashlar.loadbalancer.EndpointFeed;
-import io.ashlar.loadbalancer.policy.Policies;
+
 import io.ashlar.network.ConnectionHandler;
 import io.ashlar.network.HandlerFactory;
-import io.ashlar.network.Transport;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.simulation.SimulatedTransport;
-import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.retry.RetryBudget;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.Preface;
 import io.ashlar.testkit.simulation.CrashKind;
-import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Connections that are idle, old or broken, in virtual time. */
@@ -77,7 +65,8 @@ class KeepAliveTest {
 
   @Test
   void oldConnectionsAreReplacedWithoutFailedCalls() {
-    cluster.startThree(options -> options.maxAge(Duration.ofSeconds(10)).keepAlive(Duration.ofMillis(200)));
+    cluster.startThree(
+        options -> options.maxAge(Duration.ofSeconds(10)).keepAlive(Duration.ofMillis(200)));
 
     cluster.callFor(Duration.ofSeconds(60), false);
 

@@ -1,54 +1,19 @@
 package io.ashlar.rpc;
 
-import org.slf4j.LoggerFactory;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Tag;
-import java.util.stream.Stream;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CompletableFuture;
-import java.util.Deque;
-import java.util.ArrayDeque;
-import java.time.Duration;
-import java.security.KeyStore;
-import java.net.URLClassLoader;
-import java.net.URL;
-import java.net.Socket;
-import java.net.ConnectException;
-import java.lang.ref.WeakReference;
-import java.io.IOException;
-import io.netty.pkitesting.X509Bundle;
-import io.netty.pkitesting.CertificateBuilder;
-import io.ashlar.testkit.process.FreePorts;
-import io.ashlar.resilience.Outcome;
-import io.ashlar.resilience.DeadlineExceededException;
-import io.ashlar.resilience.Deadline;
-import io.ashlar.network.codec.CompactCodec;
-import io.ashlar.network.Tls;
-import io.ashlar.network.TcpTransport;
-import ch.qos.logback.core.read.ListAppender;
-import ch.qos.logback.core.UnsynchronizedAppenderBase;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.Level;
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.ashlar.rpc.Resources.patient;
-import io.ashlar.rpc.Resources.Task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.rpc.Resources.Task;
 import io.ashlar.rpc.wire.MetadataFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Texts that travel with a call. */
 class MetadataTest {
@@ -121,8 +86,10 @@ class MetadataTest {
     Metadata token = Metadata.empty().with("token", "x".repeat(20_000));
     Task strict = resources.connect(resources.serve(() -> "ok"), patient()).service(Task.class);
     Task generous =
-        resources.connect(
-                resources.serve(RpcServer.builder().maxMetadataBytes(30_000).service(Task.class, () -> "ok")),
+        resources
+            .connect(
+                resources.serve(
+                    RpcServer.builder().maxMetadataBytes(30_000).service(Task.class, () -> "ok")),
                 patient())
             .service(Task.class);
 

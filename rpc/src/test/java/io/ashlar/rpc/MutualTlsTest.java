@@ -1,52 +1,23 @@
 package io.ashlar.rpc;
 
-import org.slf4j.LoggerFactory;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Tag;
-import java.util.stream.Stream;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
-import java.util.Deque;
-import java.util.ArrayDeque;
-import java.time.Duration;
-import java.security.KeyStore;
-import java.net.URLClassLoader;
-import java.net.URL;
-import java.net.Socket;
-import java.net.ConnectException;
-import java.lang.ref.WeakReference;
-import java.io.IOException;
-import io.ashlar.testkit.process.FreePorts;
-import io.ashlar.resilience.Outcome;
-import io.ashlar.resilience.DeadlineExceededException;
-import io.ashlar.resilience.Deadline;
-import io.ashlar.network.codec.CompactCodec;
-import ch.qos.logback.core.read.ListAppender;
-import ch.qos.logback.core.UnsynchronizedAppenderBase;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.Level;
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.ashlar.rpc.Resources.patient;
-import io.ashlar.rpc.Resources.Task;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Tls;
+import io.ashlar.rpc.Resources.Task;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The TLS setup of the operations page, with certificates that Netty generates. */
@@ -118,7 +89,8 @@ class MutualTlsTest {
       probe.getOutputStream().write("GET /health HTTP/1.1\r\n\r\n".getBytes(UTF_8));
       assertThat(probe.getInputStream().readAllBytes()).asString(UTF_8).startsWith("HTTP/1.1 200");
     }
-    assertThat(resources.connect(server, patient().tls(tls)).service(Task.class).run()).isEqualTo("CN=own");
+    assertThat(resources.connect(server, patient().tls(tls)).service(Task.class).run())
+        .isEqualTo("CN=own");
     assertThat(Thread.getAllStackTraces().keySet())
         .anyMatch(
             thread -> !thread.isDaemon() && thread.getName().contains("-" + server.port() + "-"));

@@ -1,50 +1,21 @@
 package io.ashlar.rpc;
 
-import io.ashlar.rpc.Resources.Task;
 import static io.ashlar.rpc.Resources.patient;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.UnsynchronizedAppenderBase;
-import ch.qos.logback.core.read.ListAppender;
-import io.ashlar.network.TcpTransport;
-import io.ashlar.network.Tls;
-import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.DeadlineExceededException;
-import io.ashlar.resilience.Outcome;
-import io.ashlar.testkit.process.FreePorts;
-import io.netty.pkitesting.CertificateBuilder;
-import io.netty.pkitesting.X509Bundle;
-import java.io.IOException;
-import java.lang.ref.WeakReference;
-import java.net.ConnectException;
-import java.net.Socket;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.security.KeyStore;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.slf4j.LoggerFactory;
 
 /** Calls that wait at the client or at the server: their limits, and their cancellation. */
 @Timeout(60)
@@ -96,7 +67,8 @@ class PendingCallsTest {
         RpcClient.builder()
             .timeout(Duration.ofHours(1))
             .hedge(hedge -> hedge.after(Duration.ofHours(1)));
-    CompletableFuture<String> call = resources.connect(server, hedging).service(Work.class).start(NOTHING);
+    CompletableFuture<String> call =
+        resources.connect(server, hedging).service(Work.class).start(NOTHING);
     begun.join();
 
     call.orTimeout(1, TimeUnit.MILLISECONDS);
@@ -110,7 +82,10 @@ class PendingCallsTest {
     RpcServer server =
         resources.serve(
             RpcServer.builder().maxBufferedBytes(2 << 20).service(Work.class, payload -> stalled));
-    Work work = resources.connect(server, patient().retry(retry -> retry.maxAttempts(1))).service(Work.class);
+    Work work =
+        resources
+            .connect(server, patient().retry(retry -> retry.maxAttempts(1)))
+            .service(Work.class);
 
     List<CompletableFuture<String>> calls =
         Stream.generate(() -> work.start(new byte[400_000])).limit(5).toList();
@@ -137,7 +112,8 @@ class PendingCallsTest {
                 : new CompletableFuture<>();
     RpcServer server =
         resources.serve(RpcServer.builder().service(Work.class, handler).maxCalls(1).nonBlocking());
-    Work work = resources.connect(server, patient().keepAlive(Duration.ofHours(1))).service(Work.class);
+    Work work =
+        resources.connect(server, patient().keepAlive(Duration.ofHours(1))).service(Work.class);
     assertThat(work.start(NOTHING).join()).isEqualTo("done");
 
     CompletableFuture<String> hanging =

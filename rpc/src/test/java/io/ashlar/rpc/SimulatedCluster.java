@@ -1,25 +1,15 @@
 package io.ashlar.rpc;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointFeed;
 import io.ashlar.loadbalancer.policy.Policies;
-import io.ashlar.network.ConnectionHandler;
-import io.ashlar.network.HandlerFactory;
 import io.ashlar.network.Transport;
-import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.resilience.Deadline;
-import io.ashlar.resilience.retry.RetryBudget;
-import io.ashlar.rpc.wire.FrameLayout;
-import io.ashlar.rpc.wire.Preface;
-import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
-import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.Test;
 
 /** Servers and one client in virtual time, which a test starts, calls and disturbs step by step. */
 final class SimulatedCluster {
@@ -75,7 +63,8 @@ final class SimulatedCluster {
                   return read(key);
                 }
               };
-          serverOptions.apply(RpcServer.builder())
+          serverOptions
+              .apply(RpcServer.builder())
               .transport(SimulatedTransport.of(node))
               .listenAddress(InetSocketAddress.createUnresolved(name, PORT))
               .ticker(node.clock().ticker())

@@ -94,7 +94,8 @@ public final class Claims<K, V> {
   }
 
   /** Checks the invariants; for tests. */
-  @SuppressWarnings("GuardedBy") // its caller holds the store's lock, as for every method of this class
+  @SuppressWarnings(
+      "GuardedBy") // its caller holds the store's lock, as for every method of this class
   public void verify() {
     loads.verify();
     owners.verify();

@@ -46,16 +46,20 @@ public final class LoadCoordinator<K, V> {
   private final String name;
   private final EntryStore<K, V> store;
   private final EntryReader<K, V> reader;
+
   @GuardedBy("store.lock")
   private final Claims<K, V> claims;
+
   private final RequestCounts requests;
   private final LongSupplier ticker;
   private final Executor executor;
 
   @GuardedBy("store.lock")
   private long successes;
+
   @GuardedBy("store.lock")
   private long failures;
+
   @GuardedBy("store.lock")
   private long totalNanos;
 

@@ -30,6 +30,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class WaitsForGraph {
   private static final ReentrantLock LOCK = new ReentrantLock();
+
   @GuardedBy("LOCK")
   private static final Map<Thread, Claim<?, ?>> AWAITED = new HashMap<>();
 

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriteCoordinator<K, V> {
   private final EntryStore<K, V> store;
   private final EntryReader<K, V> reader;
+
   @GuardedBy("store.lock")
   private final Claims<K, V> claims;
 

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * an expired one, cannot tell what the key holds: the entry may just have been replaced, or a
  * remapping function may be working on it. It then has to ask again under the lock.
  *
- * <p>The clock is read after the entry was found, so that an entry is never compared with a time that
- * lies before its write.
+ * <p>The clock is read after the entry was found, so that an entry is never compared with a time
+ * that lies before its write.
  *
  * <p>This object is separate from the store and never changes, so that writers do not take its
  * cache line away from the readers.

@@ -71,8 +71,10 @@ public final class EntryStore<K, V> {
 
   private final RemovalRecorder<K, V> removalRecorder;
   private final HashTable<K, V> table;
+
   @GuardedBy("lock")
   private final EvictionOrder<K, V> order;
+
   private final EntryReader<K, V> reader;
 
   /** Null if every entry weighs 1. */
@@ -93,10 +95,13 @@ public final class EntryStore<K, V> {
 
   @GuardedBy("lock")
   private long pinnedWeight;
+
   @GuardedBy("lock")
   private long maximum;
+
   @GuardedBy("lock")
   private long weight;
+
   @GuardedBy("lock")
   private long puts;
 
@@ -156,7 +161,8 @@ public final class EntryStore<K, V> {
    *
    * @param now the time, which the caller has read before because the ticker is the user's code
    */
-  @SuppressWarnings("GuardedBy") // the checker recognizes only a lock that is released in the same method
+  @SuppressWarnings(
+      "GuardedBy") // the checker recognizes only a lock that is released in the same method
   public long lockAt(long now) {
     lock.lock();
     latest = Math.max(latest, now);

@@ -1,16 +1,16 @@
 package io.ashlar.cache.examples;
 
-import io.ashlar.cache.AsyncCache;
-import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.CacheLoadException;
-import io.ashlar.cache.CacheStats;
-import io.ashlar.cache.Cache;
-import io.ashlar.cache.RemovalCause;
 import static io.ashlar.testkit.Eventually.eventually;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.cache.AsyncCache;
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.CacheLoadException;
+import io.ashlar.cache.CacheStats;
+import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import java.io.FileNotFoundException;
 import java.time.Duration;

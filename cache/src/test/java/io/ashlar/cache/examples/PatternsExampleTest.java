@@ -1,10 +1,10 @@
 package io.ashlar.cache.examples;
 
-import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.Cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.protection.GuardedCache;
 import java.time.Duration;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.ashlar.cache.generated;
 
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.Cache;
+import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
 import org.jetbrains.lincheck.datastructures.IntGen;

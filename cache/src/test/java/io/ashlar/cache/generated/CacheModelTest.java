@@ -1,25 +1,25 @@
 package io.ashlar.cache.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.cache.CacheLoader;
-import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.CacheStats;
-import io.ashlar.cache.Cache;
-import io.ashlar.cache.CacheBuilder;
-import io.ashlar.cache.RemovalCause;
-import io.ashlar.cache.Internals;
-import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.CacheBuilder;
+import io.ashlar.cache.CacheLoader;
+import io.ashlar.cache.CacheStats;
+import io.ashlar.cache.Internals;
+import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,17 +1,17 @@
 package io.ashlar.cache.generated;
 
-import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.CacheStats;
-import io.ashlar.cache.Cache;
-import io.ashlar.cache.CacheBuilder;
-import io.ashlar.cache.RemovalCause;
-import io.ashlar.cache.Internals;
-import io.ashlar.cache.Background;
-import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.cache.Background;
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.CacheBuilder;
+import io.ashlar.cache.CacheStats;
+import io.ashlar.cache.Internals;
+import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,15 @@
 package io.ashlar.cache.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.Cache;
-import io.ashlar.cache.CacheBuilder;
-import io.ashlar.cache.RemovalCause;
-import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Expiry;
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.CacheBuilder;
+import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.RemovalCause;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,8 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The test avoids size evictions, because the two caches choose different victims. Time advances
  * by at least two seconds, because Caffeine does not record timestamps that are within a second of
- * the previous one. A failure names its seed; {@code -Dashlar.seed=N} runs that one alone.
- * This test fails if {@code putIfAbsent} only peeks at the value it finds.
+ * the previous one. A failure names its seed; {@code -Dashlar.seed=N} runs that one alone. This
+ * test fails if {@code putIfAbsent} only peeks at the value it finds.
  */
 @Tag("generated")
 class CaffeineDifferentialTest {

@@ -1,15 +1,14 @@
 package io.ashlar.cache.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.CacheBuilder;
-import io.ashlar.cache.RemovalCause;
-import io.ashlar.cache.Internals;
-import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.cache.CacheBuilder;
+import io.ashlar.cache.Internals;
+import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -93,7 +93,8 @@ class ExpirationModelTest {
   })
   void behavesLikeABoundedMapWithExpiration(
       String policy, String rule, long maximum, int heaviest, int keys) {
-    SeedRange.select(0, SEEDS).forEach(seed -> run(seed, policy(policy), rule, maximum, heaviest, keys));
+    SeedRange.select(0, SEEDS)
+        .forEach(seed -> run(seed, policy(policy), rule, maximum, heaviest, keys));
   }
 
   private static void run(
@@ -141,8 +142,7 @@ class ExpirationModelTest {
       builder.expireAfterAccess(Duration.ofNanos(IDLE));
     }
     long idle = idles ? IDLE : FOREVER;
-    LocalCache<Integer, Value> cache =
-        builder.build();
+    LocalCache<Integer, Value> cache = builder.build();
 
     for (int serial = 0; serial < OPERATIONS; serial++) {
       int key = Math.min(random.nextInt(keys), random.nextInt(keys));

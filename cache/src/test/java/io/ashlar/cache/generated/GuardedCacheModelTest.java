@@ -1,9 +1,5 @@
 package io.ashlar.cache.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.cache.protection.GuardedCache;
-import io.ashlar.cache.protection.GuardedCacheBuilder;
-import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -11,7 +7,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ashlar.cache.CacheLoadException;
+import io.ashlar.cache.protection.GuardedCache;
+import io.ashlar.cache.protection.GuardedCacheBuilder;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 

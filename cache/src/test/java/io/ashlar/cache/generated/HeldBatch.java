@@ -1,8 +1,8 @@
 package io.ashlar.cache.generated;
 
 import io.ashlar.cache.CacheLoadException;
-import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.Caller;
+import io.ashlar.cache.RemovalCause;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.ashlar.cache.generated;
 
+import io.ashlar.cache.Internals;
 import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.Cache;
 import io.ashlar.cache.protection.GuardedCache;
 import io.ashlar.testkit.Tier;
 import java.time.Duration;
@@ -36,8 +36,7 @@ public class LoadLincheckTest {
 
   private final AtomicLong nanos = new AtomicLong();
   private final LocalCache<String, Integer> cache =
-      Cache.builder()
-          .seed(1)
+      Internals.seededBuilder(1)
           .maximumSize(10)
           .ticker(() -> 0)
           .executor(Runnable::run)

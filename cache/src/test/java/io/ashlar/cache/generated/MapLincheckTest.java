@@ -1,7 +1,7 @@
 package io.ashlar.cache.generated;
 
+import io.ashlar.cache.Internals;
 import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.Cache;
 import io.ashlar.testkit.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,8 +34,7 @@ public class MapLincheckTest {
 
   private final AtomicLong nanos = new AtomicLong();
   private final LocalCache<Integer, Integer> cache =
-      Cache.builder()
-          .seed(1)
+      Internals.seededBuilder(1)
           .maximumSize(100)
           .ticker(nanos::get)
           .timeToLive((Integer key, Integer value) ->

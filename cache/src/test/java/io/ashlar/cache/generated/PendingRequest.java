@@ -1,12 +1,12 @@
 package io.ashlar.cache.generated;
 
-import io.ashlar.cache.CacheLoader;
-import io.ashlar.cache.AsyncCache;
-import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.Caller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.cache.AsyncCache;
+import io.ashlar.cache.CacheLoader;
+import io.ashlar.cache.Caller;
+import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.generated.HeldBatch.Load;
 import java.util.ArrayList;
 import java.util.HashMap;

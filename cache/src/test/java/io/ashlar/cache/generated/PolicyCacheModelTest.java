@@ -1,21 +1,21 @@
 package io.ashlar.cache.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.CacheBuilder;
-import io.ashlar.cache.RemovalCause;
-import io.ashlar.cache.Internals;
-import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.cache.CacheBuilder;
+import io.ashlar.cache.Internals;
+import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -68,7 +68,8 @@ class PolicyCacheModelTest {
     "SIEVE, 30, 8, 20, 20",
   })
   void isABoundedMap(String policy, long maximum, int heaviest, int keys, int hashes) {
-    SeedRange.select(0, SEEDS).forEach(seed -> run(seed, policy(policy), maximum, heaviest, keys, hashes));
+    SeedRange.select(0, SEEDS)
+        .forEach(seed -> run(seed, policy(policy), maximum, heaviest, keys, hashes));
   }
 
   private static void run(

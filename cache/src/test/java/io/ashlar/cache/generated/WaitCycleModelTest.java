@@ -1,14 +1,13 @@
 package io.ashlar.cache.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.RecursiveLoadException;
-import io.ashlar.cache.Cache;
-import io.ashlar.cache.Caller;
-import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.cache.Cache;
+import io.ashlar.cache.Caller;
+import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.RecursiveLoadException;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

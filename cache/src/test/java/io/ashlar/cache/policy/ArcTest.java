@@ -7,9 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ArcTest {
 
-  /**
-   * T1 + T2, T1 + B1 and p are at most c, all four lists together at most 2c.
-   */
+  /** T1 + T2, T1 + B1 and p are at most c, all four lists together at most 2c. */
   @Test
   void keepsThePapersInvariants() {
     for (int capacity : new int[] {1, 2, 7, 100}) {

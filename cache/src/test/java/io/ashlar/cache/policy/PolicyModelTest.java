@@ -1,10 +1,9 @@
 package io.ashlar.cache.policy;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,21 +45,24 @@ class PolicyModelTest {
   @MethodSource("textbooks")
   void matchesTheTextbookImplementationOnEveryRequest(
       String name, PolicyFactory policy, IntFunction<TextbookPolicy> textbook) {
-    SeedRange.select(0, SEEDS).forEach(seed -> {
-      Random random = new Random(seed);
-      int capacity = 1 + random.nextInt(30);
-      int keys = capacity + 1 + random.nextInt(3 * capacity);
-      PolicyDriver ours = new PolicyDriver(policy, capacity);
-      TextbookPolicy theirs = textbook.apply(capacity);
-      for (int i = 0; i < REQUESTS; i++) {
-        // Skewed, with a loop now and then.
-        long key =
-            i / 100 % 3 == 2
-                ? i % keys
-                : Math.min(random.nextInt(keys), random.nextInt(keys)) * 0x1_0000_0001L;
-        assertThat(ours.isHit(key)).as("request %d of %d", i, key).isEqualTo(theirs.request(key));
-      }
-    });
+    SeedRange.select(0, SEEDS)
+        .forEach(seed -> {
+          Random random = new Random(seed);
+          int capacity = 1 + random.nextInt(30);
+          int keys = capacity + 1 + random.nextInt(3 * capacity);
+          PolicyDriver ours = new PolicyDriver(policy, capacity);
+          TextbookPolicy theirs = textbook.apply(capacity);
+          for (int i = 0; i < REQUESTS; i++) {
+            // Skewed, with a loop now and then.
+            long key =
+                i / 100 % 3 == 2
+                    ? i % keys
+                    : Math.min(random.nextInt(keys), random.nextInt(keys)) * 0x1_0000_0001L;
+            assertThat(ours.isHit(key))
+                .as("request %d of %d", i, key)
+                .isEqualTo(theirs.request(key));
+          }
+        });
   }
 
   static Stream<Arguments> policies() {
@@ -75,57 +78,58 @@ class PolicyModelTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
   void evictsOnlyPresentEntriesAndEachAtMostOnce(String name, PolicyFactory factory) {
-    SeedRange.select(0, SEEDS).forEach(seed -> {
-      Random random = new Random(seed);
-      int capacity = 1 + random.nextInt(60);
-      int keys = 1 + random.nextInt(2 * capacity);
-      int heaviest = 1 + random.nextInt(Math.min(8, capacity));
-      EvictionPolicy policy = factory.create(capacity);
-      Map<Integer, Integer> weightById = new HashMap<>();
-      Map<Long, Integer> idByKey = new HashMap<>();
-      for (int i = 0; i < REQUESTS; i++) {
-        long key = Math.min(random.nextInt(keys), random.nextInt(keys));
-        Integer id = idByKey.get(key);
-        int operation = random.nextInt(100);
-        if (operation == 0) {
-          policy.clear();
-          weightById.clear();
-          idByKey.clear();
-        } else if (id != null && operation < 15) {
-          policy.remove(id);
-          weightById.remove(id);
-          idByKey.remove(key);
-        } else if (id != null) {
-          policy.use(id);
-        } else {
-          int weight = 1 + random.nextInt(heaviest);
-          policy.prepare(key);
-          while (sum(weightById) + weight > capacity) {
+    SeedRange.select(0, SEEDS)
+        .forEach(seed -> {
+          Random random = new Random(seed);
+          int capacity = 1 + random.nextInt(60);
+          int keys = 1 + random.nextInt(2 * capacity);
+          int heaviest = 1 + random.nextInt(Math.min(8, capacity));
+          EvictionPolicy policy = factory.create(capacity);
+          Map<Integer, Integer> weightById = new HashMap<>();
+          Map<Long, Integer> idByKey = new HashMap<>();
+          for (int i = 0; i < REQUESTS; i++) {
+            long key = Math.min(random.nextInt(keys), random.nextInt(keys));
+            Integer id = idByKey.get(key);
+            int operation = random.nextInt(100);
+            if (operation == 0) {
+              policy.clear();
+              weightById.clear();
+              idByKey.clear();
+            } else if (id != null && operation < 15) {
+              policy.remove(id);
+              weightById.remove(id);
+              idByKey.remove(key);
+            } else if (id != null) {
+              policy.use(id);
+            } else {
+              int weight = 1 + random.nextInt(heaviest);
+              policy.prepare(key);
+              while (sum(weightById) + weight > capacity) {
+                int victim = policy.evict();
+                assertThat(weightById.remove(victim)).as("victim %d at %d", victim, i).isNotNull();
+                idByKey.values().remove(victim);
+              }
+              int free = 0;
+              while (weightById.containsKey(free)) {
+                free++;
+              }
+              weightById.put(free, weight);
+              idByKey.put(key, free);
+              policy.add(free, key, weight);
+            }
+            if (policy instanceof Arc arc) {
+              arc.verify();
+            }
+          }
+          Set<Integer> left = new HashSet<>(weightById.keySet());
+          List<Integer> evicted = new ArrayList<>();
+          while (!left.isEmpty()) {
             int victim = policy.evict();
-            assertThat(weightById.remove(victim)).as("victim %d at %d", victim, i).isNotNull();
-            idByKey.values().remove(victim);
+            assertThat(left.remove(victim)).as("victim %d at the end", victim).isTrue();
+            evicted.add(victim);
           }
-          int free = 0;
-          while (weightById.containsKey(free)) {
-            free++;
-          }
-          weightById.put(free, weight);
-          idByKey.put(key, free);
-          policy.add(free, key, weight);
-        }
-        if (policy instanceof Arc arc) {
-          arc.verify();
-        }
-      }
-      Set<Integer> left = new HashSet<>(weightById.keySet());
-      List<Integer> evicted = new ArrayList<>();
-      while (!left.isEmpty()) {
-        int victim = policy.evict();
-        assertThat(left.remove(victim)).as("victim %d at the end", victim).isTrue();
-        evicted.add(victim);
-      }
-      assertThat(evicted).doesNotHaveDuplicates();
-    });
+          assertThat(evicted).doesNotHaveDuplicates();
+        });
   }
 
   private static int sum(Map<Integer, Integer> weights) {

@@ -203,9 +203,7 @@ class HashTableTest {
     table.verify();
   }
 
-  /**
-   * Keys that share a hash with many others are found outside of their chain.
-   */
+  /** Keys that share a hash with many others are found outside of their chain. */
   @Test
   void findsCollectsAndRemovesKeysOutsideOfTheirChain() {
     HashTable<Object, Integer> crowded = new HashTable<>(lock, 100);

@@ -1,17 +1,17 @@
 package io.ashlar.capacity.examples;
 
-import io.ashlar.capacity.Percent;
-import io.ashlar.capacity.Money;
-import io.ashlar.capacity.DataUnit;
-import io.ashlar.capacity.DataRate;
-import io.ashlar.capacity.DataSize;
-import io.ashlar.capacity.Storage;
-import io.ashlar.capacity.Rate;
-import io.ashlar.capacity.Fleet;
-import io.ashlar.capacity.Traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.ashlar.capacity.DataRate;
+import io.ashlar.capacity.DataSize;
+import io.ashlar.capacity.DataUnit;
+import io.ashlar.capacity.Fleet;
+import io.ashlar.capacity.Money;
+import io.ashlar.capacity.Percent;
+import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.Storage;
+import io.ashlar.capacity.Traffic;
 import io.ashlar.capacity.queueing.MultiServerQueue;
 import io.ashlar.capacity.queueing.QueueModel;
 import io.ashlar.capacity.queueing.ServiceLevel;

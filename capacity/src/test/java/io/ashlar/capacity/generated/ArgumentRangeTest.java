@@ -1,22 +1,22 @@
 package io.ashlar.capacity.generated;
 
-import io.ashlar.capacity.PercentileEstimator;
-import io.ashlar.capacity.Percent;
-import io.ashlar.capacity.ZipfTraffic;
-import io.ashlar.capacity.Money;
-import io.ashlar.capacity.LittlesLaw;
-import io.ashlar.capacity.DataUnit;
-import io.ashlar.capacity.DataRate;
-import io.ashlar.capacity.LatencyNumber;
-import io.ashlar.capacity.DataSize;
-import io.ashlar.capacity.Storage;
-import io.ashlar.capacity.Rate;
-import io.ashlar.capacity.Fleet;
-import io.ashlar.capacity.Traffic;
 import static io.ashlar.capacity.generated.Oracles.oneOf;
 import static io.ashlar.capacity.generated.Oracles.seconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.capacity.DataRate;
+import io.ashlar.capacity.DataSize;
+import io.ashlar.capacity.DataUnit;
+import io.ashlar.capacity.Fleet;
+import io.ashlar.capacity.LatencyNumber;
+import io.ashlar.capacity.LittlesLaw;
+import io.ashlar.capacity.Money;
+import io.ashlar.capacity.Percent;
+import io.ashlar.capacity.PercentileEstimator;
+import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.Storage;
+import io.ashlar.capacity.Traffic;
+import io.ashlar.capacity.ZipfTraffic;
 import io.ashlar.capacity.queueing.Erlang;
 import io.ashlar.capacity.queueing.FiniteQueue;
 import io.ashlar.capacity.queueing.MultiServerQueue;

@@ -1,18 +1,5 @@
 package io.ashlar.capacity.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.capacity.PercentileEstimator;
-import io.ashlar.capacity.Percent;
-import io.ashlar.capacity.Money;
-import io.ashlar.capacity.LittlesLaw;
-import io.ashlar.capacity.DataUnit;
-import io.ashlar.capacity.DataRate;
-import io.ashlar.capacity.LatencyNumber;
-import io.ashlar.capacity.DataSize;
-import io.ashlar.capacity.Storage;
-import io.ashlar.capacity.Rate;
-import io.ashlar.capacity.Fleet;
-import io.ashlar.capacity.Traffic;
 import static io.ashlar.capacity.generated.Oracles.assertClose;
 import static io.ashlar.capacity.generated.Oracles.magnitude;
 import static io.ashlar.capacity.generated.Oracles.oneOf;
@@ -20,6 +7,18 @@ import static io.ashlar.capacity.generated.Oracles.seconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.ashlar.capacity.DataRate;
+import io.ashlar.capacity.DataSize;
+import io.ashlar.capacity.DataUnit;
+import io.ashlar.capacity.Fleet;
+import io.ashlar.capacity.LatencyNumber;
+import io.ashlar.capacity.LittlesLaw;
+import io.ashlar.capacity.Money;
+import io.ashlar.capacity.Percent;
+import io.ashlar.capacity.PercentileEstimator;
+import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.Storage;
+import io.ashlar.capacity.Traffic;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.math.BigDecimal;
@@ -27,6 +26,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the quantities and the arithmetic of an estimate with integers and brute force. */

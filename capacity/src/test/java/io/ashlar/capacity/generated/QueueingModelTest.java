@@ -1,11 +1,5 @@
 package io.ashlar.capacity.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.capacity.queueing.FiniteQueue;
-import io.ashlar.capacity.queueing.Erlang;
-import io.ashlar.capacity.queueing.MultiServerQueue;
-import io.ashlar.capacity.queueing.ServiceLevel;
-import io.ashlar.capacity.queueing.QueueModel;
 import static io.ashlar.capacity.generated.Oracles.assertClose;
 import static io.ashlar.capacity.generated.Oracles.magnitude;
 import static io.ashlar.capacity.generated.Oracles.oneOf;
@@ -14,6 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.capacity.Percent;
 import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.queueing.Erlang;
+import io.ashlar.capacity.queueing.FiniteQueue;
+import io.ashlar.capacity.queueing.MultiServerQueue;
+import io.ashlar.capacity.queueing.QueueModel;
+import io.ashlar.capacity.queueing.ServiceLevel;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.math.BigDecimal;
@@ -21,6 +20,7 @@ import java.math.MathContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.PriorityQueue;
+import org.junit.jupiter.api.Tag;
 
 /** Compares the queues with their Markov chains in 40-digit arithmetic, and with a simulation. */
 @Tag("generated")

@@ -1,20 +1,20 @@
 package io.ashlar.capacity.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.capacity.reliability.ErrorBudget;
-import io.ashlar.capacity.reliability.Availability;
 import static io.ashlar.capacity.generated.Oracles.assertClose;
 import static io.ashlar.capacity.generated.Oracles.magnitude;
 import static io.ashlar.capacity.generated.Oracles.oneOf;
 import static io.ashlar.capacity.generated.Oracles.seconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.capacity.reliability.Availability;
+import io.ashlar.capacity.reliability.ErrorBudget;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** Compares availabilities with the distribution of the number of failed members. */
 @Tag("generated")

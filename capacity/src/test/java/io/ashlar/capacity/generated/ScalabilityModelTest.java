@@ -1,16 +1,15 @@
 package io.ashlar.capacity.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.capacity.scalability.ScalabilityAnalysis;
-import io.ashlar.capacity.scalability.ScalabilityLaw;
-import io.ashlar.capacity.scalability.ScalabilityFit;
-import io.ashlar.capacity.scalability.LoadPoint;
-import io.ashlar.capacity.scalability.Interval;
 import static io.ashlar.capacity.generated.Oracles.assertClose;
 import static io.ashlar.capacity.generated.Oracles.magnitude;
 import static io.ashlar.capacity.generated.Oracles.oneOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.capacity.scalability.Interval;
+import io.ashlar.capacity.scalability.LoadPoint;
+import io.ashlar.capacity.scalability.ScalabilityAnalysis;
+import io.ashlar.capacity.scalability.ScalabilityFit;
+import io.ashlar.capacity.scalability.ScalabilityLaw;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 
 /** Compares fits with the curves that produced them, with a grid search and with Student's t. */
 @Tag("generated")

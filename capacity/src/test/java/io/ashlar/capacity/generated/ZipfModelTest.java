@@ -1,18 +1,18 @@
 package io.ashlar.capacity.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.capacity.ZipfTraffic;
-import io.ashlar.capacity.Rate;
 import static io.ashlar.capacity.generated.Oracles.assertClose;
 import static io.ashlar.capacity.generated.Oracles.magnitude;
 import static io.ashlar.capacity.generated.Oracles.oneOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.capacity.Rate;
+import io.ashlar.capacity.ZipfTraffic;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Compares hit ratios with sums over every single object. {@code ZipfTrafficTest} compares the

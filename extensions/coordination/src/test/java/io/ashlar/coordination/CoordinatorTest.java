@@ -3,7 +3,6 @@ package io.ashlar.coordination;
 import static io.ashlar.coordination.Clients.eventually;
 import static io.ashlar.coordination.ConfigStoreContract.KEYS;
 import static io.ashlar.coordination.ConfigStoreContract.MAX;
-import static io.ashlar.coordination.ConfigStoreContract.MIN;
 import static io.ashlar.coordination.ServiceRegistryContract.A;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,17 +18,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A coordinator's checks of its arguments, its meters, and its behavior in an outage and after closing. */
+/**
+ * A coordinator's checks of its arguments, its meters, and its behavior in an outage and after
+ * closing.
+ */
 @Timeout(180)
 class CoordinatorTest {
   @RegisterExtension final Clients clients = new Clients(Backend.RAFT);

@@ -1,15 +1,5 @@
 package io.ashlar.spring;
 
-import org.springframework.core.env.MapPropertySource;
-import org.springframework.cache.CacheManager;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Map;
-import java.lang.reflect.Proxy;
-import java.lang.reflect.InvocationHandler;
-import io.ashlar.resilience.limiter.RateLimitedException;
-import io.ashlar.cache.LocalCache;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.Guard;

@@ -1,8 +1,5 @@
 package io.ashlar.spring;
 
-import java.lang.reflect.Proxy;
-import java.lang.reflect.InvocationHandler;
-import io.ashlar.resilience.limiter.RateLimitedException;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,11 +1,5 @@
 package io.ashlar.spring;
 
-import org.springframework.core.env.MapPropertySource;
-import org.springframework.cache.CacheManager;
-import java.util.Map;
-import java.lang.reflect.Proxy;
-import java.lang.reflect.InvocationHandler;
-import io.ashlar.cache.LocalCache;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +15,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;

@@ -24,8 +24,8 @@ enum RoundRobinAlgorithm {
    * wins.
    *
    * <p>Members of equal weight take their turns in order, so only the next one of each weight is
-   * compared. A cycle of n turns has fewer than sqrt(2n) different weights, however many
-   * members there are.
+   * compared. A cycle of n turns has fewer than sqrt(2n) different weights, however many members
+   * there are.
    */
   SMOOTH {
     @Override

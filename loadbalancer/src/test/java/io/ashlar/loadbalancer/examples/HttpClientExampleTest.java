@@ -1,15 +1,15 @@
 package io.ashlar.loadbalancer.examples;
 
-import io.ashlar.loadbalancer.Endpoint;
-import io.ashlar.loadbalancer.LoadBalancer;
-import io.ashlar.loadbalancer.HealthState;
-import io.ashlar.loadbalancer.EndpointSource;
 import static io.ashlar.testkit.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.HealthState;
+import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Guard;

@@ -1,15 +1,15 @@
 package io.ashlar.loadbalancer.examples;
 
-import io.ashlar.loadbalancer.Endpoint;
-import io.ashlar.loadbalancer.NoEndpointException;
-import io.ashlar.loadbalancer.LoadBalancer;
-import io.ashlar.loadbalancer.HealthState;
-import io.ashlar.loadbalancer.Lease;
-import io.ashlar.loadbalancer.EndpointFeed;
-import io.ashlar.loadbalancer.EndpointSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointFeed;
+import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.HealthState;
+import io.ashlar.loadbalancer.Lease;
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.loadbalancer.NoEndpointException;
 import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.health.HttpProbe;
 import io.ashlar.loadbalancer.policy.Policies;

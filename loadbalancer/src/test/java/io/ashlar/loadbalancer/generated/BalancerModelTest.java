@@ -1,20 +1,19 @@
 package io.ashlar.loadbalancer.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.loadbalancer.Endpoint;
-import io.ashlar.loadbalancer.NoEndpointException;
-import io.ashlar.loadbalancer.HealthReason;
-import io.ashlar.loadbalancer.Member;
-import io.ashlar.loadbalancer.LoadBalancer;
-import io.ashlar.loadbalancer.HealthState;
-import io.ashlar.loadbalancer.LoadBalancerBuilder;
-import io.ashlar.loadbalancer.ClusterSnapshot;
-import io.ashlar.loadbalancer.Lease;
-import io.ashlar.loadbalancer.EndpointFeed;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.loadbalancer.ClusterSnapshot;
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointFeed;
+import io.ashlar.loadbalancer.HealthReason;
+import io.ashlar.loadbalancer.HealthState;
+import io.ashlar.loadbalancer.Lease;
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.loadbalancer.LoadBalancerBuilder;
+import io.ashlar.loadbalancer.Member;
+import io.ashlar.loadbalancer.NoEndpointException;
 import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.loadbalancer.policy.PolicyFactory;
@@ -37,6 +36,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Random changes of membership, health, zones, priorities, drains and policy, under light and heavy

@@ -1,21 +1,20 @@
 package io.ashlar.loadbalancer.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.loadbalancer.Endpoint;
-import io.ashlar.loadbalancer.HealthReason;
-import io.ashlar.loadbalancer.Member;
-import io.ashlar.loadbalancer.LoadBalancer;
-import io.ashlar.loadbalancer.LoadBalancerBuilder;
-import io.ashlar.loadbalancer.Lease;
-import io.ashlar.loadbalancer.EndpointFeed;
-import io.ashlar.loadbalancer.EndpointCall;
-import io.ashlar.loadbalancer.EndpointSource;
-import io.ashlar.loadbalancer.Internals;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointCall;
+import io.ashlar.loadbalancer.EndpointFeed;
+import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.HealthReason;
+import io.ashlar.loadbalancer.Internals;
+import io.ashlar.loadbalancer.Lease;
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.loadbalancer.LoadBalancerBuilder;
+import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.health.HealthProbe;
 import io.ashlar.loadbalancer.health.HttpProbe;
@@ -54,6 +53,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -496,7 +496,8 @@ class CallModelTest {
   @Seeds(10)
   void dnsSourceKeepsTheLastAnswer(SeededRandom random) throws UnknownHostException {
     List<InetAddress> answer = new ArrayList<>();
-    EndpointSource source = Internals.dnsSource(answer, Duration.ofSeconds(1), simulation.executor());
+    EndpointSource source =
+        Internals.dnsSource(answer, Duration.ofSeconds(1), simulation.executor());
     LoadBalancer balancer = builder(random, anyOf(random, POLICIES)).source(source).build();
     List<String> ids = List.of();
 

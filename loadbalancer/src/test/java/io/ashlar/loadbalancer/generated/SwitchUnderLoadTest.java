@@ -1,16 +1,15 @@
 package io.ashlar.loadbalancer.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.loadbalancer.Endpoint;
-import io.ashlar.loadbalancer.Member;
-import io.ashlar.loadbalancer.LoadBalancer;
-import io.ashlar.loadbalancer.Lease;
-import io.ashlar.loadbalancer.EndpointFeed;
-import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointFeed;
+import io.ashlar.loadbalancer.Lease;
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.testkit.random.SeedRange;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;
@@ -23,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -109,8 +109,8 @@ class PlacementPolicyTest {
   }
 
   /**
-   * One endpoint joins or leaves clusters of random weights, whose sizes lie around all limits
-   * that the tables have or had.
+   * One endpoint joins or leaves clusters of random weights, whose sizes lie around all limits that
+   * the tables have or had.
    */
   @ParameterizedTest
   @CsvSource({"ring, 0", "bounded-ring, 0", "rendezvous, 0", "maglev, 0.04", "ketama, 0.06"})
@@ -155,9 +155,7 @@ class PlacementPolicyTest {
     assertThat(owners(running)).isEqualTo(owners(balancer(policy, new EndpointFeed(endpoints))));
   }
 
-  /**
-   * One key that everybody wants.
-   */
+  /** One key that everybody wants. */
   @Test
   void spreadsAHotKey() {
     LoadBalancer balancer = balancer("bounded-ring", new EndpointFeed(endpoints(10)));

@@ -59,9 +59,7 @@ class PolicyOptionsTest {
     assertThat(calls.share("c")).isZero();
   }
 
-  /**
-   * The policies that use weights according to the guide.
-   */
+  /** The policies that use weights according to the guide. */
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -1,26 +1,10 @@
 package io.ashlar.loadbalancer.policy;
 
-import io.ashlar.loadbalancer.EndpointSource;
-import io.ashlar.loadbalancer.Endpoint;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.MethodSource;
-import java.util.stream.IntStream;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.net.ConnectException;
-import io.ashlar.resilience.timeout.TimeLimiter;
-import io.ashlar.resilience.retry.RetryBudget;
-import io.ashlar.resilience.retry.Retry;
-import io.ashlar.resilience.retry.Hedge;
-import io.ashlar.resilience.retry.Backoff;
-import io.ashlar.resilience.Guard;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointFeed;
+import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.testkit.Tier;
 import java.util.ArrayList;
@@ -31,10 +15,12 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RoundRobinPolicyTest {
   @ParameterizedTest
@@ -200,8 +186,14 @@ class RoundRobinPolicyTest {
   @ValueSource(strings = {"smooth-weighted-round-robin", "interleaved-weighted-round-robin"})
   void weightsHoldInALargeCluster(String policy) {
     List<Endpoint> endpoints =
-        IntStream.range(0, 2_000).mapToObj(i -> Endpoint.of("n" + i, "host" + i, 80).withWeight(i == 0 ? 1 : 100)).toList();
-    try (LoadBalancer balancer = LoadBalancer.builder().policy(Policies.named(policy)).source(EndpointSource.fixed(endpoints)).build()) {
+        IntStream.range(0, 2_000)
+            .mapToObj(i -> Endpoint.of("n" + i, "host" + i, 80).withWeight(i == 0 ? 1 : 100))
+            .toList();
+    try (LoadBalancer balancer =
+        LoadBalancer.builder()
+            .policy(Policies.named(policy))
+            .source(EndpointSource.fixed(endpoints))
+            .build()) {
       long canary =
           IntStream.range(0, 10 * 199_901)
               .filter(call -> balancer.pick().endpoint().id().equals("n0"))

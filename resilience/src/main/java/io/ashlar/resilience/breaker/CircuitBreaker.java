@@ -388,14 +388,14 @@ public final class CircuitBreaker implements Guard {
       giveBack(permit);
       return;
     }
-      Phase present = phase;
-      long began = startOf(startNanos, admitted);
-      // A load balancer passes the start of every call, but few phases use its duration.
-      boolean usesDuration = present.timesStarts || PermitEncoding.phase(permit) != present.permit;
-      long now = (began != UNTIMED && usesDuration) || present.datesCalls ? ticker.getAsLong() : 0;
-      int failed = outcome == Outcome.SUCCESS ? CallWindow.GOOD : CallWindow.FAILED;
-      boolean slow = present.timesCalls && began != UNTIMED && now - began >= options.slowNanos();
-      report(present, permit, slow ? failed | CallWindow.SLOW : failed, startNanos, now);
+    Phase present = phase;
+    long began = startOf(startNanos, admitted);
+    // A load balancer passes the start of every call, but few phases use its duration.
+    boolean usesDuration = present.timesStarts || PermitEncoding.phase(permit) != present.permit;
+    long now = (began != UNTIMED && usesDuration) || present.datesCalls ? ticker.getAsLong() : 0;
+    int failed = outcome == Outcome.SUCCESS ? CallWindow.GOOD : CallWindow.FAILED;
+    boolean slow = present.timesCalls && began != UNTIMED && now - began >= options.slowNanos();
+    report(present, permit, slow ? failed | CallWindow.SLOW : failed, startNanos, now);
   }
 
   private void giveBack(long permit) {

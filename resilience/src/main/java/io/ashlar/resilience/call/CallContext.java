@@ -117,16 +117,14 @@ public record CallContext(
     return deadline != null && deadline.hasPassed();
   }
 
-  /**
-   * Returns whether an enclosing time limiter has given up. Deadlines do not count.
-   */
+  /** Returns whether an enclosing time limiter has given up. Deadlines do not count. */
   public boolean hasTimedOut() {
-      for (Attempt each = attempt; each != null; each = each.outer()) {
-        if (each.hasExpired() && each.stopsItsCall()) {
-          return true;
-        }
+    for (Attempt each = attempt; each != null; each = each.outer()) {
+      if (each.hasExpired() && each.stopsItsCall()) {
+        return true;
       }
-      return false;
+    }
+    return false;
   }
 
   /**

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 
 /**
- * Counts the exceptions of a guard's predicates and listeners. It logs the 1st, 2nd, 4th,
- * 8th and so on, so that they do not flood the log. Thread-safe.
+ * Counts the exceptions of a guard's predicates and listeners. It logs the 1st, 2nd, 4th, 8th and
+ * so on, so that they do not flood the log. Thread-safe.
  */
 public final class CallbackFailures {
   private final Logger log;

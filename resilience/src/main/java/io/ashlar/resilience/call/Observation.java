@@ -89,9 +89,9 @@ public final class Observation {
   /** Returns the outermost one, because its expiry also ends those inside it. */
   private @Nullable Attempt expiredAttempt() {
     Attempt expired = null;
-      for (Attempt each = context.attempt(); each != null; each = each.outer()) {
-        expired = each.hasExpired() ? each : expired;
-      }
+    for (Attempt each = context.attempt(); each != null; each = each.outer()) {
+      expired = each.hasExpired() ? each : expired;
+    }
     return expired;
   }
 

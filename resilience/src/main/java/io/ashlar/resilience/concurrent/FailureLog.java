@@ -27,12 +27,16 @@ public final class FailureLog {
 
   @GuardedBy("lock")
   private final Set<Class<?>> logged = new HashSet<>();
+
   @GuardedBy("lock")
   private @Nullable Throwable last;
+
   @GuardedBy("lock")
   private int failures;
+
   @GuardedBy("lock")
   private Instant since = Instant.EPOCH;
+
   @GuardedBy("lock")
   private Instant loggedAt = Instant.EPOCH;
 

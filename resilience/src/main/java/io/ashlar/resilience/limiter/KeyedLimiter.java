@@ -92,6 +92,7 @@ public final class KeyedLimiter {
 
     @GuardedBy("lock")
     private final Map<Long, Bucket> buckets = new HashMap<>();
+
     @GuardedBy("lock")
     private BucketParameters terms;
 

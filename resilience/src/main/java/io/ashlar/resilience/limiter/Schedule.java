@@ -99,8 +99,10 @@ sealed interface Schedule {
     /** In the order of their times, which may lie in the future. */
     @GuardedBy("lock")
     private final Deque<Grant> grants = new ArrayDeque<>();
+
     @GuardedBy("lock")
     private long used;
+
     private volatile Limit limit;
 
     OfLog(Limit limit, LongSupplier ticker) {

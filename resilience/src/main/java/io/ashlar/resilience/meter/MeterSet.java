@@ -22,8 +22,10 @@ public final class MeterSet {
 
   @GuardedBy("lock")
   private final Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
+
   @GuardedBy("lock")
   private boolean isRemoved;
+
   @GuardedBy("lock")
   private boolean hasWarned;
 
@@ -60,6 +62,7 @@ public final class MeterSet {
   }
 
   /** Removes the meters, except those that a successor has replaced. */
+  @SuppressWarnings("GuardedBy") // the stream runs before the lock is released
   public void remove() {
     lock.lock();
     try {
@@ -72,6 +75,7 @@ public final class MeterSet {
   }
 
   /** Removes one meter, unless a successor has replaced it. */
+  @SuppressWarnings("GuardedBy") // the stream runs before the lock is released
   public void remove(Meter meter) {
     lock.lock();
     try {
@@ -86,6 +90,7 @@ public final class MeterSet {
   }
 
   /** Returns whether a successor has replaced any of the meters. */
+  @SuppressWarnings("GuardedBy") // the stream runs before the lock is released
   public boolean isReplaced() {
     lock.lock();
     try {

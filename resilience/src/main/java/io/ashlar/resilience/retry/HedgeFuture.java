@@ -30,12 +30,16 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
 
   @GuardedBy("lock")
   private final List<CompletionStage<T>> attempts = new ArrayList<>(2);
+
   @GuardedBy("lock")
   private int running = 1;
+
   @GuardedBy("lock")
   private boolean isOver;
+
   @GuardedBy("lock")
   private @Nullable Throwable firstFailure;
+
   @GuardedBy("lock")
   private @Nullable Future<?> timer;
 

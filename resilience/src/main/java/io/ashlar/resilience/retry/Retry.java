@@ -211,9 +211,9 @@ public final class Retry implements Guard {
 
   /** Waits after a failed attempt. Returns the time waited, or {@link #GIVES_UP}. */
   private long waitedDelay(int attempt, long lastNanos, long begin, AttemptResult<?> last) {
-      CallContext context = CallContext.current();
-      long delay = nextDelay(attempt, lastNanos, begin, last, context, context.earliest());
-      return delay != GIVES_UP && isWaitedOut(delay) ? delay : GIVES_UP;
+    CallContext context = CallContext.current();
+    long delay = nextDelay(attempt, lastNanos, begin, last, context, context.earliest());
+    return delay != GIVES_UP && isWaitedOut(delay) ? delay : GIVES_UP;
   }
 
   /** Returns the wait after a failed attempt, or {@link #GIVES_UP}. */

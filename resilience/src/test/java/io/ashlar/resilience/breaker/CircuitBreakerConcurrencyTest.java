@@ -57,7 +57,8 @@ class CircuitBreakerConcurrencyTest {
   }
 
   /**
-   * Red when the phase is written instead of compared: each thread begins a half-open phase of its own.
+   * Red when the phase is written instead of compared: each thread begins a half-open phase of its
+   * own.
    */
   @Test
   void admitsNoMoreProbesThanAllowedWhenTheWaitIsOver() throws Exception {

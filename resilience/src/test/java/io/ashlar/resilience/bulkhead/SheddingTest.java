@@ -270,8 +270,8 @@ class SheddingTest {
   }
 
   /**
-   * Each admission is served on the spot and admits the next: a hundred thousand of them, one
-   * after the other.
+   * Each admission is served on the spot and admits the next: a hundred thousand of them, one after
+   * the other.
    */
   @Test
   void drainsALongQueueWhoseCallbacksReleasePermits() {

@@ -1,15 +1,13 @@
 package io.ashlar.resilience.concurrent;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import io.ashlar.resilience.retry.Hedge;
-import io.ashlar.resilience.retry.Retry;
-import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.call.SharedThreads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.Background;
+import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.bulkhead.Bulkhead;
+import io.ashlar.resilience.call.SharedThreads;
+import io.ashlar.resilience.retry.Hedge;
+import io.ashlar.resilience.retry.Retry;
 import io.micrometer.context.ContextRegistry;
 import java.lang.module.Configuration;
 import java.lang.module.ModuleFinder;
@@ -18,6 +16,8 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;

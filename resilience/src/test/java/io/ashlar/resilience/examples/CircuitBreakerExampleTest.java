@@ -1,14 +1,14 @@
 package io.ashlar.resilience.examples;
 
-import io.ashlar.resilience.breaker.CircuitStats;
-import io.ashlar.resilience.breaker.CircuitState;
-import io.ashlar.resilience.breaker.CircuitOpenException;
-import io.ashlar.resilience.breaker.CircuitBreaker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.breaker.CircuitBreaker;
+import io.ashlar.resilience.breaker.CircuitOpenException;
+import io.ashlar.resilience.breaker.CircuitState;
+import io.ashlar.resilience.breaker.CircuitStats;
 import io.ashlar.resilience.pipeline.Fallback;
 import java.io.IOException;
 import java.io.UncheckedIOException;

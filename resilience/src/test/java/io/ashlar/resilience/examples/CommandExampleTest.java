@@ -1,7 +1,5 @@
 package io.ashlar.resilience.examples;
 
-import io.ashlar.resilience.pipeline.Pipeline;
-import io.ashlar.resilience.pipeline.Fallback;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.Call;
@@ -9,6 +7,8 @@ import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.bulkhead.Bulkhead;
+import io.ashlar.resilience.pipeline.Fallback;
+import io.ashlar.resilience.pipeline.Pipeline;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import java.io.IOException;
 import java.time.Duration;

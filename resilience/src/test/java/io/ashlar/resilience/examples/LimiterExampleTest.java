@@ -1,14 +1,14 @@
 package io.ashlar.resilience.examples;
 
-import io.ashlar.resilience.limiter.RateLimitedException;
-import io.ashlar.resilience.limiter.KeyedLimiter;
-import io.ashlar.resilience.limiter.RateLimiter;
-import io.ashlar.resilience.limiter.Limit;
-import io.ashlar.resilience.limiter.Rate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.limiter.KeyedLimiter;
+import io.ashlar.resilience.limiter.Limit;
+import io.ashlar.resilience.limiter.Rate;
+import io.ashlar.resilience.limiter.RateLimitedException;
+import io.ashlar.resilience.limiter.RateLimiter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.ashlar.resilience.examples;
 
-import io.ashlar.resilience.pipeline.Pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +11,7 @@ import io.ashlar.resilience.bulkhead.Criticality;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
+import io.ashlar.resilience.pipeline.Pipeline;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.ashlar.resilience.generated;
 
-import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Permits;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

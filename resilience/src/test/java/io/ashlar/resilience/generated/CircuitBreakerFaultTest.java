@@ -1,21 +1,21 @@
 package io.ashlar.resilience.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
-import io.ashlar.resilience.breaker.CircuitState;
-import io.ashlar.resilience.breaker.CircuitOpenException;
-import io.ashlar.resilience.breaker.CircuitBreaker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.VirtualTime;
+import io.ashlar.resilience.breaker.CircuitBreaker;
+import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
+import io.ashlar.resilience.breaker.CircuitOpenException;
+import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
 /**
- * A thousand plans in which the predicates, the listeners and the call may throw at any time. At rest nothing is in progress, and once
- * they have stopped throwing the circuit closes again.
+ * A thousand plans in which the predicates, the listeners and the call may throw at any time. At
+ * rest nothing is in progress, and once they have stopped throwing the circuit closes again.
  */
 @Tag("generated")
 class CircuitBreakerFaultTest {

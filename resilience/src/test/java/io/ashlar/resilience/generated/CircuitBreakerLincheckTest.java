@@ -1,8 +1,8 @@
 package io.ashlar.resilience.generated;
 
-import io.ashlar.resilience.breaker.CircuitState;
-import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.breaker.CircuitBreaker;
+import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.testkit.Tier;
 import java.time.Duration;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;

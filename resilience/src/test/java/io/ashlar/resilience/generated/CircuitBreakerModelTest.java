@@ -1,13 +1,12 @@
 package io.ashlar.resilience.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
-import io.ashlar.resilience.breaker.CircuitStats;
-import io.ashlar.resilience.breaker.CircuitState;
-import io.ashlar.resilience.breaker.CircuitBreaker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.VirtualTime;
+import io.ashlar.resilience.breaker.CircuitBreaker;
+import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
+import io.ashlar.resilience.breaker.CircuitState;
+import io.ashlar.resilience.breaker.CircuitStats;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Random histories in virtual time, compared with the rules written down as a table and a log of

@@ -1,12 +1,12 @@
 package io.ashlar.resilience.generated;
 
-import io.ashlar.resilience.limiter.RateLimitedException;
-import io.ashlar.resilience.limiter.KeyedLimiter;
-import io.ashlar.resilience.limiter.RateLimiter;
-import io.ashlar.resilience.limiter.Limit;
-import io.ashlar.resilience.limiter.Rate;
 import static org.jetbrains.lincheck.datastructures.ManagedStrategyGuaranteeKt.forClasses;
 
+import io.ashlar.resilience.limiter.KeyedLimiter;
+import io.ashlar.resilience.limiter.Limit;
+import io.ashlar.resilience.limiter.Rate;
+import io.ashlar.resilience.limiter.RateLimitedException;
+import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.testkit.Tier;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -99,7 +99,8 @@ public class LimiterLincheckTest {
   /** Lincheck would take the pause after a lost race, which reads nothing, for an endless loop. */
   private static ModelCheckingOptions modelChecking() {
     return new ModelCheckingOptions()
-        .addGuarantee(forClasses("io.ashlar.resilience.limiter.Schedule$OfBucket").methods("spin").ignore());
+        .addGuarantee(
+            forClasses("io.ashlar.resilience.limiter.Schedule$OfBucket").methods("spin").ignore());
   }
 
   /** Random scenarios seldom put two operations on the same limiter, so these pair them all. */

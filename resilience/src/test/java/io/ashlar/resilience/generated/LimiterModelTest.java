@@ -1,11 +1,5 @@
 package io.ashlar.resilience.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.resilience.limiter.RateLimitedException;
-import io.ashlar.resilience.limiter.KeyedLimiter;
-import io.ashlar.resilience.limiter.RateLimiter;
-import io.ashlar.resilience.limiter.Limit;
-import io.ashlar.resilience.limiter.Rate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +7,11 @@ import io.ashlar.resilience.Background;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.VirtualTime;
+import io.ashlar.resilience.limiter.KeyedLimiter;
+import io.ashlar.resilience.limiter.Limit;
+import io.ashlar.resilience.limiter.Rate;
+import io.ashlar.resilience.limiter.RateLimitedException;
+import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.time.Duration;
@@ -21,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -1,9 +1,5 @@
 package io.ashlar.resilience.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.resilience.pipeline.PipelineBuilder;
-import io.ashlar.resilience.pipeline.Pipeline;
-import io.ashlar.resilience.pipeline.Fallback;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +16,9 @@ import io.ashlar.resilience.bulkhead.Criticality;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
+import io.ashlar.resilience.pipeline.Fallback;
+import io.ashlar.resilience.pipeline.Pipeline;
+import io.ashlar.resilience.pipeline.PipelineBuilder;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
@@ -47,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Pipelines with random parts and scripted services in virtual time. Unlike {@link FaultPlanTest},

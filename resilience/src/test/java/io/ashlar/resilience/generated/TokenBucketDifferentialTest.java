@@ -1,17 +1,17 @@
 package io.ashlar.resilience.generated;
 
-import org.junit.jupiter.api.Tag;
-import io.ashlar.resilience.limiter.RateLimiter;
-import io.ashlar.resilience.limiter.Limit;
-import io.ashlar.resilience.limiter.Rate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.VirtualTime;
+import io.ashlar.resilience.limiter.Limit;
+import io.ashlar.resilience.limiter.Rate;
+import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.TimeMeter;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Random histories, compared with Bucket4j: another library, which counts tokens where this one

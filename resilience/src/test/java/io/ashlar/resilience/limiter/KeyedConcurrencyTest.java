@@ -28,9 +28,7 @@ class KeyedConcurrencyTest {
   private static final int KEYS = 20_000;
   private static final int BURST = 3;
 
-  /**
-   * Each new key is met by all threads at about the same time, and gets one burst.
-   */
+  /** Each new key is met by all threads at about the same time, and gets one burst. */
   @Test
   void givesANewKeyOneBurstWhicheverThreadIsFirst() throws Exception {
     KeyedLimiter limiter =

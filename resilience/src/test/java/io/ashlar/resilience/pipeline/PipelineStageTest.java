@@ -99,9 +99,7 @@ class PipelineStageTest {
     assertThat(bulkhead.inFlight()).isZero();
   }
 
-  /**
-   * A stage that runs on when it is cancelled keeps its place.
-   */
+  /** A stage that runs on when it is cancelled keeps its place. */
   @Test
   void keepsThePermitOfAStageThatRunsOn() {
     CompletableFuture<Integer> stubborn =

@@ -74,9 +74,7 @@ class TimeLimiterTest {
     assertThat(limiter).hasToString("TimeLimiter[name=timeout, limit=PT1H]");
   }
 
-  /**
-   * The call heeds no interrupt and ends when the test says so.
-   */
+  /** The call heeds no interrupt and ends when the test says so. */
   @Test
   void timesOutWhateverTheCallDoes() throws Exception {
     CountDownLatch end = new CountDownLatch(1);

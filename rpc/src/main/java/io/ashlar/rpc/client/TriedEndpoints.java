@@ -8,10 +8,13 @@ import java.util.Set;
 /** The endpoints that the attempts of one call went to. Thread-safe, because hedges overlap. */
 final class TriedEndpoints {
   private final long startNanos;
+
   @GuardedBy("this")
   private final Set<String> ids = new HashSet<>();
+
   @GuardedBy("this")
   private int attempts;
+
   @GuardedBy("this")
   private boolean racing;
 

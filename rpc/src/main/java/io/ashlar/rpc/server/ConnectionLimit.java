@@ -14,6 +14,7 @@ public final class ConnectionLimit {
 
   @GuardedBy("this")
   private final Set<Origin> open = new HashSet<>();
+
   @GuardedBy("this")
   private long rejected;
 

@@ -52,6 +52,7 @@ public final class MemoryBudget {
 
     @GuardedBy("this")
     private long bytes;
+
     @GuardedBy("this")
     private boolean isClosed;
 

@@ -49,10 +49,13 @@ public final class Inbound {
 
   @GuardedBy("this")
   private final ArrayDeque<ByteInput> chunks = new ArrayDeque<>();
+
   @GuardedBy("this")
   private Decoder<Object> decoder = in -> null;
+
   @GuardedBy("this")
   private boolean ended;
+
   @GuardedBy("this")
   private @Nullable Failure failure;
 

@@ -55,14 +55,19 @@ public final class Outbound {
   // The three counters are positions in the stream's bytes.
   @GuardedBy("this")
   private long granted;
+
   @GuardedBy("this")
   private long encoded;
+
   @GuardedBy("this")
   private long sent;
+
   @GuardedBy("this")
   private @Nullable ByteOutput filling;
+
   @GuardedBy("this")
   private @Nullable ByteInput sending;
+
   @GuardedBy("this")
   private int lastBatchSize;
 
@@ -72,10 +77,13 @@ public final class Outbound {
 
   @GuardedBy("this")
   private boolean terminated;
+
   @GuardedBy("this")
   private @Nullable Throwable failure;
+
   @GuardedBy("this")
   private boolean cancelled;
+
   @GuardedBy("this")
   private boolean reported;
 

@@ -1,10 +1,5 @@
 package io.ashlar.rpc.examples;
 
-import io.ashlar.rpc.RpcClient;
-import io.ashlar.rpc.RpcException;
-import io.ashlar.rpc.RpcServer;
-import io.ashlar.rpc.StatusCode;
-import io.ashlar.rpc.ServerInterceptor;
 import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.bulkhead.Criticality;
+import io.ashlar.rpc.RpcClient;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.RpcServer;
+import io.ashlar.rpc.ServerInterceptor;
+import io.ashlar.rpc.StatusCode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

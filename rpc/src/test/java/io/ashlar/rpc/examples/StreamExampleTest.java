@@ -1,10 +1,10 @@
 package io.ashlar.rpc.examples;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.rpc.CloseableIterator;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.rpc.RpcServer;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

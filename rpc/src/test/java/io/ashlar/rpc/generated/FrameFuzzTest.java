@@ -1,14 +1,14 @@
 package io.ashlar.rpc.generated;
 
-import io.ashlar.rpc.CloseableIterator;
-import io.ashlar.rpc.RpcException;
-import io.ashlar.rpc.RpcServer;
-import io.ashlar.rpc.StatusCode;
-import io.ashlar.rpc.Internals;
-import io.ashlar.rpc.Frames;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.Fuzzing;
+import io.ashlar.rpc.CloseableIterator;
+import io.ashlar.rpc.Frames;
+import io.ashlar.rpc.Internals;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.RpcServer;
+import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;

@@ -1,6 +1,5 @@
 package io.ashlar.rpc.generated;
 
-import io.ashlar.rpc.RpcServer;
 import io.ashlar.network.Connection;
 import io.ashlar.network.ConnectionHandler;
 import io.ashlar.network.HandlerFactory;
@@ -12,6 +11,7 @@ import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.network.codec.Format;
 import io.ashlar.network.codec.JsonCodec;
+import io.ashlar.rpc.RpcServer;
 import io.ashlar.rpc.call.MethodSignature;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.Simulation;

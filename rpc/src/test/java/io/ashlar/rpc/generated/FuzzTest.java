@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("ci")
 @Tag("generated")
 class FuzzTest {
-  private static final int SESSIONS =
-      Tier.select(500, 5_000, 20_000);
+  private static final int SESSIONS = Tier.select(500, 5_000, 20_000);
 
   @Seeds(1)
   void damagedMessagesAreRejectedInASmallHeap(long seed) {

@@ -1,12 +1,5 @@
 package io.ashlar.rpc.generated;
 
-import io.ashlar.rpc.RpcName;
-import io.ashlar.rpc.RpcServerBuilder;
-import io.ashlar.rpc.RpcClient;
-import io.ashlar.rpc.RpcException;
-import io.ashlar.rpc.RpcServer;
-import io.ashlar.rpc.StatusCode;
-import io.ashlar.rpc.Resources;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.network.Transport;
@@ -14,6 +7,13 @@ import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.network.codec.JsonCodec;
 import io.ashlar.network.simulation.InProcessTransport;
+import io.ashlar.rpc.Resources;
+import io.ashlar.rpc.RpcClient;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.RpcName;
+import io.ashlar.rpc.RpcServer;
+import io.ashlar.rpc.RpcServerBuilder;
+import io.ashlar.rpc.StatusCode;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.Seeds;
 import java.io.File;

@@ -1,15 +1,14 @@
 package io.ashlar.rpc.generated;
 
-import io.ashlar.testkit.random.SeedRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.SimulationCheck;
 import io.ashlar.testkit.simulation.SimulationResult;
-import io.ashlar.testkit.simulation.SweepResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -1,17 +1,17 @@
 package io.ashlar.rpc.generated;
 
-import io.ashlar.rpc.CloseableIterator;
-import io.ashlar.rpc.RpcException;
-import io.ashlar.rpc.RpcServer;
-import io.ashlar.rpc.StatusCode;
-import io.ashlar.rpc.Internals;
-import io.ashlar.rpc.Frames;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.network.Connection;
 import io.ashlar.network.ConnectionHandler;
 import io.ashlar.network.buffer.UnreadBytes;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.rpc.CloseableIterator;
+import io.ashlar.rpc.Frames;
+import io.ashlar.rpc.Internals;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.RpcServer;
+import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Traced;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.testkit.random.SeededRandom;
@@ -209,7 +209,9 @@ class ServerLimitsModelTest {
         checkTimeouts(server, attack, clients, story);
         clients.forEach(Client::reset);
         simulation.runFor(Duration.ofSeconds(1));
-        assertThat(Internals.engine(server).handlers().budget().usedBytes()).as("after " + story).isZero();
+        assertThat(Internals.engine(server).handlers().budget().usedBytes())
+            .as("after " + story)
+            .isZero();
         assertThat(handler.waiting + handler.streams).as("handlers after " + story).isZero();
         assertThat(isServed()).as("a bystander is served after " + story).isTrue();
         simulation.runFor(Duration.ofMinutes(2));

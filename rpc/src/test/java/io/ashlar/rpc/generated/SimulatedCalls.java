@@ -1,15 +1,5 @@
 package io.ashlar.rpc.generated;
 
-import io.ashlar.rpc.Metadata;
-import io.ashlar.rpc.RpcServerBuilder;
-import io.ashlar.rpc.RpcClientBuilder;
-import io.ashlar.rpc.IncomingCall;
-import io.ashlar.rpc.RpcClient;
-import io.ashlar.rpc.RpcException;
-import io.ashlar.rpc.RpcServer;
-import io.ashlar.rpc.StatusCode;
-import io.ashlar.rpc.Idempotent;
-import io.ashlar.rpc.Internals;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.loadbalancer.Endpoint;
@@ -20,6 +10,16 @@ import io.ashlar.network.Transport;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.bulkhead.Bulkhead;
+import io.ashlar.rpc.Idempotent;
+import io.ashlar.rpc.IncomingCall;
+import io.ashlar.rpc.Internals;
+import io.ashlar.rpc.Metadata;
+import io.ashlar.rpc.RpcClient;
+import io.ashlar.rpc.RpcClientBuilder;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.RpcServer;
+import io.ashlar.rpc.RpcServerBuilder;
+import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.DeadlineWheel;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
@@ -224,7 +224,9 @@ final class SimulatedCalls {
     checkRecords();
     assertThat(client.describe()).doesNotContainPattern("[1-9][0-9]* calls in flight");
     servers.forEach((name, server) -> {
-      assertThat(Internals.engine(server).handlers().budget().usedBytes()).as("bytes of " + name).isZero();
+      assertThat(Internals.engine(server).handlers().budget().usedBytes())
+          .as("bytes of " + name)
+          .isZero();
       assertThat(Internals.engine(server).connections()).as("connections of " + name).isNotEmpty();
     });
     checkProgress();
@@ -640,7 +642,9 @@ final class SimulatedCalls {
       RpcServer server = servers.get(name);
       node.executor().execute(server::close);
       simulation.runUntil(
-          () -> Internals.engine(server).isClosed() && Internals.engine(server).connections().isEmpty(),
+          () ->
+              Internals.engine(server).isClosed()
+                  && Internals.engine(server).connections().isEmpty(),
           Duration.ofSeconds(15));
       simulation.runFor(Duration.ofMillis(20));
       node.crash(CrashKind.PROCESS_KILL);

@@ -1,15 +1,15 @@
 package io.ashlar.rpc.generated;
 
-import io.ashlar.rpc.RpcName;
-import io.ashlar.rpc.CloseableIterator;
-import io.ashlar.rpc.RpcClient;
-import io.ashlar.rpc.RpcException;
-import io.ashlar.rpc.RpcServer;
-import io.ashlar.rpc.StatusCode;
-import io.ashlar.rpc.Internals;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.network.simulation.SimulatedTransport;
+import io.ashlar.rpc.CloseableIterator;
+import io.ashlar.rpc.Internals;
+import io.ashlar.rpc.RpcClient;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.RpcName;
+import io.ashlar.rpc.RpcServer;
+import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.stream.ReceiveWindows;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;

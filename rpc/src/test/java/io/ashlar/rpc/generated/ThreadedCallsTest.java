@@ -1,18 +1,18 @@
 package io.ashlar.rpc.generated;
 
-import io.ashlar.rpc.Metadata;
-import io.ashlar.rpc.CloseableIterator;
-import io.ashlar.rpc.RpcException;
-import io.ashlar.rpc.RpcServer;
-import io.ashlar.rpc.StatusCode;
-import io.ashlar.rpc.Internals;
-import io.ashlar.rpc.Resources;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.rpc.CloseableIterator;
+import io.ashlar.rpc.Internals;
+import io.ashlar.rpc.Metadata;
+import io.ashlar.rpc.Resources;
+import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.RpcServer;
+import io.ashlar.rpc.StatusCode;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.time.Duration;

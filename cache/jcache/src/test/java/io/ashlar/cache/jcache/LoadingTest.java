@@ -223,9 +223,7 @@ class LoadingTest {
     assertThat(cache.get("a")).isEqualTo("still usable");
   }
 
-  /**
-   * A loader written in Kotlin throws an IOException.
-   */
+  /** A loader written in Kotlin throws an IOException. */
   @Test
   void loadAllReportsAnUndeclaredCheckedException() {
     Cache<String, String> cache = readThrough(key -> throwUndeclared(new IOException("down")));

@@ -1,19 +1,5 @@
 package io.ashlar.loadbalancer.proxy;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Tag;
-import java.util.stream.Stream;
-import java.util.function.UnaryOperator;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.TimeUnit;
-import java.util.Map;
-import java.util.List;
-import java.util.ArrayList;
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -21,7 +7,9 @@ import io.ashlar.conventions.NettyLeaks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -195,7 +183,8 @@ class ReloadTest {
     try (Origin sick = Origin.of(Origin.response(503, ""));
         Origin well = Origin.named("ok");
         ReverseProxy proxy =
-            Proxies.start(twoServers, sick, well, "check: {path: /, interval: 20ms, timeout: 1m}")) {
+            Proxies.start(
+                twoServers, sick, well, "check: {path: /, interval: 20ms, timeout: 1m}")) {
       Proxies.awaitAdmin(proxy, "/status", "probe failed");
 
       proxy.reload(

@@ -105,20 +105,28 @@ public final class CrashFileSystem extends FileSystem {
 
   @GuardedBy("lock")
   private final Disk disk;
+
   @GuardedBy("lock")
   private final OperationInterceptor interceptor;
+
   @GuardedBy("lock")
   private final List<MappedRegion> mappings = new ArrayList<>();
+
   @GuardedBy("lock")
   private final Set<CrashFileChannel> channels = new LinkedHashSet<>();
+
   @GuardedBy("lock")
   private Disk.@Nullable WriteInFlight inFlight;
+
   @GuardedBy("lock")
   private Predicate<? super String> failsLookup = path -> false;
+
   @GuardedBy("lock")
   private Consumer<? super FileOperation> completionListener = operation -> {};
+
   @GuardedBy("lock")
   private long capacityBytes = Long.MAX_VALUE;
+
   private volatile boolean open = true;
 
   private CrashFileSystem(

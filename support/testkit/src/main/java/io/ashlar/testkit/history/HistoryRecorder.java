@@ -85,10 +85,13 @@ public final class HistoryRecorder<I, O> {
    */
   private static final class Clocked {
     private final LongSupplier clock;
+
     @GuardedBy("this")
     private long latest = Long.MIN_VALUE;
+
     @GuardedBy("this")
     private long last = Long.MIN_VALUE;
+
     @GuardedBy("this")
     private long latestInvocation = Long.MIN_VALUE;
 

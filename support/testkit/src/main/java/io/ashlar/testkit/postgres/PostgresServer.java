@@ -1,8 +1,8 @@
 package io.ashlar.testkit.postgres;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import static io.ashlar.testkit.server.ServerProcess.unchecked;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.testkit.process.ChildProcessException;
 import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.server.ServerProcess;

@@ -27,10 +27,13 @@ public final class FreePorts {
 
   @GuardedBy("FreePorts.class")
   private static final Deque<ServerSocket> reservations = new ArrayDeque<>();
+
   @GuardedBy("FreePorts.class")
   private static int block = ThreadLocalRandom.current().nextInt(BLOCKS);
+
   @GuardedBy("FreePorts.class")
   private static int nextPort;
+
   @GuardedBy("FreePorts.class")
   private static int blockEnd;
 

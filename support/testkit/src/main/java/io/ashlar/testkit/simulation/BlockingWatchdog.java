@@ -35,6 +35,7 @@ final class BlockingWatchdog {
 
   @GuardedBy("this")
   private int seenWaiting;
+
   @GuardedBy("this")
   private @Nullable VirtualTimeLeakException finding;
 

@@ -21,9 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * The image of a crash is a file system of its own; and what a killed process leaves in it.
- */
+/** The image of a crash is a file system of its own; and what a killed process leaves in it. */
 class CrashImageTest {
   private final CrashingDisk disk = new CrashingDisk();
 

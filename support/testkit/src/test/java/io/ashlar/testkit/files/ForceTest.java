@@ -18,9 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
 
-/**
- * What {@code force} makes durable, of bytes and of names, and what it does not.
- */
+/** What {@code force} makes durable, of bytes and of names, and what it does not. */
 class ForceTest {
   private final CrashingDisk disk = new CrashingDisk();
 

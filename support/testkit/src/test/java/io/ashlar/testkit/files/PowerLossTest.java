@@ -17,9 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/**
- * What each power loss leaves of what was not fsynced.
- */
+/** What each power loss leaves of what was not fsynced. */
 class PowerLossTest {
   private final CrashingDisk disk = new CrashingDisk();
 
