@@ -17,6 +17,7 @@ import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.rpc.RpcClientBuilder;
 import io.ashlar.rpc.RpcException;
+import io.ashlar.rpc.RpcName;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.rpc.RpcServerBuilder;
 import io.ashlar.rpc.StatusCode;
@@ -108,6 +109,8 @@ final class SimulatedCalls {
   /** The id of calls that get a large response after a moment. */
   private static final int LARGE = -3;
 
+  /** The name is sent to the server, so the pinned seeds and the trace hash depend on it. */
+  @RpcName("io.ashlar.rpc.SimulatedCalls$Ledger")
   interface Ledger {
     CompletableFuture<Receipt> add(int id, byte[] ballast);
 
