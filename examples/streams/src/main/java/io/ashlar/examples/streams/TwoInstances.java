@@ -67,9 +67,10 @@ public final class TwoInstances implements AutoCloseable {
   }
 
   public static void main(String[] arguments) throws Exception {
-    System.out.println("Starting a broker, and the instances a and b.");
+    Consumer<String> console = System.out::println;
+    console.accept("Starting a broker, and the instances a and b.");
     Path directory = Files.createTempDirectory("ashlar-streams-");
-    try (TwoInstances demo = new TwoInstances(directory, System.out::println)) {
+    try (TwoInstances demo = new TwoInstances(directory, console)) {
       demo.run();
     } finally {
       Utils.delete(directory.toFile());
