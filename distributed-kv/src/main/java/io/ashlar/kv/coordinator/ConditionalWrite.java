@@ -1,7 +1,6 @@
 package io.ashlar.kv.coordinator;
 
 import io.ashlar.kv.link.Neighbor;
-import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.Swap;
 import io.ashlar.kv.version.Cell;
@@ -11,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Writes to a conditional bucket, by sending the write to the {@link Proposer} of its key. It is
  * sent again only after a rejection that rules out any effect, so it is applied at most once.
  */
-public final class ConditionalWrite extends QuorumOperation<@Nullable Void> {
-  private final byte[] encodedKey;
+public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
   private final Cell cell;
   private final long timeToLiveMillis;
   private @Nullable Cell expected;
@@ -26,8 +24,7 @@ public final class ConditionalWrite extends QuorumOperation<@Nullable Void> {
       byte[] encodedKey,
       Cell cell,
       long timeToLiveMillis) {
-    super(coordinator, binding);
-    this.encodedKey = encodedKey;
+    super(coordinator, binding, OperationKind.WRITE, encodedKey);
     this.cell = cell;
     this.timeToLiveMillis = timeToLiveMillis;
   }
@@ -50,18 +47,8 @@ public final class ConditionalWrite extends QuorumOperation<@Nullable Void> {
   }
 
   @Override
-  public OperationKind kind() {
-    return OperationKind.WRITE;
-  }
-
-  @Override
   int size() {
     return encodedKey.length + cell.length + (expected == null ? 0 : expected.length);
-  }
-
-  @Override
-  byte[] keyIn(Binding.Bound definition) {
-    return KeyLayout.of(definition.bucket().id(), definition.topology().partitions(), encodedKey);
   }
 
   @Override

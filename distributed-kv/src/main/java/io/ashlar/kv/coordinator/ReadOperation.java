@@ -1,7 +1,6 @@
 package io.ashlar.kv.coordinator;
 
 import io.ashlar.kv.link.Neighbor;
-import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.Message.Priority;
 import io.ashlar.kv.protocol.MessageType;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * replica has promised a greater ballot, the value may still be discarded, so the read goes to the
  * key's {@link Proposer}.
  */
-public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
+public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
   /**
    * The newest cell of a key. Its value is kept apart, so that it is copied only once.
    *
@@ -42,7 +41,6 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
 
   private static final byte[] NO_VALUE = {};
 
-  private final byte[] encodedKey;
   private final int readQuorum;
 
   /** Otherwise only one replica sends a large cell, and the others send its digest. */
@@ -69,24 +67,13 @@ public final class ReadOperation extends QuorumOperation<ReadOperation.Result> {
   /** Creates a read; a quorum of 0 is a majority. */
   public ReadOperation(
       Coordinator coordinator, Binding binding, byte[] encodedKey, int readQuorum) {
-    super(coordinator, binding);
-    this.encodedKey = encodedKey;
+    super(coordinator, binding, OperationKind.READ, encodedKey);
     this.readQuorum = readQuorum;
-  }
-
-  @Override
-  public OperationKind kind() {
-    return OperationKind.READ;
   }
 
   @Override
   int size() {
     return encodedKey.length;
-  }
-
-  @Override
-  byte[] keyIn(Binding.Bound definition) {
-    return KeyLayout.of(definition.bucket().id(), definition.topology().partitions(), encodedKey);
   }
 
   @Override

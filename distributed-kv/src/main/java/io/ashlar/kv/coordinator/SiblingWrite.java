@@ -3,7 +3,6 @@ package io.ashlar.kv.coordinator;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Fields;
-import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.Message.Priority;
 import io.ashlar.kv.protocol.MessageType;
@@ -15,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Replaces the siblings of a context. One replica creates the new sibling, because a dot needs an
  * actor that knows the key. The resulting cell then goes to a quorum.
  */
-public final class SiblingWrite extends QuorumOperation<@Nullable Void> {
-  private final byte[] encodedKey;
+public final class SiblingWrite extends KeyOperation<@Nullable Void> {
   private final KeyContext context;
   private final byte @Nullable [] payload;
   private final int writeQuorum;
@@ -30,8 +28,7 @@ public final class SiblingWrite extends QuorumOperation<@Nullable Void> {
       KeyContext context,
       byte @Nullable [] value,
       int writeQuorum) {
-    super(coordinator, binding);
-    this.encodedKey = encodedKey;
+    super(coordinator, binding, OperationKind.WRITE, encodedKey);
     this.context = context;
     this.payload =
         value == null ? null : ByteBuffer.allocate(1 + value.length).put(1, value).array();
@@ -39,18 +36,8 @@ public final class SiblingWrite extends QuorumOperation<@Nullable Void> {
   }
 
   @Override
-  public OperationKind kind() {
-    return OperationKind.WRITE;
-  }
-
-  @Override
   int size() {
     return encodedKey.length + (payload == null ? 0 : 2 * payload.length);
-  }
-
-  @Override
-  byte[] keyIn(Binding.Bound definition) {
-    return KeyLayout.of(definition.bucket().id(), definition.topology().partitions(), encodedKey);
   }
 
   @Override

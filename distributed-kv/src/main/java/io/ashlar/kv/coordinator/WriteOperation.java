@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * shard. Each completed write is known to one of them, so the new tag is greater, regardless of
  * clock skew. In a last-write-wins bucket, a hybrid timestamp takes the place of that round.
  */
-public final class WriteOperation extends QuorumOperation<@Nullable Void> {
-  private final byte[] encodedKey;
+public final class WriteOperation extends KeyOperation<@Nullable Void> {
   private final Cell cell;
   private final int writeQuorum;
   private long timeToLiveMillis;
@@ -28,8 +27,7 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   /** Creates the write of a cell without a tag; a quorum of 0 is a majority. */
   public WriteOperation(
       Coordinator coordinator, Binding binding, byte[] encodedKey, Cell cell, int writeQuorum) {
-    super(coordinator, binding);
-    this.encodedKey = encodedKey;
+    super(coordinator, binding, OperationKind.WRITE, encodedKey);
     this.cell = cell;
     this.writeQuorum = writeQuorum;
   }
@@ -41,18 +39,8 @@ public final class WriteOperation extends QuorumOperation<@Nullable Void> {
   }
 
   @Override
-  public OperationKind kind() {
-    return OperationKind.WRITE;
-  }
-
-  @Override
   int size() {
     return encodedKey.length + cell.length;
-  }
-
-  @Override
-  byte[] keyIn(Binding.Bound definition) {
-    return KeyLayout.of(definition.bucket().id(), definition.topology().partitions(), encodedKey);
   }
 
   @Override
