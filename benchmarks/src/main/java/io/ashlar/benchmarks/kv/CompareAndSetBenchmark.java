@@ -1,20 +1,14 @@
 package io.ashlar.benchmarks.kv;
 
-import io.ashlar.benchmarks.remote.ServerProcesses;
-import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
@@ -23,33 +17,17 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Threads;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Threads of one client increment counters in values of 100 bytes. An operation reads a counter and
- * replaces it by compare-and-set, and repeats both until it succeeds. The nodes are those of {@link
- * KvBenchmark}.
+ * replaces it by compare-and-set, and repeats both until it succeeds.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
-@Warmup(iterations = 4, time = 5)
-@Measurement(iterations = 2, time = 2)
 @Threads(8)
-@Fork(
-    value = 1,
-    jvmArgs = {
-      "-Xms512m",
-      "-Xmx512m",
-      "--add-modules=java.se",
-      "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
-      "--add-opens=java.base/java.lang=ALL-UNNAMED",
-      "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-      "--add-opens=java.management/sun.management=ALL-UNNAMED",
-      "--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED"
-    })
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
-public class CompareAndSetBenchmark {
+public class CompareAndSetBenchmark extends ClusterBenchmark {
   @Param({"ashlar", "hazelcast", "raft"})
   public String library;
 
@@ -57,14 +35,11 @@ public class CompareAndSetBenchmark {
   public int keys;
 
   private final LongAdder increments = new LongAdder();
-  private ServerProcesses servers;
   private ReplicatedStore.Registers registers;
 
   @Setup
   public void startAndFill() {
-    List<Integer> ports = Stream.generate(FreePorts::next).limit(3).toList();
-    servers = KvBenchmark.startNodes(library, ports);
-    registers = ReplicatedStore.of(library).connectToRegisters(ports);
+    registers = ReplicatedStore.of(library).connectToRegisters(startNodes(library, 3));
     for (int key = 0; key < keys; key++) {
       registers.put(key, valueOf(0));
     }
@@ -93,7 +68,7 @@ public class CompareAndSetBenchmark {
   public void stop() throws IOException {
     long sum = LongStream.range(0, keys).map(key -> ByteBuffer.wrap(read(key)).getLong()).sum();
     registers.close();
-    servers.close();
+    stopNodes();
     if (sum != increments.sum()) {
       throw new IllegalStateException(sum + " of " + increments + " increments were applied");
     }
