@@ -41,6 +41,7 @@ class EverydayTroubleTest {
   }
 
   @Test
+  @Tag("ci")
   void unreachableMemberIsLoggedAndDescribedWithItsAddress() {
     try (LocalCluster cluster =
             new LocalCluster(

@@ -106,6 +106,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
 
   private boolean ended;
   private boolean rejected;
+  private boolean wasEndedRemotely;
   private Reason endReason = Reason.DISCONNECTED;
 
   Link(Owner owner, Connection connection, @Nullable String dialled, long maxUnsentBytes) {
@@ -192,6 +193,11 @@ final class Link implements ConnectionHandler, Session.Carrier {
 
   boolean wasRejected() {
     return rejected;
+  }
+
+  /** Returns whether the peer or the network has closed or refused the connection. */
+  boolean wasEndedRemotely() {
+    return wasEndedRemotely;
   }
 
   /** Returns why the link has ended. */
@@ -465,6 +471,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
   @Override
   public void onClosed(@Nullable IOException cause) {
     closed = true;
+    wasEndedRemotely = true;
     if (cause != null) {
       String text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
       endReason = Reason.UNREACHABLE;

@@ -16,6 +16,9 @@ final class Member {
   private static final long MAX_PAUSE_MILLIS = 1_000;
   private static final int MAX_LOG_LINES = 8;
 
+  /** With the backoff, these attempts take two to four seconds. */
+  private static final int UNREPORTED_FAILURES = 9;
+
   final String name;
   final ThrottledLog log;
 
@@ -32,6 +35,9 @@ final class Member {
   volatile PeerStatus status;
 
   private long pauseMillis = MIN_PAUSE_MILLIS;
+
+  /** The connections and attempts that have ended since the last stable connection. */
+  private long failures;
 
   Member(String self, String name, InetSocketAddress address) {
     this.name = name;
@@ -58,6 +64,11 @@ final class Member {
 
   void resetBackoff() {
     pauseMillis = MIN_PAUSE_MILLIS;
+  }
+
+  /** Returns whether the member has been away for longer than a group needs to start or to stop. */
+  boolean isOverdue() {
+    return failures > UNREPORTED_FAILURES;
   }
 
   /** Opens a connection, unless one exists or is being opened. */
@@ -97,7 +108,9 @@ final class Member {
     attempt = null;
     if (ended.wasStable()) {
       resetBackoff();
+      failures = 0;
     }
+    failures++;
     if (cause != null || ended.peer != null) {
       setState(ended.endReason(), cause == null ? "is not connected" : cause);
     }

@@ -358,7 +358,9 @@ final class Mesh implements Connector {
       }
     }
     boolean clientHasLeft = link.peer != null && link.peer.isClient() && !link.wasRejected();
-    if (cause != null && !closed && !clientHasLeft) {
+    // The members of a healthy group do not start or stop at the same moment.
+    boolean isBriefAbsence = member != null && link.wasEndedRemotely() && !member.isOverdue();
+    if (cause != null && !closed && !clientHasLeft && !isBriefAbsence) {
       warn(link, cause, null);
     }
   }

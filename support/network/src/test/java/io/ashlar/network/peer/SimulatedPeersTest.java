@@ -66,6 +66,23 @@ class SimulatedPeersTest extends PeersContractTest {
   }
 
   @Test
+  void groupStartsAndStopsWithoutWarnings() {
+    try (LoggedLines log = new LoggedLines()) {
+      Peers ada = start("ada", "ada", "bob");
+      simulation.runFor(Duration.ofSeconds(2));
+      Peers bob = start("bob", "ada", "bob");
+      simulation.runFor(Duration.ofSeconds(10));
+      assertThat(ada.status()).allMatch(PeerStatus::isConnected);
+
+      bob.close();
+      simulation.runFor(Duration.ofSeconds(2));
+
+      assertThat(ada.status()).noneMatch(PeerStatus::isConnected);
+      assertThat(log.lines()).isEmpty();
+    }
+  }
+
+  @Test
   void idleConnectionLastsAndASilentOneIsReplaced() {
     SequenceCheckingHandler ada = record(start("ada", "ada", "bob"));
     record(start("bob", "ada", "bob"));
