@@ -15,6 +15,7 @@ module io.ashlar.kv {
   requires org.slf4j;
   requires static micrometer.core;
   requires static org.jspecify;
+  requires static com.google.errorprone.annotations;
 
   exports io.ashlar.kv;
   exports io.ashlar.kv.clock;

@@ -11,6 +11,7 @@ module io.ashlar.raft {
   requires org.slf4j;
   requires static micrometer.core;
   requires static org.jspecify;
+  requires static com.google.errorprone.annotations;
 
   exports io.ashlar.raft;
   exports io.ashlar.raft.client to

@@ -10,6 +10,7 @@ module io.ashlar.raft.map {
   requires transitive io.ashlar.raft;
   requires org.slf4j;
   requires static org.jspecify;
+  requires static com.google.errorprone.annotations;
 
   exports io.ashlar.raft.map;
 }

@@ -13,6 +13,7 @@ module io.ashlar.network {
   requires java.naming;
   requires org.slf4j;
   requires static org.jspecify;
+  requires static com.google.errorprone.annotations;
 
   exports io.ashlar.network;
   exports io.ashlar.network.peer;

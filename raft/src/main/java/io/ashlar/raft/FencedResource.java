@@ -1,5 +1,6 @@
 package io.ashlar.raft;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -22,10 +23,11 @@ import java.util.concurrent.locks.ReentrantLock;
  * @param <T> the resource
  */
 public final class FencedResource<T> {
+  @GuardedBy("lock")
   private final T resource;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Guarded by {@link #lock}. */
+  @GuardedBy("lock")
   private long newestToken;
 
   private FencedResource(T resource) {

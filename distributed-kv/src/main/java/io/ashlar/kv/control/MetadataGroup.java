@@ -1,5 +1,6 @@
 package io.ashlar.kv.control;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.kv.protocol.Heartbeat;
 import io.ashlar.kv.protocol.Progress;
 import io.ashlar.kv.topology.Topology;
@@ -41,6 +42,8 @@ public final class MetadataGroup {
   private final AtomicBoolean isReopening = new AtomicBoolean();
   private volatile @Nullable RaftNode node;
   private volatile int generation;
+
+  @GuardedBy("lock")
   private boolean isClosed;
 
   /**
@@ -118,6 +121,7 @@ public final class MetadataGroup {
     }
   }
 
+  @GuardedBy("lock")
   private void closeMember() {
     RaftNode present = node;
     node = null;

@@ -1,5 +1,6 @@
 package io.ashlar.network;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,13 +42,20 @@ public final class TlsContext {
 
   private final Tls options;
 
-  // Guarded by this object.
   /** The modification times and sizes of the files in use. */
+  @GuardedBy("this")
   private List<Object> versions;
 
+  @GuardedBy("this")
   private long lastCheck = System.nanoTime();
+
+  @GuardedBy("this")
   private SSLContext context;
+
+  @GuardedBy("this")
   private List<String> hostNames;
+
+  @GuardedBy("this")
   private Optional<Instant> expiry;
 
   private TlsContext(Tls options) throws IOException, GeneralSecurityException {
@@ -156,6 +164,7 @@ public final class TlsContext {
     return context;
   }
 
+  @GuardedBy("this")
   private void refresh() {
     long now = System.nanoTime();
     if (now - lastCheck < CHECK_NANOS) {

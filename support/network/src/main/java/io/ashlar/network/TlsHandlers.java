@@ -1,5 +1,6 @@
 package io.ashlar.network;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.network.log.ThrottledLog;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
@@ -16,11 +17,13 @@ final class TlsHandlers {
 
   private final TlsContext context;
 
-  /** The failed handshakes that were logged in the last minute; guarded by this object. */
+  /** The failed handshakes that were logged in the last minute. */
+  @GuardedBy("this")
   private final ThrottledLog log =
       new ThrottledLog(
           LoggerFactory.getLogger("io.ashlar.network.TcpConnection"), "TLS", MAX_LOGGED);
 
+  @GuardedBy("this")
   private long loggedSince = System.nanoTime();
 
   TlsHandlers(Tls options) {

@@ -1,5 +1,6 @@
 package io.ashlar.raft.map;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.raft.RaftException;
 import io.ashlar.raft.client.Caller;
@@ -32,14 +33,23 @@ public final class Watch implements AutoCloseable {
   private final int generation;
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
-  // The following are guarded by this object.
+  @GuardedBy("this")
   private final List<WatchEvent> queue = new ArrayList<>();
+
+  @GuardedBy("this")
   private long queuedBytes;
+
+  @GuardedBy("this")
   private long cursor;
+
+  @GuardedBy("this")
   private boolean isPolling;
+
+  @GuardedBy("this")
   private @Nullable RuntimeException end;
 
   /** Completed when there is something to take. */
+  @GuardedBy("this")
   private CompletableFuture<Boolean> signal = new CompletableFuture<>();
 
   Watch(Caller caller, String prefix, long afterRevision) {
@@ -88,6 +98,7 @@ public final class Watch implements AutoCloseable {
     caller.schedule(this::poll, failure == null ? 0 : RETRY_NANOS);
   }
 
+  @GuardedBy("this")
   private void decode(ByteInput in) {
     int status = in.readByte();
     if (status != ChangeHistory.CHANGES) {
