@@ -193,12 +193,12 @@ class HealingTest {
    * id, both lost their votes at once, and the group lost its majority for good.
    */
   @Test
-  void copyOfAForgottenMemberKeepsItsVoteWhenAnOldWitnessReturns() throws IOException {
+  void copyOfAForgottenMemberKeepsItsVoteWhenAnOutdatedPeerReturns() throws IOException {
     group.put("alpha", "balance", "100");
     VirtualGroup.FileChange oldCopy = group.copyOf("gamma");
     group.restart("gamma");
     group.run(5_000);
-    VirtualGroup.FileChange witness = group.copyOf("beta");
+    VirtualGroup.FileChange outdated = group.copyOf("beta");
     RaftClient client = group.node("alpha").client();
     group.result(client.changeAsync(MembershipChange.remove("gamma")));
     group.kill("gamma");
@@ -209,7 +209,7 @@ class HealingTest {
     group.run(5_000);
     int id = group.id("gamma");
 
-    assertHeals("beta", witness);
+    assertHeals("beta", outdated);
 
     assertThat(group.id("gamma")).isEqualTo(id);
   }

@@ -13,7 +13,7 @@ import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.wire.Handshake;
 import io.ashlar.raft.wire.Progress;
-import io.ashlar.raft.wire.Witness;
+import io.ashlar.raft.wire.ObservedProgress;
 import io.ashlar.testkit.process.FreePorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ class NamedGroupTest {
     Handshake old =
         new Handshake(
             new Progress(7, 1, List.of(1L), 0, 0),
-            Witness.NONE,
+            ObservedProgress.NONE,
             "localhost:1",
             0,
             List.of("a", "b"),

@@ -19,7 +19,7 @@ import io.ashlar.raft.wire.MessageKind;
 import io.ashlar.raft.wire.MessageWriter;
 import io.ashlar.raft.wire.Progress;
 import io.ashlar.raft.wire.SnapshotFetch;
-import io.ashlar.raft.wire.Witness;
+import io.ashlar.raft.wire.ObservedProgress;
 import io.ashlar.resilience.Deadline;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ class ScriptedLeaderTest {
             .build();
     Progress progress = new Progress(2, 1, List.of(1L), 0, 0);
     connect(
-        new Handshake(progress, Witness.NONE, "beta:1", 1, List.of(), 0, Membership.NONE, List.of())
+        new Handshake(progress, ObservedProgress.NONE, "beta:1", 1, List.of(), 0, Membership.NONE, List.of())
             .encode(),
         "is connected");
     await().until(() -> alpha.describe().contains("is connected"));

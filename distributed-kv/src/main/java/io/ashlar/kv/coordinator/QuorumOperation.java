@@ -244,7 +244,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
       int position = Integer.numberOfTrailingZeros(left);
       Neighbor replica = Objects.requireNonNull(coordinator.neighbor(replicas.member(position)));
       if (!coordinator.links.isCongested(replica)) {
-        if (isWitness(position)) {
+        if (onlyConfirmsEpoch(position)) {
           Message.probe(to(replica, 0), number, key, 0);
         } else {
           send(replica);
@@ -260,7 +260,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
    * Returns whether a replica only confirms the epoch, because the partition is still moving to it.
    * A majority of the former replicas can miss the switch, and would then serve outdated data.
    */
-  private boolean isWitness(int position) {
+  private boolean onlyConfirmsEpoch(int position) {
     return round == Round.QUERY && (replicas.currentMask() & 1 << position) == 0;
   }
 
@@ -292,7 +292,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
       onRejection(from, position, response);
       return;
     }
-    if (!isWitness(position)) {
+    if (!onlyConfirmsEpoch(position)) {
       accept(position, response);
     }
     answered |= 1 << position;

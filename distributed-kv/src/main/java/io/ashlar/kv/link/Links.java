@@ -135,8 +135,8 @@ public final class Links implements Outbox, PeerHandler {
   }
 
   /** Updates the suspicion of each neighbor. */
-  public void judge(long nanos) {
-    neighbors.values().forEach(neighbor -> neighbor.judge(nanos));
+  public void updateSuspicions(long nanos) {
+    neighbors.values().forEach(neighbor -> neighbor.updateSuspicion(nanos));
   }
 
   @Override

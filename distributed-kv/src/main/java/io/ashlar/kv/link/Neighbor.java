@@ -74,7 +74,7 @@ public final class Neighbor {
     lead = Math.max(lead, next.millis() - TimeUnit.NANOSECONDS.toMillis(nanos));
   }
 
-  void judge(long nanos) {
+  void updateSuspicion(long nanos) {
     isSuspected |= heartbeat != null && detector.phi(nanos) > SUSPICIOUS;
   }
 

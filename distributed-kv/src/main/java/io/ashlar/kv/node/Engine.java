@@ -229,7 +229,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   private void heartbeat() {
     long now = settings.nanos();
     links.updateUnsent();
-    links.judge(now);
+    links.updateSuspicions(now);
     ClusterTime time = coordinator.time();
     conflict().ifPresent(this::failAll);
     requests.tick(now);

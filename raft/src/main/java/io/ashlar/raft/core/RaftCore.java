@@ -39,7 +39,7 @@ public final class RaftCore {
 
   private final MemberState state;
   private final Elections elections;
-  private final FollowerReplication acceptance;
+  private final FollowerReplication followerReplication;
   private final Replication replication;
   private final Reads reads;
 
@@ -56,7 +56,7 @@ public final class RaftCore {
   public RaftCore(
       CoreOptions options, Membership membership, StoredState stored, RandomGenerator random) {
     state = new MemberState(options, membership, stored, random);
-    acceptance = new FollowerReplication(state);
+    followerReplication = new FollowerReplication(state);
     replication = new Replication(state);
     reads = new Reads(state, random);
     elections =
@@ -106,9 +106,9 @@ public final class RaftCore {
     }
     state.hear(message.from());
     if (message instanceof AppendRequest request) {
-      acceptance.onAppend(request);
+      followerReplication.onAppend(request);
     } else if (message instanceof SnapshotRequest request) {
-      acceptance.onSnapshot(request);
+      followerReplication.onSnapshot(request);
     } else if (message instanceof VoteRequest request) {
       elections.onRequest(request);
     } else if (message instanceof VoteResponse response) {
@@ -372,7 +372,7 @@ public final class RaftCore {
    */
   public boolean hasOutput() {
     return state.hasOutput()
-        || acceptance.hasOutput()
+        || followerReplication.hasOutput()
         || reads.hasOutput()
         || (state.isLeader() && replication.hasOutput());
   }
@@ -388,7 +388,7 @@ public final class RaftCore {
     if (state.isLeader()) {
       replication.endTurn(round);
     }
-    acceptance.endTurn();
+    followerReplication.endTurn();
     return state.outbox.take(state.takeUnwritten(), state.takeCommitted());
   }
 

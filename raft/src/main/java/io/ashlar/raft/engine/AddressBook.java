@@ -23,17 +23,17 @@ final class AddressBook {
   private final boolean ownsPeers;
   private final RaftCore core;
   private final Network network;
-  private final RollbackDetector witnesses;
+  private final RollbackDetector rollbacks;
   private final Map<String, String> known = new TreeMap<>();
   private final Map<String, Integer> absentChecks = new HashMap<>();
 
   AddressBook(
-      Peers peers, boolean ownsPeers, RaftCore core, Network network, RollbackDetector witnesses) {
+      Peers peers, boolean ownsPeers, RaftCore core, Network network, RollbackDetector rollbacks) {
     this.peers = peers;
     this.ownsPeers = ownsPeers;
     this.core = core;
     this.network = network;
-    this.witnesses = witnesses;
+    this.rollbacks = rollbacks;
   }
 
   private Map<String, String> wanted() {
@@ -72,7 +72,7 @@ final class AddressBook {
       } else if (absentChecks.merge(name, 1, Integer::sum) >= GRACE_CHECKS) {
         absentChecks.remove(name);
         known.remove(name);
-        witnesses.forget(name);
+        rollbacks.forget(name);
         peers.remove(name);
       }
     }

@@ -51,7 +51,7 @@ final class Network implements PeerHandler {
   private final RaftSettings settings;
   private final Peers peers;
   private final RaftCore core;
-  private final RollbackDetector witnesses;
+  private final RollbackDetector rollbacks;
   private final Inputs inputs;
   private final boolean mayFound;
   private final int version;
@@ -90,13 +90,13 @@ final class Network implements PeerHandler {
       RaftSettings settings,
       Peers peers,
       RaftCore core,
-      RollbackDetector witnesses,
+      RollbackDetector rollbacks,
       boolean mayFound,
       Inputs inputs) {
     this.settings = settings;
     this.peers = peers;
     this.core = core;
-    this.witnesses = witnesses;
+    this.rollbacks = rollbacks;
     this.mayFound = mayFound;
     this.inputs = inputs;
     this.version = settings.stateMachine().version();
@@ -110,7 +110,7 @@ final class Network implements PeerHandler {
   }
 
   int id() {
-    return witnesses.id();
+    return rollbacks.id();
   }
 
   /** Returns the state of the channel with each peer. */
@@ -211,8 +211,8 @@ final class Network implements PeerHandler {
   Handshake handshakeFor(String name) {
     Cluster cluster = settings.cluster();
     return new Handshake(
-        witnesses.own(),
-        witnesses.of(name),
+        rollbacks.own(),
+        rollbacks.of(name),
         Addresses.format(Objects.requireNonNull(cluster.members().get(cluster.self()))),
         version,
         isNew() ? settings.founders() : List.of(),
@@ -244,7 +244,7 @@ final class Network implements PeerHandler {
                   handshake.membership().clusterId(),
                   settings.cluster().self(),
                   core.membership().clusterId()));
-    } else if (witnesses.own().isBehind(handshake.witness())) {
+    } else if (rollbacks.own().isBehind(handshake.observed())) {
       LOG.warn(
           "{} has an older copy of its directory than {} has seen. It continues as a new incarnation. Never copy a directory back: empty it",
           settings.label(),
@@ -254,12 +254,12 @@ final class Network implements PeerHandler {
       LOG.info(
           "{} is no member of its group, and continues as a new incarnation", settings.label());
       reincarnate();
-    } else if (handshake.progress().isBehind(witnesses.of(name))) {
+    } else if (handshake.progress().isBehind(rollbacks.of(name))) {
       admission.reject(
           "the directory of " + name + " was rolled back; it returns as a new incarnation");
     } else {
       admitted.put(name, handshake);
-      witnesses.admit(name, handshake.progress(), admission::accept);
+      rollbacks.admit(name, handshake.progress(), admission::accept);
     }
   }
 
@@ -269,7 +269,7 @@ final class Network implements PeerHandler {
    * tell, and one that returns with a memory of its later state would then expel a voter.
    */
   private boolean isSuperseded(Handshake peer) {
-    return witnesses.isIdFromEarlierStart()
+    return rollbacks.isIdFromEarlierStart()
         && !peer.membership().members().isEmpty()
         && peer.membership().find(id()) == null
         && peer.membershipIndex() >= core.membershipIndex()
@@ -288,7 +288,7 @@ final class Network implements PeerHandler {
     channel = null;
     int id = MemberRecord.newId(settings.random());
     settings.observer().reincarnated(id);
-    witnesses.reincarnate(id, this::open);
+    rollbacks.reincarnate(id, this::open);
     List.copyOf(connected.keySet()).forEach(this::disconnect);
   }
 
@@ -322,7 +322,7 @@ final class Network implements PeerHandler {
       Message decoded = MessageFormat.decode(kind, message, sender.id(), id());
       inputs.received(decoded);
       if (decoded instanceof AppendResponse response) {
-        witnesses.note(peer.name(), response);
+        rollbacks.note(peer.name(), response);
       }
     } else if (kind == MessageKind.HANDSHAKE) {
       update(peer.name(), (Handshake) MessageFormat.decodeOther(kind, message));
@@ -338,7 +338,7 @@ final class Network implements PeerHandler {
 
   @Override
   public void onDisconnected(PeerId peer) {
-    witnesses.save();
+    rollbacks.save();
     disconnect(peer.name());
   }
 

@@ -84,7 +84,7 @@ final class RaftEngine implements Network.Inputs {
   private final Applier applier;
   private final Timeouts timeouts;
   private final DiskWriter disk;
-  private final RollbackDetector witnesses;
+  private final RollbackDetector rollbacks;
   private final Network network;
   private final AddressBook addresses;
   private final GroupBootstrap founding;
@@ -171,11 +171,11 @@ final class RaftEngine implements Network.Inputs {
     disk =
         new DiskWriter(
             directory.storage(), threads.executor(NodeThreads.DISK), loop, this::turn, this::fail);
-    witnesses = new RollbackDetector(core, disk, directory.record());
+    rollbacks = new RollbackDetector(core, disk, directory.record());
     network =
         new Network(
-            settings, peers, core, witnesses, directory.mayFound() && !state.isOrphaned(), this);
-    addresses = new AddressBook(peers, settings.sharedPeers() == null, core, network, witnesses);
+            settings, peers, core, rollbacks, directory.mayFound() && !state.isOrphaned(), this);
+    addresses = new AddressBook(peers, settings.sharedPeers() == null, core, network, rollbacks);
     founding = new GroupBootstrap(settings, core, network);
     reconfiguration = new Reconfiguration(settings.label(), core, network);
     description = new Description(name, core, network, founding);

@@ -4,7 +4,7 @@ import io.ashlar.raft.core.AppendResponse;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.storage.MemberRecord;
 import io.ashlar.raft.wire.Progress;
-import io.ashlar.raft.wire.Witness;
+import io.ashlar.raft.wire.ObservedProgress;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,7 +18,7 @@ import java.util.TreeMap;
 final class RollbackDetector {
   private final RaftCore core;
   private final DiskWriter disk;
-  private final SortedMap<String, Witness> seen;
+  private final SortedMap<String, ObservedProgress> seen;
   private MemberRecord record;
   private boolean hasReincarnated;
 
@@ -26,7 +26,7 @@ final class RollbackDetector {
     this.core = core;
     this.disk = disk;
     this.record = record;
-    this.seen = new TreeMap<>(record.witnesses());
+    this.seen = new TreeMap<>(record.observations());
   }
 
   int id() {
@@ -42,19 +42,19 @@ final class RollbackDetector {
     return new Progress(record.id(), record.run(), record.nonces(), core.term(), core.lastIndex());
   }
 
-  Witness of(String name) {
-    return seen.getOrDefault(name, Witness.NONE);
+  ObservedProgress of(String name) {
+    return seen.getOrDefault(name, ObservedProgress.NONE);
   }
 
   /** Records the start of another member, and calls back when that is durable. */
   void admit(String name, Progress other, Runnable durable) {
-    Witness known = of(name).id() == other.id() ? of(name) : Witness.NONE;
+    ObservedProgress known = of(name).id() == other.id() ? of(name) : ObservedProgress.NONE;
     if (known.run() == other.run()) {
       disk.afterEarlier(durable);
     } else {
       seen.put(
           name,
-          new Witness(
+          new ObservedProgress(
               other.id(),
               other.run(),
               other.nonces().get(0),
@@ -67,7 +67,7 @@ final class RollbackDetector {
 
   /** Notes an acknowledgement, which the sender's disk backs. */
   void note(String name, AppendResponse response) {
-    Witness known = of(name);
+    ObservedProgress known = of(name);
     if (response.accepted() && response.term() >= known.term()) {
       long acknowledged =
           Math.max(response.index(), response.term() == known.term() ? known.acknowledged() : 0);
@@ -75,7 +75,7 @@ final class RollbackDetector {
           response.term() == core.term() ? Math.min(acknowledged, core.commitIndex()) : 0;
       seen.put(
           name,
-          new Witness(
+          new ObservedProgress(
               known.id(),
               known.run(),
               known.nonce(),
@@ -87,7 +87,7 @@ final class RollbackDetector {
 
   /** Stores what was noted since the last write, if anything. */
   void save() {
-    if (!seen.equals(record.witnesses())) {
+    if (!seen.equals(record.observations())) {
       store(() -> {});
     }
   }
@@ -105,7 +105,7 @@ final class RollbackDetector {
   }
 
   private void store(Runnable durable) {
-    MemberRecord next = record.withWitnesses(seen);
+    MemberRecord next = record.withObservations(seen);
     record = next;
     disk.add(storage -> storage.write(next), durable);
   }

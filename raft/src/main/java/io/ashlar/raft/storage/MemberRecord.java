@@ -1,6 +1,6 @@
 package io.ashlar.raft.storage;
 
-import io.ashlar.raft.wire.Witness;
+import io.ashlar.raft.wire.ObservedProgress;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param run counts the starts with this directory
  * @param nonces a random number for each of the last starts, newest first. A copy of the directory
  *     lacks those of later starts
- * @param witnesses the progress seen of other members, by their names
+ * @param observations the progress seen of other members, by their names
  */
 public record MemberRecord(
     String cluster,
@@ -25,13 +25,13 @@ public record MemberRecord(
     int id,
     long run,
     List<Long> nonces,
-    SortedMap<String, Witness> witnesses) {
+    SortedMap<String, ObservedProgress> observations) {
   private static final int MAX_NONCES = 16;
 
   /** Copies the collections. */
   public MemberRecord {
     nonces = List.copyOf(nonces);
-    witnesses = Collections.unmodifiableSortedMap(new TreeMap<>(witnesses));
+    observations = Collections.unmodifiableSortedMap(new TreeMap<>(observations));
   }
 
   /** Returns the record of a new directory, before its first start. */
@@ -47,16 +47,16 @@ public record MemberRecord(
   /** Returns this record after a further start. */
   public MemberRecord withStart(long nonce) {
     List<Long> next = Stream.concat(Stream.of(nonce), nonces.stream()).limit(MAX_NONCES).toList();
-    return new MemberRecord(cluster, name, id, run + 1, next, witnesses);
+    return new MemberRecord(cluster, name, id, run + 1, next, observations);
   }
 
   /** Returns this record for another incarnation. */
   public MemberRecord withId(int next) {
-    return new MemberRecord(cluster, name, next, run, nonces, witnesses);
+    return new MemberRecord(cluster, name, next, run, nonces, observations);
   }
 
-  /** Returns this record with other witnesses. */
-  public MemberRecord withWitnesses(SortedMap<String, Witness> next) {
+  /** Returns this record with other observations of its peers. */
+  public MemberRecord withObservations(SortedMap<String, ObservedProgress> next) {
     return new MemberRecord(cluster, name, id, run, nonces, next);
   }
 }

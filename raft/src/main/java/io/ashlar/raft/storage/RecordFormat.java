@@ -6,7 +6,7 @@ import io.ashlar.network.bytes.CodecException;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.wire.EntryFormat;
 import io.ashlar.raft.wire.Fields;
-import io.ashlar.raft.wire.Witness;
+import io.ashlar.raft.wire.ObservedProgress;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import java.nio.ByteBuffer;
@@ -92,7 +92,7 @@ final class RecordFormat {
     Fields.writeAll(out, member.nonces(), out::writeLong);
     Fields.writeAll(
         out,
-        member.witnesses().entrySet(),
+        member.observations().entrySet(),
         other -> {
           out.writeText(other.getKey());
           other.getValue().write(out);
@@ -114,11 +114,11 @@ final class RecordFormat {
       int id = in.readInt();
       long run = in.readLong();
       List<Long> nonces = Fields.readAll(in, in::readLong);
-      SortedMap<String, Witness> witnesses = new TreeMap<>();
+      SortedMap<String, ObservedProgress> observations = new TreeMap<>();
       for (long left = in.readVarint(); left > 0; left--) {
-        witnesses.put(Fields.text(in), Witness.read(in));
+        observations.put(Fields.text(in), ObservedProgress.read(in));
       }
-      return new MemberRecord(cluster, name, id, run, nonces, witnesses);
+      return new MemberRecord(cluster, name, id, run, nonces, observations);
     } catch (CodecException e) {
       throw new CorruptionException("a member's record of " + length + " bytes is too short", e);
     }

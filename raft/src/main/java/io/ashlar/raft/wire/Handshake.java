@@ -13,7 +13,7 @@ import java.util.function.IntFunction;
  * membership or the connections change.
  *
  * @param progress the identity of the sender's directory
- * @param witness what the sender has seen of the receiver
+ * @param observed what the sender has seen of the receiver
  * @param address the sender's own address
  * @param version the newest version that its state machine supports
  * @param founders the names with which it would found a group; empty unless its directory is new
@@ -23,7 +23,7 @@ import java.util.function.IntFunction;
  */
 public record Handshake(
     Progress progress,
-    Witness witness,
+    ObservedProgress observed,
     String address,
     int version,
     List<String> founders,
@@ -41,7 +41,7 @@ public record Handshake(
   /** Returns this handshake without the claim that the sender's directory is new. */
   public Handshake withoutFounders() {
     return new Handshake(
-        progress, witness, address, version, List.of(), membershipIndex, membership, connected);
+        progress, observed, address, version, List.of(), membershipIndex, membership, connected);
   }
 
   @Override
@@ -64,7 +64,7 @@ public record Handshake(
     Fields.writeAll(out, progress.nonces(), out::writeLong);
     out.writeLong(progress.term());
     out.writeLong(progress.lastIndex());
-    witness.write(out);
+    observed.write(out);
     out.writeText(address);
     out.writeInt(version);
     Fields.writeAll(out, founders, out::writeText);
@@ -89,7 +89,7 @@ public record Handshake(
             Fields.readAll(in, in::readLong),
             in.readLong(),
             in.readLong()),
-        Witness.read(in),
+        ObservedProgress.read(in),
         Fields.text(in),
         in.readInt(),
         Fields.readAll(in, () -> Fields.text(in)),

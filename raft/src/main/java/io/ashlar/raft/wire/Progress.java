@@ -13,7 +13,7 @@ import java.util.List;
  */
 public record Progress(int id, long run, List<Long> nonces, long term, long lastIndex) {
   /** Returns whether another member has seen this incarnation in a state that it has lost. */
-  public boolean isBehind(Witness seen) {
+  public boolean isBehind(ObservedProgress seen) {
     long age = run - seen.run();
     return id == seen.id()
         && (age < 0

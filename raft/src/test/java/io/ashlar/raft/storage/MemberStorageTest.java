@@ -8,7 +8,7 @@ import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
 import io.ashlar.raft.wire.EncodedEntries;
-import io.ashlar.raft.wire.Witness;
+import io.ashlar.raft.wire.ObservedProgress;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.StorageException;
@@ -33,7 +33,7 @@ class MemberStorageTest {
   private static final MemberRecord ALPHA =
       MemberRecord.create("raft", "alpha", 4711)
           .withStart(9)
-          .withWitnesses(new TreeMap<>(Map.of("beta", new Witness(42, 1, 2, 3, 4, 5))));
+          .withObservations(new TreeMap<>(Map.of("beta", new ObservedProgress(42, 1, 2, 3, 4, 5))));
 
   private final CrashFileSystem disk = CrashFileSystem.create();
   private final Path directory = disk.getPath("/raft");

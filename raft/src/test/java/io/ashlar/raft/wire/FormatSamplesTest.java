@@ -56,7 +56,7 @@ class FormatSamplesTest {
     messages.add(
         new Handshake(
             new Progress(7, 2, List.of(5L, 6L), 3, 9),
-            new Witness(1, 2, 3, 4, 5, 6),
+            new ObservedProgress(1, 2, 3, 4, 5, 6),
             "host:1",
             1,
             List.of("alpha"),

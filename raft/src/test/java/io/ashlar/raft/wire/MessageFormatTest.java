@@ -132,7 +132,7 @@ class MessageFormatTest {
     Handshake handshake =
         new Handshake(
             new Progress(7, 2, List.of(5L, 6L), 3, 9),
-            Witness.NONE,
+            ObservedProgress.NONE,
             "host:1",
             1,
             List.of("alpha"),
@@ -175,22 +175,22 @@ class MessageFormatTest {
   }
 
   @Test
-  void directoryIsBehindAWitnessOfALaterState() {
+  void directoryIsBehindAnObservationOfALaterState() {
     Progress own = new Progress(7, 2, List.of(22L, 11L), 3, 9);
 
     assertThat(
             List.of(
-                new Witness(7, 3, 33, 0, 0, 0),
-                new Witness(7, 2, 99, 0, 0, 0),
-                new Witness(7, 2, 22, 4, 0, 0),
-                new Witness(7, 2, 22, 3, 10, 0),
-                new Witness(7, 1, 11, 2, 0, 10)))
+                new ObservedProgress(7, 3, 33, 0, 0, 0),
+                new ObservedProgress(7, 2, 99, 0, 0, 0),
+                new ObservedProgress(7, 2, 22, 4, 0, 0),
+                new ObservedProgress(7, 2, 22, 3, 10, 0),
+                new ObservedProgress(7, 1, 11, 2, 0, 10)))
         .allMatch(own::isBehind);
     assertThat(
             List.of(
-                new Witness(8, 9, 9, 9, 9, 9),
-                new Witness(7, 1, 11, 2, 50, 9),
-                new Witness(7, 0, 5, 3, 9, 9)))
+                new ObservedProgress(8, 9, 9, 9, 9, 9),
+                new ObservedProgress(7, 1, 11, 2, 50, 9),
+                new ObservedProgress(7, 0, 5, 3, 9, 9)))
         .noneMatch(own::isBehind);
   }
 }

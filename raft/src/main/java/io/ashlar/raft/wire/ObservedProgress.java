@@ -14,9 +14,9 @@ import io.ashlar.network.bytes.ByteOutput;
  * @param acknowledged the last entry that it has acknowledged in that term
  * @param committed the last committed entry that it has acknowledged in any term
  */
-public record Witness(int id, long run, long nonce, long term, long acknowledged, long committed) {
+public record ObservedProgress(int id, long run, long nonce, long term, long acknowledged, long committed) {
   /** Stands for a member that was never seen. */
-  public static final Witness NONE = new Witness(0, 0, 0, 0, 0, 0);
+  public static final ObservedProgress NONE = new ObservedProgress(0, 0, 0, 0, 0, 0);
 
   /** Appends the fields. */
   public void write(ByteOutput out) {
@@ -27,8 +27,8 @@ public record Witness(int id, long run, long nonce, long term, long acknowledged
   }
 
   /** Reads the fields. */
-  public static Witness read(ByteInput in) {
-    return new Witness(
+  public static ObservedProgress read(ByteInput in) {
+    return new ObservedProgress(
         in.readInt(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
   }
 }
