@@ -52,7 +52,7 @@ class GuaranteesTest {
 
   @Test
   void lastWriteWinsReadsAreFreshWithMajoritiesAndSynchronizedClocks() {
-    SweepPlan plan = KvSimulationTest.seeds(0, Tier.select(10, 10, 600));
+    SweepPlan plan = SweepPlan.ofProperties(0, Tier.select(10, 10, 600));
     for (long seed = plan.firstSeed(); seed < plan.firstSeed() + plan.seeds(); seed++) {
       Result result =
           ShortHistory.run(new Combination(Model.LAST_WRITE_WINS, 2, 2, false), 3, seed);
@@ -62,7 +62,7 @@ class GuaranteesTest {
 
   @Test
   void noHistoryBreaksALinearizableBucket() {
-    SweepPlan plan = KvSimulationTest.seeds(0, Tier.select(10, 10, 2_000));
+    SweepPlan plan = SweepPlan.ofProperties(0, Tier.select(10, 10, 2_000));
     for (long seed = plan.firstSeed(); seed < plan.firstSeed() + plan.seeds(); seed++) {
       Result result = ShortHistory.run(new Combination(Model.LINEARIZABLE, 2, 2, true), 7, seed);
       assertThat(result.broken()).as(result.story()).isEqualTo(Guarantee.ALL);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("ci")
 class KillTest {
-  private static final int CYCLES = Integer.getInteger("ashlar.kv.kills", Tier.select(1, 2, 50));
+  private static final int CYCLES = Tier.select(1, 2, 50);
 
   @TempDir Path directory;
 

@@ -7,7 +7,6 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.SimulationCheck;
 import io.ashlar.testkit.simulation.SweepPlan;
 import io.ashlar.testkit.simulation.SweepResult;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,22 +27,19 @@ class KvSimulationTest {
 
   private static final int MIN_SEEDS_FOR_ALL_OPERATIONS = 12;
   private static final int MIN_ROUNDS_FOR_ALL_SITUATIONS = 4;
-  private static final String SKIP = "ashlar.seeds.skip";
-  private static final String SALT = "ashlar.seeds.salt";
 
   @Test
   void guaranteesHoldInEachEpisode() {
     int episodes = Episode.values().length;
-    SweepPlan rounds = seeds(0, Tier.select(1, CI_ROUNDS, 500));
+    SweepPlan plan = SweepPlan.ofProperties(0, episodes * Tier.select(1, CI_ROUNDS, 500));
     Map<String, Integer> reached = new TreeMap<>();
 
     // A sweep reports only at its end, so each round is one of its own.
-    for (int round = 0; round < rounds.seeds(); round++) {
+    for (int done = 0; done < plan.seeds(); done += episodes) {
       try (LoggedLines log = new LoggedLines("io.ashlar")) {
-        SweepPlan plan =
-            new SweepPlan((rounds.firstSeed() + round) * episodes, episodes, rounds.threads());
+        int seeds = Math.min(episodes, plan.seeds() - done);
         Episode.check()
-            .sweep(plan)
+            .sweep(new SweepPlan(plan.firstSeed() + done, seeds, plan.threads()))
             .reached()
             .forEach((situation, count) -> reached.merge(situation, count, Integer::sum));
         assertThat(log.all())
@@ -52,15 +48,15 @@ class KvSimulationTest {
       }
     }
 
-    System.out.println(rounds.seeds() + " rounds of episodes, reached " + reached);
-    if (isExhaustive(rounds, MIN_ROUNDS_FOR_ALL_SITUATIONS)) {
+    System.out.println(plan.seeds() + " episodes reached " + reached);
+    if (isExhaustive(plan, episodes * MIN_ROUNDS_FOR_ALL_SITUATIONS)) {
       assertThat(reached.keySet()).containsAll(Episode.situations());
     }
   }
 
   @Test
   void everyPairOfOptionsWorks() {
-    SweepPlan plan = seeds(0, Tier.select(1, OptionPairs.SEEDS, 500));
+    SweepPlan plan = SweepPlan.ofProperties(0, Tier.select(1, OptionPairs.SEEDS, 500));
 
     Set<String> missing = OptionPairs.all();
     int pairs = missing.size();
@@ -75,7 +71,7 @@ class KvSimulationTest {
   @Test
   void guaranteesHoldUnderFaultsAndMoves() {
     // Outside the soak tier, this runs one seed, which must reach every situation by itself.
-    SweepPlan plan = seeds(FIRST, Tier.select(1, 1, 10_000));
+    SweepPlan plan = SweepPlan.ofProperties(FIRST, Tier.select(1, 1, 10_000));
     Map<String, Integer> reached = sweep(SimulatedCluster.check(), plan);
 
     System.out.println(coverageMatrix(reached));
@@ -92,12 +88,12 @@ class KvSimulationTest {
 
   @Test
   void guaranteesHoldOnSlowDisksThatOftenLosePower() {
-    sweep(SimulatedCluster.checkOnSlowDisks(), seeds(FIRST + 2_000, Tier.select(1, 1, 200)));
+    sweep(SimulatedCluster.checkOnSlowDisks(), SweepPlan.ofProperties(FIRST + 2_000, Tier.select(1, 1, 200)));
   }
 
   @Test
   void guaranteesHoldWhileDisksFillUp() {
-    SweepPlan plan = seeds(FIRST + 3_000, Tier.select(1, 1, 500));
+    SweepPlan plan = SweepPlan.ofProperties(FIRST + 3_000, Tier.select(1, 1, 500));
 
     Map<String, Integer> reached = sweep(SimulatedCluster.checkOnFullDisks(), plan);
 
@@ -126,7 +122,7 @@ class KvSimulationTest {
             "all disks hung",
             "all disks full",
             "all nodes suspended"));
-    SweepPlan plan = seeds(FIRST + 4_000, Tier.select(1, 3, 5_000));
+    SweepPlan plan = SweepPlan.ofProperties(FIRST + 4_000, Tier.select(1, 3, 5_000));
 
     Map<String, Integer> reached = sweep(SimulatedCluster.checkWithAdministrator(), plan);
 
@@ -175,22 +171,6 @@ class KvSimulationTest {
 
   /** The fixed seeds are known to reach every situation. Others need a margin for chance. */
   private static boolean isExhaustive(SweepPlan plan, int fixedSeeds) {
-    return plan.seeds() >= (areSeedsFresh() || Long.getLong(SKIP) != null ? 10 : 1) * fixedSeeds;
-  }
-
-  private static boolean areSeedsFresh() {
-    return Long.getLong(SKIP) == null
-        && (Tier.current() == Tier.SOAK || System.getProperty(SALT) != null);
-  }
-
-  /** Returns fixed seeds, or others with a salt or in the soak tier. */
-  static SweepPlan seeds(long first, int count) {
-    long skip = 0;
-    if (areSeedsFresh()) {
-      String salt = System.getProperty(SALT);
-      skip = (salt == null ? new SecureRandom() : SeededRandom.of(0).fork(salt)).nextLong(1L << 40);
-      System.out.println("To repeat these seeds: -D" + SKIP + "=" + skip);
-    }
-    return SweepPlan.ofProperties(first + skip, count);
+    return plan.seeds() >= (System.getProperty("ashlar.seed") == null ? 1 : 10) * fixedSeeds;
   }
 }

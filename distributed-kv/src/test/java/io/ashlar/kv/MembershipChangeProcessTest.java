@@ -95,7 +95,6 @@ class MembershipChangeProcessTest {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
             "-Djdk.net.hosts.file=" + hosts,
-            "-Dashlar.kv.rounds=" + Integer.getInteger("ashlar.kv.rounds", 30),
             InNamespace.class.getName(),
             home.toString(),
             Long.toString(seeded.seed())));
@@ -123,7 +122,7 @@ class MembershipChangeProcessTest {
       test.createCluster();
       try {
         test.cluster.useTlsAndPartitions();
-        test.run(0, List.of(MoveFault.PARTITION));
+        test.run(30, List.of(MoveFault.PARTITION));
       } finally {
         test.stopCluster();
       }
@@ -152,7 +151,7 @@ class MembershipChangeProcessTest {
     polling()
         .until(() -> !bucket.explain(keys.get(keys.size() - 1)).toString().contains("tombstone"));
 
-    for (int round = 0; round < Integer.getInteger("ashlar.kv.rounds", rounds); round++) {
+    for (int round = 0; round < rounds; round++) {
       try (RecordedLoad load = new RecordedLoad(bucket, "hot " + round + ".", random);
           RecordedLoad swaps = new RecordedLoad(conditional, "swapped " + round + ".", random)) {
         String story = moveWith(faults.get(round % faults.size()));

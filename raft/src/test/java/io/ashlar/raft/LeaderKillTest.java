@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LeaderKillTest {
   private static final String[] NAMES = {"alpha", "beta", "gamma"};
-  private static final int KILLS = Integer.getInteger("ashlar.raft.kills", Tier.select(1, 2, 50));
+  private static final int KILLS = Tier.select(1, 2, 50);
   private static final int KILLED = 128 + 9;
 
   @TempDir Path directory;

@@ -29,7 +29,7 @@ public class MutantsTest {
   private static final String STATE = "core/MemberState";
   private static final String PEER = "core/PeerProgress";
   private static final String DISK = "engine/DiskWriter";
-  private static final int SEEDS = Integer.getInteger("ashlar.raft.search", 20);
+  private static final int SEEDS = 20;
 
   static List<Mutant> mutants() {
     return List.of(

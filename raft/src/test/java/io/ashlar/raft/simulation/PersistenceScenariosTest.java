@@ -8,8 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The situations of part 3C of MIT's course 6.5840, "persistence". Servers lose their power. */
 class PersistenceScenariosTest {
-  private static final int ITERATIONS =
-      Integer.getInteger("ashlar.raft.iterations", Tier.select(100, 300, 1_000));
+  private static final int ITERATIONS = Tier.select(100, 300, 1_000);
 
   @Test
   @DisplayName("3C Persist1")

@@ -2,6 +2,7 @@ package io.ashlar.raft.map;
 
 import io.ashlar.raft.simulation.RaftSimulation;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeedRange;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,8 @@ class MapSimulationTest {
 
   @Test
   void membersAgreeOnAllResults() {
-    System.out.println(simulation().sweep(1, Tier.select(1, 4, 1_000)));
+    SeedRange seeds = SeedRange.select(1, Tier.select(1, 4, 1_000));
+
+    System.out.println(simulation().sweep(seeds.first(), seeds.count()));
   }
 }
