@@ -409,4 +409,29 @@ class OperationsTest {
           .hasMessageContaining("withFollowReplacement");
     }
   }
+
+  @Test
+  void soleMemberRejectsItsCorruptDirectory() throws IOException {
+    try (TestCluster cluster = TestCluster.started(directory, "alone")) {
+      cluster.write("100");
+      long index = TestCluster.result(cluster.node("alone").snapshot());
+      cluster.stop("alone");
+      Files.writeString(
+          directory.resolve("alone/raft/snapshots/" + index + "/state/texts"), "900\n");
+
+      assertThatThrownBy(() -> cluster.start("alone"))
+          .hasStackTraceContaining("is missing or corrupt")
+          .hasMessageContaining("restore a backup");
+    }
+  }
+
+  @Test
+  void errorIdentifiesAFileThatIsNotABackup() throws IOException {
+    Path file = Files.writeString(directory.resolve("notes"), "not a backup");
+    Cluster alone =
+        Cluster.of("alone", "alone=localhost:1").withBootstrap().withDirectory(directory);
+
+    assertThatThrownBy(() -> RaftRecovery.restore(file, alone))
+        .hasMessageContaining(file + " is no intact backup");
+  }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,5 +61,41 @@ class RaftMetricsTest {
     }
 
     assertThat(registry.getMeters()).isEmpty();
+  }
+
+  @Test
+  @Tag("ci")
+  void metersOfTwoGroupsAreKeptApart() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    try (TestCluster orders = new TestCluster(directory.resolve("orders"), "a");
+        TestCluster jobs = new TestCluster(directory.resolve("jobs"), "a")) {
+      new RaftMetrics(orders.startIn("a", own -> own.withName("orders"))).bindTo(registry);
+      new RaftMetrics(jobs.startIn("a", own -> own.withName("jobs"))).bindTo(registry);
+
+      assertThat(registry.get("ashlar.raft.leader.known").gauges()).hasSize(2);
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void lagOfAFollowerAppearsInTheDescriptionAndTheMeters() {
+    VirtualGroup group = new VirtualGroup();
+    String leader = group.leader();
+    String away = group.followers().get(0);
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    group
+        .simulation
+        .node(leader)
+        .executor()
+        .execute(() -> new RaftMetrics(group.node(leader)).bindTo(registry));
+    group.kill(away);
+    group.put(leader, "key", "value");
+    group.run(1_000);
+
+    assertThat(group.describe(leader)).containsPattern(away + " .*, lag [1-9]");
+    assertThat(registry.get("ashlar.raft.follower.lag").tag("member", away).gauge().value())
+        .isPositive();
+    group.result(group.node(leader).client().changeAsync(MembershipChange.remove(away)));
+    assertThat(registry.get("ashlar.raft.follower.lag").gauges()).hasSize(2);
   }
 }

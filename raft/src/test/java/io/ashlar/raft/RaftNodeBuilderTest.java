@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -151,6 +152,32 @@ class RaftNodeBuilderTest {
       }
       assertThatThrownBy(() -> RaftNode.builder(peers).transport(peers.transport()))
           .hasMessageContaining("have a transport already");
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void clientErrorNamesTheMissingServeClientsOption() {
+    try (TestCluster cluster = TestCluster.started(directory, "alone");
+        RaftClient client = RaftClient.connect(Cluster.ofClient(cluster.members()))) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertThat(client.describe()).contains("serveClients()"));
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void buildersRejectIncompatibleOptions() {
+    Cluster member = Cluster.of("a", LocalMembers.members("a"));
+
+    assertThatThrownBy(() -> RaftClient.connect(member))
+        .hasMessageContaining("must describe a client");
+    assertThatThrownBy(() -> RaftNode.builder(member).founders("x"))
+        .hasMessageContaining("must be among [a]");
+    try (Peers peers = Peers.builder(member).build()) {
+      assertThatThrownBy(() -> RaftNode.builder(peers).administrators("ops"))
+          .hasMessageContaining("have their administrators already");
     }
   }
 }

@@ -2,9 +2,13 @@ package io.ashlar.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members with the default timeouts, in virtual time. */
@@ -59,5 +63,64 @@ class TimingTest {
     group.run(3_000);
 
     assertThat(group.node(group.leader()).status().term()).isEqualTo(term);
+  }
+
+  @Test
+  @Tag("ci")
+  void electionSucceedsOnSlowDisks() {
+    AtomicLong delay = new AtomicLong();
+    VirtualGroup group =
+        new VirtualGroup((node, options) ->
+            options
+                .electionTimeout(Duration.ofMillis(150))
+                .executors(purpose ->
+                    task ->
+                        node.executor(purpose)
+                            .schedule(
+                                task,
+                                purpose.equals("disk") ? delay.get() : 0,
+                                TimeUnit.MILLISECONDS)));
+    String first = group.leader();
+    delay.set(400);
+
+    group.kill(first);
+
+    assertThat(group.leader()).isNotEqualTo(first);
+  }
+
+  @Test
+  @Tag("ci")
+  void defaultTimeoutOutlastsAPauseOfTheLeader() {
+    VirtualGroup group = new VirtualGroup();
+    String leader = group.leader();
+    long term = group.node(leader).status().term();
+
+    group.simulation.node(leader).pause();
+    group.run(800);
+    group.simulation.node(leader).resume();
+    group.run(3_000);
+
+    assertThat(group.node(leader).status().term()).isEqualTo(term);
+  }
+
+  @Test
+  @Tag("ci")
+  void leaderWithAHangingStateMachineIsReplaced() {
+    Set<String> hanging = new HashSet<>();
+    VirtualGroup group =
+        new VirtualGroup((node, options) ->
+            options.executors(purpose ->
+                task -> {
+                  if (!purpose.equals("state") || !hanging.contains(node.name())) {
+                    node.executor(purpose).execute(task);
+                  }
+                }));
+    String leader = group.leader();
+    String follower = group.followers().get(0);
+    hanging.add(leader);
+
+    group.put(follower, "key", "value");
+
+    assertThat(group.describe(leader)).contains("follows", "makes no progress");
   }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The event loop is blocked by a handler, or ends before its channels. */
-class EventLoopTroubleTest {
+class EventLoopTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final String members =
