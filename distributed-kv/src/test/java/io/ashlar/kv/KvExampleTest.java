@@ -17,7 +17,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The most common uses of the store, with all nodes in one JVM. */
+/**
+ * The most common uses of the store, with all nodes in one JVM.
+ *
+ * <p>An application can use a node as soon as it is built, because calls wait for the cluster to
+ * form. It needs no {@code awaitServing}. These tests use that helper only before they inspect a
+ * node's own replica, or close a node that has not made a call.
+ */
 class KvExampleTest {
   record Session(String user) {}
 
@@ -57,7 +63,6 @@ class KvExampleTest {
     KvNode bob = start("bob", members);
     KvNode cyd = start("cyd", members);
     try (KvNode ada = start("ada", members)) {
-      awaitServing(ada);
       eventually(() -> assertThat(ada.status().isHealthy()).isTrue());
       MeterRegistry meters = new SimpleMeterRegistry();
       new KvMetrics(ada).bindTo(meters);
@@ -95,7 +100,6 @@ class KvExampleTest {
         KvNode.builder(Cluster.of(name, members).withDirectory(home)).serveClients().build();
     new KvMetrics(node).bindTo(registry);
     // end
-    awaitServing(node);
     // snippet: merge
     SiblingBucket<String, Cart> carts = node.siblingBucket("carts", String.class, Cart.class);
     Versions<Cart> read = carts.get("eve");
@@ -124,7 +128,7 @@ class KvExampleTest {
   void clientStoresASessionWithATimeToLive() {
     String members = members("ada");
     try (KvNode node = start("ada", members)) {
-      awaitServing(node);
+      node.bucket("sessions", String.class, Session.class).put("91c0", new Session("mal"));
       // snippet: client
       KvClient client = KvClient.connect(Cluster.ofClient(members));
       Bucket<String, Session> sessions = client.bucket("sessions", String.class, Session.class);
@@ -132,7 +136,7 @@ class KvExampleTest {
       sessions.scan().forEach(System.out::println);
       // end
 
-      assertThat(sessions.size()).isOne();
+      assertThat(sessions.size()).isEqualTo(2);
       client.close();
     }
   }

@@ -72,6 +72,44 @@ class RaftExampleTest {
     }
   }
 
+  public record Covers(long cents) {}
+
+  static final QueryTypes<Covers, Boolean> QUERIES = QueryTypes.of(Covers.class, Boolean.class);
+
+  /** Clients outside the group cannot see the state machine, so they send queries to it. */
+  static final class QueryableAccount
+      extends QueryableStateMachine<Withdraw, Boolean, Covers, Boolean> {
+    private final Account account = new Account();
+
+    QueryableAccount() {
+      super(TYPES, QUERIES);
+    }
+
+    @Override
+    protected Boolean execute(long index, Withdraw command) {
+      return account.execute(index, command);
+    }
+
+    @Override
+    protected Boolean read(Covers query) {
+      return query.cents() <= account.balance;
+    }
+  }
+
+  @Test
+  void outsideClientQueriesTheAccount() {
+    String member = "alpha=localhost:" + FreePorts.next();
+    RaftNodeBuilder builder = RaftNode.builder(Cluster.of("alpha", member)).inMemory();
+    try (RaftNode node = builder.stateMachine(new QueryableAccount()).serveClients().build();
+        RaftClient client = RaftClient.connect(Cluster.ofClient(member))) {
+      node.client().call(TYPES, new Withdraw(70));
+
+      // A query is linearizable, and is not written to the log.
+      assertThat(client.query(QUERIES, new Covers(30))).isTrue();
+      assertThat(client.query(QUERIES, new Covers(31))).isFalse();
+    }
+  }
+
   /** A later release has put a field in front. */
   public record Annotated(String reason, long cents) {}
 
