@@ -3,6 +3,7 @@ package io.ashlar.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.kv.generated.Scripts;
 import io.ashlar.network.Cluster;
 import io.ashlar.testkit.process.FreePorts;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** The rules of single calls. {@link ConditionalEpisodes} has those under contention and faults. */
+/** The rules of single calls. {@code ConditionalEpisodes} has those under contention and faults. */
 class ConditionalBucketTest {
   record Tags(Set<String> names) {}
 

@@ -3,6 +3,7 @@ package io.ashlar.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.kv.generated.Scripts;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.replica.Replica;
 import io.ashlar.kv.storage.MerkleTree;

@@ -2,6 +2,9 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.kv.generated.RawFrames;
+import io.ashlar.kv.generated.Scripts;
+import io.ashlar.kv.generated.SimulatedNodes;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;

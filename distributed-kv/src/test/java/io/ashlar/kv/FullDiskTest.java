@@ -1,20 +1,18 @@
 package io.ashlar.kv;
 
+import static io.ashlar.kv.generated.SimulatedNodes.sizeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.kv.SimulatedNodes.Incarnation;
+import io.ashlar.kv.generated.Scripts;
+import io.ashlar.kv.generated.SimulatedNodes.Incarnation;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A full disk rejects only what needs space. The disks are simulated, and so is the time. */
@@ -132,17 +130,5 @@ class FullDiskTest {
         .cause()
         .isInstanceOf(OverloadedException.class)
         .hasMessageContainingAll("had no effect", "has a full disk", "delete values");
-  }
-
-  static long sizeOf(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      long bytes = 0;
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        bytes += Files.size(file);
-      }
-      return bytes;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

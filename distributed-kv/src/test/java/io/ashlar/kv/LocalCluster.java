@@ -18,16 +18,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Nodes in this JVM that talk over loopback, at ports that were free a moment ago. */
-final class LocalCluster implements AutoCloseable {
+public final class LocalCluster implements AutoCloseable {
   /** The timeout of calls, which no test waits for. */
   static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  final Map<String, String> members = new TreeMap<>();
+  public final Map<String, String> members = new TreeMap<>();
   private final List<KvStore> nodes = new ArrayList<>();
   private final UnaryOperator<KvNodeBuilder> options;
   private Path directory;
 
-  LocalCluster(UnaryOperator<KvNodeBuilder> options, String... names) {
+  public LocalCluster(UnaryOperator<KvNodeBuilder> options, String... names) {
     this.options = options;
     for (String name : names) {
       members.put(name, freeAddress());
@@ -38,7 +38,7 @@ final class LocalCluster implements AutoCloseable {
     return new LocalCluster(UnaryOperator.identity(), names);
   }
 
-  static String freeAddress() {
+  public static String freeAddress() {
     return "localhost:" + FreePorts.next();
   }
 
@@ -58,12 +58,12 @@ final class LocalCluster implements AutoCloseable {
         : cluster.withBootstrap().withDirectory(directory.resolve(name));
   }
 
-  KvNodeBuilder builder(String name) {
+  public KvNodeBuilder builder(String name) {
     return options.apply(
         KvNode.builder(cluster(name)).partitions(8).timeout(PATIENCE).serveClients());
   }
 
-  KvNode start(String name) {
+  public KvNode start(String name) {
     return add(builder(name).build());
   }
 
@@ -75,7 +75,7 @@ final class LocalCluster implements AutoCloseable {
     return started;
   }
 
-  static KvNode awaitServing(KvNode node) {
+  public static KvNode awaitServing(KvNode node) {
     eventually(node::isReadable);
     return node;
   }
@@ -101,7 +101,7 @@ final class LocalCluster implements AutoCloseable {
         KvClient.builder(change.apply(Cluster.ofClient(addresses))).timeout(PATIENCE).build());
   }
 
-  <T extends KvStore> T add(T node) {
+  public <T extends KvStore> T add(T node) {
     nodes.add(node);
     return node;
   }
@@ -112,7 +112,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Deletes a directory with its content, if it exists. */
-  static void delete(Path path) throws IOException {
+  public static void delete(Path path) throws IOException {
     if (Files.exists(path)) {
       try (Stream<Path> files = Files.walk(path)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

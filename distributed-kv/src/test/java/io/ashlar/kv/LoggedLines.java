@@ -9,16 +9,16 @@ import org.awaitility.Awaitility;
 import org.slf4j.LoggerFactory;
 
 /** The warnings of a class while a test runs. */
-final class LoggedLines implements AutoCloseable {
+public final class LoggedLines implements AutoCloseable {
   private final Logger logger;
   private final Level before;
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 
-  LoggedLines(Class<?> source) {
+  public LoggedLines(Class<?> source) {
     this(source.getName());
   }
 
-  LoggedLines(String source) {
+  public LoggedLines(String source) {
     logger = (Logger) LoggerFactory.getLogger(source);
     before = logger.getLevel();
     lines.start();
@@ -40,7 +40,7 @@ final class LoggedLines implements AutoCloseable {
             found -> !found.isEmpty());
   }
 
-  List<String> all() {
+  public List<String> all() {
     return List.copyOf(lines.list).stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 

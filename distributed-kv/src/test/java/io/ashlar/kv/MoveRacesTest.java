@@ -2,6 +2,8 @@ package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.kv.generated.Scripts;
+import io.ashlar.kv.generated.SimulatedNodes;
 import io.ashlar.kv.protocol.Progress;
 import io.ashlar.kv.topology.ReplicaSet;
 import io.ashlar.kv.topology.Topology;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.kv.generated.SimulatedNodes;
 import io.ashlar.kv.replica.Replica;
 import io.ashlar.network.Cluster;
 import io.ashlar.resilience.Deadline;

@@ -3,6 +3,8 @@ package io.ashlar.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.kv.generated.Scripts;
+import io.ashlar.kv.generated.SimulatedNodes;
 import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.testkit.Tier;

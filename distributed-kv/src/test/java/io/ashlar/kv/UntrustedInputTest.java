@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tokens and cursors may come back from a browser in any form. */
-class UntrustedInputTest {
+public class UntrustedInputTest {
   private static final int TOKEN_HEADER_BYTES = 17;
   private static LocalCluster cluster;
   private static SiblingBucket<String, String> carts;
@@ -33,7 +33,7 @@ class UntrustedInputTest {
   }
 
   /** Returns a token for the same key with another version vector and a matching checksum. */
-  static String forge(Context genuine, byte[] siblingSet) {
+  public static String forge(Context genuine, byte[] siblingSet) {
     ByteOutput out = new ByteOutput(64);
     out.writeBytes(Base64.getUrlDecoder().decode(genuine.token()), 0, TOKEN_HEADER_BYTES);
     out.writeBytes(siblingSet, 0, siblingSet.length);

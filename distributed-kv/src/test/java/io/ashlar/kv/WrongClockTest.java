@@ -3,6 +3,8 @@ package io.ashlar.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.kv.generated.Scripts;
+import io.ashlar.kv.generated.SimulatedNodes;
 import io.ashlar.testkit.simulation.CrashKind;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -91,6 +91,7 @@ class PartitionTableTest {
 
   /** 100 nodes of weights 1, 2 and 4 in three zones, then 1,000 of them join or leave. */
   @Seeds(1)
+  @Tag("generated")
   @Tag("ci")
   void joiningAndLeavingMovesLittleAndKeepsTheLoadEven(SeededRandom random) {
     List<Host> hosts = new ArrayList<>();
@@ -177,6 +178,7 @@ class PartitionTableTest {
    * Any hosts, zones and weights: zones of one host, more replicas than zones, hosts of weight 0.
    */
   @Seeds(200)
+  @Tag("generated")
   void keepsItsGuaranteesForAnyHosts(SeededRandom random) {
     int replicas = 1 + random.nextInt(4);
     List<Host> hosts = new ArrayList<>();

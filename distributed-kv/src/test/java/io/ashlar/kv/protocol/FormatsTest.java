@@ -62,6 +62,7 @@ class FormatsTest {
   }
 
   @Seeds(3)
+  @Tag("generated")
   @Tag("ci")
   void arbitraryBytesAreDecodedOrRejected(SeededRandom random) {
     List<Consumer<ByteInput>> readers =

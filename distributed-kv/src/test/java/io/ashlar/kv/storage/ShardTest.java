@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Both kinds of shards against a sorted map. */
@@ -65,6 +66,7 @@ class ShardTest {
   }
 
   @Seeds(2)
+  @Tag("generated")
   void shardInMemoryKeepsItsEntriesInOrderAndReturnsItsMemory(SeededRandom random) {
     MemoryBudget budget = new MemoryBudget(1 << 30);
     MemoryStore store = new MemoryStore(budget);
@@ -83,6 +85,7 @@ class ShardTest {
 
   /** More commits than a journal holds, so the crash finds a checkpoint and a part of a journal. */
   @Seeds(1)
+  @Tag("generated")
   void startAfterACrashFindsTheTreeWithoutReadingCells(
       SeededRandom random, @TempDir Path directory) {
     SortedMap<byte[], Cell> model = new TreeMap<>(Arrays::compareUnsigned);

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules by which cells merge. */
@@ -88,6 +89,7 @@ class MergeTest {
   }
 
   @Seeds(20)
+  @Tag("generated")
   void siblingsConvergeInAnyOrder(SeededRandom random) {
     Cell[] replicas = new Cell[3];
     List<Cell> cells = new ArrayList<>();
@@ -111,6 +113,7 @@ class MergeTest {
   }
 
   @Seeds(3)
+  @Tag("generated")
   void arbitraryBytesAreDecodedAsACellOrRejected(SeededRandom random) {
     byte[] valid = Cell.siblings(9, SiblingSet.EMPTY.with(1, 9, new byte[3])).toByteArray();
     for (int i = 0; i < 2_000; i++) {

@@ -7,6 +7,7 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log in memory behaves like a sorted map from indexes to entries. */
@@ -43,6 +44,7 @@ class RaftLogTest {
 
   /** Some seeds begin near 2^31, where an index in an int would overflow. */
   @Seeds(20)
+  @Tag("generated")
   void agreesWithASortedMap(long seed) {
     SeededRandom random = SeededRandom.of(seed);
     long start = random.nextBoolean() ? 0 : (1L << 31) - 20;

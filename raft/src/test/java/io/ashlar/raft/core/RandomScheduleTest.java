@@ -2,7 +2,7 @@ package io.ashlar.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.raft.Sweeps;
+import io.ashlar.raft.generated.Sweeps;
 import io.ashlar.raft.core.WatchedCore.Letter;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Cores under an adversary that orders all messages, ticks and writes. Without files and
  * connections, it tries many more interleavings per second than the simulation.
  */
+@Tag("generated")
 class RandomScheduleTest {
   private static final int MACHINES = 6;
   private static final int STEPS = 6_000;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
  * that, because it runs each task as a whole.
  */
 @Tag("ci")
+@Tag("generated")
 class DiskWriterModelTest {
   private static final int SEGMENT_BYTES = 1 << 12;
   private static final int CHANGES = 60;

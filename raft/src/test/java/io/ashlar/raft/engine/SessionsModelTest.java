@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Compares the sessions with a model, up to the limits that no simulated group reaches. */
 @Tag("ci")
+@Tag("generated")
 class SessionsModelTest {
   private static final int CLIENTS = 6;
   private static final byte[] LARGE = new byte[1 << 17];

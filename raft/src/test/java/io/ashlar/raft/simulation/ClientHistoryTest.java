@@ -3,7 +3,7 @@ package io.ashlar.raft.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.KeyValueStore;
-import io.ashlar.raft.Sweeps;
+import io.ashlar.raft.generated.Sweeps;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.simulation.SweepResult;
 import java.time.Duration;
@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Clients and an {@link Administrator} in groups whose members fail and change. */
 @Tag("ci")
+@Tag("generated")
 class ClientHistoryTest {
   private static final int MIN_SEEDS_FOR_ALL_STEPS = 4;
 

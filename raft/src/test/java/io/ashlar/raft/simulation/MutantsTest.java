@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * mutant states its consequence, and cites the Raft paper or Ongaro's thesis where they apply.
  */
 @Tag("ci")
+@Tag("generated")
 public class MutantsTest {
   private static final String LEADER = "core/Replication";
   private static final String FOLLOWER = "core/FollowerReplication";

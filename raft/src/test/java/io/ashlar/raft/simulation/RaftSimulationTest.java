@@ -2,7 +2,7 @@ package io.ashlar.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.raft.Sweeps;
+import io.ashlar.raft.generated.Sweeps;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters with random faults, one for each seed. */
+@Tag("generated")
 class RaftSimulationTest {
   @Test
   void invariantsHoldUnderRandomFaults() {

@@ -19,23 +19,23 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Three members with a map in virtual time, which a test restarts and calls by hand. */
-final class VirtualGroup {
-  static final List<String> NAMES = List.of("alpha", "beta", "gamma");
+public final class VirtualGroup {
+  public static final List<String> NAMES = List.of("alpha", "beta", "gamma");
 
-  final Simulation simulation;
+  public final Simulation simulation;
   private final Map<String, RaftNode> nodes = new TreeMap<>();
   private final Map<String, ReplicatedMap> maps = new TreeMap<>();
 
-  VirtualGroup() {
+  public VirtualGroup() {
     this(name -> new MapStateMachine());
   }
 
-  VirtualGroup(Function<String, MapStateMachine> machines) {
+  public VirtualGroup(Function<String, MapStateMachine> machines) {
     this(Simulation.builder(1).disk(node -> CrashFileSystem.create()).build(), machines);
   }
 
   /** Starts the members, and waits until all vote. */
-  VirtualGroup(Simulation simulation, Function<String, MapStateMachine> machines) {
+  public VirtualGroup(Simulation simulation, Function<String, MapStateMachine> machines) {
     this.simulation = simulation;
     NAMES.forEach(name -> simulation.addNode(name, node -> start(node, machines.apply(name))));
     await(() ->
@@ -56,11 +56,11 @@ final class VirtualGroup {
     maps.put(node.name(), ReplicatedMap.of(member.client()));
   }
 
-  RaftNode node(String name) {
+  public RaftNode node(String name) {
     return nodes.get(name);
   }
 
-  ReplicatedMap map(String name) {
+  public ReplicatedMap map(String name) {
     return maps.get(name);
   }
 
@@ -75,7 +75,7 @@ final class VirtualGroup {
     run(0);
   }
 
-  void run(long millis) {
+  public void run(long millis) {
     simulation.runFor(Duration.ofMillis(millis));
   }
 
@@ -104,11 +104,11 @@ final class VirtualGroup {
     return NAMES.stream().filter(name -> !name.equals(leader)).toList();
   }
 
-  void put(String member, String key, String value) {
+  public void put(String member, String key, String value) {
     result(map(member).putAsync(key, value.getBytes(UTF_8)));
   }
 
-  String get(String member, String key) {
+  public String get(String member, String key) {
     return new String(result(map(member).getAsync(key)), UTF_8);
   }
 }

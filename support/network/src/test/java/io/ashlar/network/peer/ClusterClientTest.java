@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -94,6 +95,7 @@ class ClusterClientTest {
 
   /** The seeds restart, join clusters and leave them at random. */
   @Seeds(value = 60, quick = 6)
+  @Tag("generated")
   void clientStaysWithItsClusterWhateverItsSeedsDo(SeededRandom random) {
     List<String> seeds = List.of("one", "two", "three").subList(0, 1 + random.nextInt(3));
     Map<String, Long> ids = new TreeMap<>();
@@ -141,6 +143,7 @@ class ClusterClientTest {
 
   /** The one seed names two more members. Their machines change clusters at random. */
   @Seeds(value = 10, quick = 3)
+  @Tag("generated")
   void clientUsesADiscoveredAddressOnlyWhileItBelongsToItsCluster(SeededRandom random) {
     Map<String, String> members =
         Map.of("one", "one:7000", "two", "two:7000", "three", "three:7000");

@@ -7,6 +7,8 @@ import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Connection;
 import io.ashlar.network.Transport;
+import io.ashlar.network.generated.SequenceCheckingHandler;
+import io.ashlar.network.generated.TappedTransport;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
@@ -29,6 +31,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of {@link Peers}, which hold over every transport. */
@@ -137,6 +140,7 @@ abstract class PeersContractTest {
   }
 
   @Seeds(value = 3, quick = 1)
+  @Tag("generated")
   void peersAreAddedAndRemovedUnderFaults(SeededRandom random) {
     List<String> names = List.of("ada", "bob", "cyd", "dan");
     Map<String, Peers> nodes = new TreeMap<>();

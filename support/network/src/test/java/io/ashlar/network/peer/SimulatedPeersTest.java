@@ -9,6 +9,8 @@ import io.ashlar.network.Connection;
 import io.ashlar.network.ConnectionHandler;
 import io.ashlar.network.Transport;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.generated.SequenceCheckingHandler;
+import io.ashlar.network.generated.TappedTransport;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
@@ -29,6 +31,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -267,6 +270,7 @@ class SimulatedPeersTest extends PeersContractTest {
   }
 
   @Seeds(value = 20, quick = 2)
+  @Tag("generated")
   void fuzzedHandshakesDisturbNoHealthyPeer(SeededRandom random) {
     Peers ada = start("ada", "ada", "bob", "cyd");
     SequenceCheckingHandler healthy = record(ada);

@@ -9,6 +9,7 @@ import io.ashlar.network.HandlerFactory;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.Tls;
 import io.ashlar.network.Transport;
+import io.ashlar.network.generated.SequenceCheckingHandler;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import io.netty.pkitesting.X509Bundle;
@@ -45,6 +46,7 @@ class TlsPeersTest extends TcpPeersTest {
 
   /** Tries each kind of certificate for the name bob, on each way in which a connection begins. */
   @Seeds(1)
+  @Tag("generated")
   void onlyATrustedCertificateWithItsExactNameProvesAMember(
       SeededRandom random, @TempDir Path folder) throws Exception {
     Certificates foreign = new Certificates(folder);

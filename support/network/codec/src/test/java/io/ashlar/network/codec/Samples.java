@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /** A value with every kind of type. */
-final class Samples {
+public final class Samples {
   enum Color {
     RED,
     @Default
@@ -37,7 +37,7 @@ final class Samples {
     private int count = 3;
   }
 
-  record Everything(
+  public record Everything(
       boolean flag,
       byte tiny,
       short small,
@@ -76,7 +76,7 @@ final class Samples {
       Optional<Integer> present,
       @Default String unset) {}
 
-  static final Everything EVERYTHING =
+  public static final Everything EVERYTHING =
       new Everything(
           true,
           (byte) -1,

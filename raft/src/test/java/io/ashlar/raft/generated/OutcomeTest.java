@@ -1,0 +1,81 @@
+package io.ashlar.raft.generated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.simulation.Simulation;
+import io.ashlar.testkit.simulation.SimulationCheck;
+import io.ashlar.testkit.simulation.SimulationResult;
+import io.ashlar.testkit.simulation.SweepPlan;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Whole members in virtual time, with every pair of {@link GroupOptions} and through all {@link
+ * Troubles}. Each caller must get the truth about its command, as the {@link Ledger} knows it.
+ */
+@Tag("ci")
+@Tag("generated")
+class OutcomeTest {
+  @Test
+  void committedCommandsAreExecutedOnceAndRejectedOnesNever() {
+    SimulationCheck check =
+        SimulationCheck.of(OutcomeTest::run)
+            .withOptions(options -> options.disk(node -> CrashFileSystem.create()));
+    int combinations = GroupOptions.ALL_PAIRS.size();
+    SweepPlan plan = Sweeps.seeds(Tier.select(1, combinations, 1_000));
+    Map<String, Integer> reached = new TreeMap<>();
+
+    for (long seed = plan.firstSeed(); seed < plan.firstSeed() + plan.seeds(); seed++) {
+      SimulationResult result = check.run(seed);
+      if (!result.passed()) {
+        throw new AssertionError(
+            "seed " + seed + ": " + result.failure() + "\n" + String.join("\n", result.notes()),
+            result.failure());
+      }
+      result.reached().forEach((name, count) -> reached.merge(name, count, Integer::sum));
+    }
+
+    System.out.println(plan.seeds() + " seeds, " + combinations + " combinations: " + reached);
+    assertThat(reached)
+        .containsKeys(Stream.of(Troubles.Step.values()).map(Enum::name).toArray(String[]::new));
+    if (plan.seeds() >= combinations) {
+      assertThat(reached)
+          .containsKeys(
+              "propose: Committed",
+              "propose: Dropped",
+              "propose: NotLeader",
+              "propose: Rejected",
+              "propose: Unknown",
+              "call: result",
+              "call: IllegalArgumentException",
+              "call: NoLeaderException",
+              "call: UnknownOutcomeException",
+              "call: SessionExpiredException",
+              "query",
+              "read",
+              "a leader removed itself",
+              "a start failed on a full disk",
+              "a backup in several pieces",
+              "a survivor recovered the group",
+              "a backup replaced the group");
+    }
+  }
+
+  private static void run(Simulation simulation) throws IOException {
+    GroupOptions options = GroupOptions.of(simulation.seed());
+    GeneratedGroup group = new GeneratedGroup(simulation, options);
+    try {
+      new Troubles(group).run();
+    } catch (AssertionError | RuntimeException e) {
+      throw new AssertionError(e + " with " + options, e);
+    } finally {
+      group.release();
+    }
+  }
+}

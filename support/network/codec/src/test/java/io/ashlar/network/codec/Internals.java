@@ -1,0 +1,14 @@
+package io.ashlar.network.codec;
+
+/** Gives the generated tests access to package-private code. */
+public final class Internals {
+  private Internals() {}
+
+  public static JsonCodec jsonOnJackson2(CompactCodec types) {
+    return new JsonCodec(types, Jackson2Formats.ofTrees());
+  }
+
+  public static boolean isOfTheJdk(Class<?> type) {
+    return ShapeCompiler.isOfTheJdk(type);
+  }
+}

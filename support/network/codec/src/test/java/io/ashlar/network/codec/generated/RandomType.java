@@ -1,0 +1,132 @@
+package io.ashlar.network.codec.generated;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A generated type, which can print its Java source.
+ *
+ * @param name the Java name of a scalar or of a declared type, and empty for containers
+ * @param members fields, variants or constants; or the element, or the key and the value
+ */
+record RandomType(Kind kind, String name, List<Member> members) {
+  enum Kind {
+    SCALAR,
+    ENUM,
+    RECORD,
+    BEAN,
+    SEALED,
+    LIST,
+    SET,
+    ARRAY,
+    MAP,
+    OPTIONAL
+  }
+
+  /** A part of a type. A constant has no type. */
+  record Member(String name, RandomType type, boolean hasDefault) {
+    Member withType(RandomType other) {
+      return new Member(name, other, hasDefault);
+    }
+
+    /** Returns the value that the field's annotation names, or null if it names none. */
+    Object explicitDefault() {
+      if (type == null || name.hashCode() % 2 == 0) {
+        return null;
+      }
+      return switch (type.name) {
+        case "int", "java.lang.Integer" -> -7;
+        case "long", "java.lang.Long" -> 1L << 40;
+        case "boolean" -> true;
+        case "double" -> 0.1;
+        case "java.lang.String" -> " seven";
+        default -> type.kind == Kind.ENUM ? type.members.get(type.members.size() - 1).name : null;
+      };
+    }
+
+    String annotation() {
+      Object value = explicitDefault();
+      return !hasDefault ? "" : value == null ? "@Default " : "@Default(\"" + value + "\") ";
+    }
+  }
+
+  static RandomType scalar(Class<?> type) {
+    return new RandomType(Kind.SCALAR, type.getCanonicalName(), List.of());
+  }
+
+  static RandomType container(Kind kind, RandomType... parts) {
+    return new RandomType(
+        kind, "", Stream.of(parts).map(part -> new Member("", part, false)).toList());
+  }
+
+  RandomType part(int index) {
+    return members.get(index).type;
+  }
+
+  Optional<Member> member(String wanted) {
+    return members.stream().filter(member -> member.name.equals(wanted)).findAny();
+  }
+
+  boolean isPrimitive() {
+    return kind == Kind.SCALAR && name.matches("[a-z]+");
+  }
+
+  /** Returns whether values have an {@code equals} that compares their content, and no table. */
+  boolean canBeKey() {
+    return !Set.of(Kind.BEAN, Kind.SET, Kind.ARRAY, Kind.MAP).contains(kind)
+        && !name.equals("byte[]")
+        && members.stream().allMatch(member -> member.type == null || member.type.canBeKey());
+  }
+
+  /** Returns whether Java and the codec accept this container with its immediate parts. */
+  boolean isValid() {
+    return switch (kind) {
+      case LIST -> !part(0).isPrimitive();
+      case OPTIONAL -> !part(0).isPrimitive() && part(0).kind != Kind.OPTIONAL;
+      case SET -> !part(0).isPrimitive() && part(0).canBeKey();
+      case MAP -> !part(0).isPrimitive() && part(0).canBeKey() && !part(1).isPrimitive();
+      case ARRAY -> !part(0).reference().contains("<") && !part(0).name.equals("byte");
+      default -> !members.isEmpty() || kind == Kind.SCALAR || kind == Kind.RECORD;
+    };
+  }
+
+  /** Returns the type as a field declares it. */
+  String reference() {
+    return switch (kind) {
+      case LIST -> "List<" + part(0).reference() + ">";
+      case SET -> "Set<" + part(0).reference() + ">";
+      case OPTIONAL -> "Optional<" + part(0).reference() + ">";
+      case MAP -> "Map<" + part(0).reference() + ", " + part(1).reference() + ">";
+      case ARRAY -> part(0).reference() + "[]";
+      default -> name;
+    };
+  }
+
+  /** Returns the declarations of this type and of all types in it. */
+  String declarations(String supertype) {
+    String own =
+        switch (kind) {
+          case ENUM -> "enum %s { %s }".formatted(name, join(", "));
+          case RECORD -> "record %s(%s) %s {}".formatted(name, join(", "), supertype);
+          case BEAN -> "final class %s %s { %s; }".formatted(name, supertype, join("; "));
+          case SEALED -> "sealed interface %s {}".formatted(name);
+          default -> "";
+        };
+    return members.stream()
+        .filter(member -> member.type != null)
+        .map(member -> member.type.declarations(kind == Kind.SEALED ? "implements " + name : ""))
+        .collect(Collectors.joining("", own.isEmpty() ? "" : own + "\n", ""));
+  }
+
+  private String join(String separator) {
+    return members.stream()
+        .map(member ->
+            member.annotation()
+                + (member.type == null ? "" : member.type.reference() + " ")
+                + member.name)
+        .collect(Collectors.joining(separator));
+  }
+}

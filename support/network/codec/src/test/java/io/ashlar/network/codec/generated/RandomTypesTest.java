@@ -1,0 +1,501 @@
+package io.ashlar.network.codec.generated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.codec.Codec;
+import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.codec.Decoder;
+import io.ashlar.network.codec.Format;
+import io.ashlar.network.codec.Internals;
+import io.ashlar.network.codec.JsonCodec;
+import io.ashlar.network.codec.generated.RandomType.Kind;
+import io.ashlar.network.codec.generated.RandomType.Member;
+import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Seeds;
+import java.lang.reflect.Array;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compiles random types of the closed set in two versions, and sends random values between them in
+ * both codecs. A model of the version rules predicts each outcome: the exact value, or a failure.
+ */
+@Tag("ci")
+@Tag("generated")
+class RandomTypesTest {
+  private static final int TYPES = 150;
+  private static final int VALUES = 12;
+  private static final int CORRUPTIONS = Tier.select(1, 5, 60);
+  private static final List<String> OUTSIDERS =
+      List.of(
+          ("Object Number CharSequence Runnable StringBuilder Date Locale OptionalInt BitSet Exception Enum<?> Record"
+                  + " Collection<String> ArrayList<String> TreeSet<String> HashMap<String,String> Deque<String> SortedSet<String> SortedMap<String,String> HashSet<String>"
+                  + " List List<?> List<Object> Object[] Set<Set<String>> Set<List<Set<String>>>"
+                  + " Map<Set<String>,String> Map<Map<String,String>,String> Set<Optional<Set<String>>>"
+                  + " Optional<Optional<String>> java.util.concurrent.atomic.AtomicLong java.sql.Timestamp")
+              .split(" "));
+
+  private static final CompactCodec COMPACT =
+      CompactCodec.ofDefaults().withConverter(Path.class, String.class, Path::toString, Path::of);
+  static final List<Codec> CODECS =
+      List.of(COMPACT, JsonCodec.of(COMPACT), Internals.jsonOnJackson2(COMPACT));
+
+  /** The outcomes that have occurred: a delivery, or why the model predicted a failure. */
+  private final Set<String> outcomes = new HashSet<>();
+
+  @TempDir Path folder;
+
+  /** One version of a type: its model, and the class with a field of that type. */
+  private record Version(RandomType type, Class<?> owner) {
+    Type javaType() throws NoSuchFieldException {
+      return owner.getDeclaredField("root").getGenericType();
+    }
+  }
+
+  /** A difference between two versions that the rules do not bridge for some value. */
+  @SuppressWarnings("serial")
+  private static final class Unbridgeable extends RuntimeException {
+    Unbridgeable(String reason) {
+      super(reason);
+    }
+  }
+
+  @Seeds(value = 2, ci = 1, quick = 1)
+  void valueIsDecodedToAnEqualValueOrTheCallFails(long seed) throws Exception {
+    Random random = new Random(seed);
+    RandomTypes generator = new RandomTypes(random);
+    List<RandomType> types = new ArrayList<>();
+    // Random types alone would rarely have all of these in one run.
+    while (types.size() < 2 * TYPES || !generator.drawn.containsAll(generator.everything())) {
+      assertThat(types).as("types needed to draw everything").hasSizeLessThan(20 * TYPES);
+      RandomType type = generator.type(Kind.values()[types.size() / 2 % Kind.values().length], 3);
+      types.addAll(List.of(type, generator.changed(type)));
+      Object unused = generator.value(type);
+    }
+
+    types.addAll(generator.rarePairs());
+
+    try (URLClassLoader loader = compile(types)) {
+      for (int i = 0; i < types.size(); i++) {
+        Version writer = new Version(types.get(i), loader.loadClass("V" + i));
+        Version other = new Version(types.get(i ^ 1), loader.loadClass("V" + (i ^ 1)));
+        List<Object> values =
+            Stream.generate(() -> generator.value(writer.type)).limit(VALUES).toList();
+        for (Codec codec : CODECS) {
+          send(codec, values, writer, writer);
+          send(codec, values, writer, other);
+          corrupt(
+              codec,
+              values.stream().filter(Objects::nonNull).findFirst().orElse(null),
+              writer,
+              other,
+              random);
+        }
+      }
+    }
+
+    assertThat(outcomes)
+        .contains("delivered", "another type", "null", "too large", "unknown name", "missing")
+        .contains("duplicate", "corrupt");
+  }
+
+  private void send(Codec codec, List<Object> values, Version writer, Version reader)
+      throws ReflectiveOperationException {
+    Format<Object> format = codec.format(writer.javaType());
+    Decoder<Object> decoder = codec.format(reader.javaType()).decoderOf(format.description());
+    for (Object value : values) {
+      byte[] bytes = format.encode(create(writer.type, writer.javaType(), value));
+      Supplier<String> story =
+          () ->
+              "%s sends %s as%n%s%nto%n%s"
+                  .formatted(codec, value, source(writer.type), source(reader.type));
+      Object expected;
+      try {
+        expected = writer.equals(reader) ? value : convert(writer.type, reader.type, value);
+      } catch (Unbridgeable e) {
+        outcomes.add(e.getMessage());
+        assertThat(catchThrowable(() -> decoder.decode(bytes)))
+            .as(story)
+            .isInstanceOf(CodecException.class);
+        continue;
+      }
+      outcomes.add("delivered");
+      Object received;
+      try {
+        received = decoder.decode(bytes);
+      } catch (CodecException e) {
+        throw new AssertionError(story.get(), e);
+      }
+      assertThat(contentOf(received))
+          .as(story)
+          .isEqualTo(contentOf(create(reader.type, reader.javaType(), expected)));
+    }
+  }
+
+  /**
+   * Damages a value or its description. The only exception that this may cause is a CodecException.
+   */
+  private void corrupt(Codec codec, Object value, Version writer, Version reader, Random random)
+      throws ReflectiveOperationException {
+    Format<Object> format = codec.format(writer.javaType());
+    Format<Object> other = codec.format(reader.javaType());
+    byte[] bytes = format.encode(create(writer.type, writer.javaType(), value));
+    byte[] description = format.description();
+    // JSON is slower, and its parser rejects most damage in the same way.
+    int times = codec.equals(COMPACT) ? 10 * CORRUPTIONS : CORRUPTIONS;
+    for (int i = 0; i < times; i++) {
+      try {
+        switch (random.nextInt(5)) {
+          case 0 -> other.decoderOf(damaged(description, random)).decode(bytes);
+          case 1 -> format.decoderOf(damaged(description, random)).decode(bytes);
+          case 2 -> other.decoderOf(description).decode(damaged(bytes, random));
+          default -> format.decode(damaged(bytes, random));
+        }
+      } catch (CodecException expected) {
+        outcomes.add("corrupt");
+      } catch (OutOfMemoryError e) {
+        throw new AssertionError("a length was not checked in " + source(writer.type), e);
+      }
+    }
+  }
+
+  private static byte[] damaged(byte[] bytes, Random random) {
+    int place = random.nextInt(bytes.length);
+    ByteOutput out = new ByteOutput(bytes.length);
+    out.writeBytes(bytes, 0, place);
+    switch (random.nextInt(8)) {
+      case 0 -> {
+        return out.toByteArray();
+      }
+      case 1 -> out.writeVarint(Integer.MAX_VALUE - random.nextInt(16));
+      case 2 -> out.writeVarint(random.nextLong() >> random.nextInt(40));
+      case 3 -> out.writeByte("0-9eE.[{\"".charAt(random.nextInt(9)));
+      case 4 -> out.writeByte(bytes[place] + random.nextInt(5) - 2);
+      case 5 -> out.writeByte(random.nextInt(3));
+      case 6 -> {
+        out.writeByte(random.nextInt(3));
+        return out.toByteArray();
+      }
+      default -> out.writeByte(random.nextInt(256));
+    }
+    // Overwriting instead of inserting keeps the enclosing lengths valid.
+    int next = Math.min(random.nextBoolean() ? place + 1 : out.size(), bytes.length);
+    out.writeBytes(bytes, next, bytes.length - next);
+    return out.toByteArray();
+  }
+
+  /** Hides a type from outside the closed set at a random depth. */
+  @Seeds(1)
+  void anyOtherTypeIsRejectedWithItsPath(long seed) throws Exception {
+    Random random = new Random(seed);
+    List<RandomType> types = new ArrayList<>();
+    for (String outsider : OUTSIDERS) {
+      RandomType type = new RandomType(Kind.SCALAR, outsider, List.of());
+      for (int depth = random.nextInt(3); depth >= 0; depth--) {
+        Kind kind = List.of(Kind.LIST, Kind.OPTIONAL, Kind.MAP, Kind.SCALAR).get(random.nextInt(4));
+        RandomType container =
+            switch (kind) {
+              case SCALAR -> type;
+              case MAP -> RandomType.container(kind, RandomType.scalar(String.class), type);
+              default -> RandomType.container(kind, type);
+            };
+        type =
+            new RandomType(
+                random.nextBoolean() ? Kind.RECORD : Kind.BEAN,
+                "T" + depth,
+                List.of(new Member("field" + depth, container, random.nextBoolean())));
+      }
+      types.add(type);
+    }
+
+    try (URLClassLoader loader = compile(types)) {
+      for (int i = 0; i < types.size(); i++) {
+        Type type = new Version(types.get(i), loader.loadClass("V" + i)).javaType();
+        for (Codec codec : CODECS) { // A failed attempt must not leave a usable format behind.
+          assertThat(catchThrowable(() -> codec.format(type)))
+              .as(source(types.get(i)))
+              .isInstanceOf(IllegalArgumentException.class)
+              .hasMessageContaining("field0");
+        }
+      }
+    }
+  }
+
+  // The model of the version rules.
+
+  private static Object convert(RandomType from, RandomType to, Object value) {
+    if (from.kind() == Kind.OPTIONAL) {
+      return convert(from.part(0), to, value);
+    } else if (to.kind() == Kind.OPTIONAL) {
+      return convert(from, to.part(0), value);
+    }
+    boolean widens = familyOf(from).equals("float") && familyOf(to).equals("double");
+    require(widens || familyOf(from).equals(familyOf(to)), "another type");
+    if (value == null) {
+      require(!to.isPrimitive(), "null");
+      return null;
+    }
+    return switch (to.kind()) {
+      case SCALAR ->
+          widens
+              ? (Object) ((Float) value).doubleValue()
+              : familyOf(to).equals("integer") ? narrow(((Number) value).longValue(), to) : value;
+      case ENUM ->
+          to.member((String) value)
+              .or(() -> to.members().stream().filter(Member::hasDefault).findFirst())
+              .orElseThrow(() -> new Unbridgeable("unknown name"))
+              .name();
+      case SEALED -> {
+        Map.Entry<?, ?> variant = (Map.Entry<?, ?>) value;
+        String name = (String) variant.getKey();
+        Member own = to.member(name).orElseThrow(() -> new Unbridgeable("unknown name"));
+        yield Map.entry(
+            name, convert(from.member(name).orElseThrow().type(), own.type(), variant.getValue()));
+      }
+      case RECORD, BEAN -> convertFields(from, to, (Map<?, ?>) value);
+      case MAP -> {
+        List<List<Object>> pairs = new ArrayList<>();
+        for (Object each : (List<?>) value) {
+          List<?> pair = (List<?>) each;
+          pairs.add(
+              Arrays.asList(
+                  convert(from.part(0), to.part(0), pair.get(0)),
+                  convert(from.part(1), to.part(1), pair.get(1))));
+        }
+        requireDistinct(pairs.stream().map(pair -> pair.get(0)).toList());
+        yield pairs;
+      }
+      default -> {
+        List<Object> elements =
+            ((List<?>) value)
+                .stream().map(each -> convert(from.part(0), to.part(0), each)).toList();
+        requireDistinct(to.kind() == Kind.SET ? elements : List.of());
+        yield elements;
+      }
+    };
+  }
+
+  private static Object convertFields(RandomType from, RandomType to, Map<?, ?> sent) {
+    Map<String, Object> fields = new HashMap<>();
+    for (Member field : to.members()) {
+      Optional<Member> source = from.member(field.name());
+      require(
+          source.isPresent() || field.hasDefault() || field.type().kind() == Kind.OPTIONAL,
+          "missing");
+      fields.put(
+          field.name(),
+          source.isPresent()
+              ? convert(source.get().type(), field.type(), sent.get(field.name()))
+              : field.explicitDefault() != null && field.hasDefault()
+                  ? field.explicitDefault()
+                  : emptyValueOf(field.type()));
+    }
+    return fields;
+  }
+
+  private static Object emptyValueOf(RandomType type) {
+    return switch (type.name()) {
+      case "boolean" -> false;
+      case "char" -> '\0';
+      case "float" -> 0f;
+      case "double" -> 0d;
+      case "byte", "short", "int", "long" -> narrow(0, type);
+      case "" -> type.kind() == Kind.OPTIONAL ? null : List.of();
+      default -> null;
+    };
+  }
+
+  /** Types of one family convert into each other. */
+  private static String familyOf(RandomType type) {
+    return switch (type.kind()) {
+      case RECORD, BEAN -> "fields";
+      case LIST, SET, ARRAY -> "sequence";
+      case SCALAR -> plainName(type).replaceAll("^(byte|short|int|long)$", "integer");
+      default -> type.kind().name();
+    };
+  }
+
+  private static String plainName(RandomType scalar) {
+    return scalar.name().replace("java.lang.", "").toLowerCase(Locale.ROOT);
+  }
+
+  private static Object narrow(long value, RandomType type) {
+    Number narrowed =
+        switch (plainName(type)) {
+          case "byte" -> (Number) (byte) value;
+          case "short" -> (Number) (short) value;
+          case "long" -> (Number) value;
+          default -> (Number) (int) value;
+        };
+    require(narrowed.longValue() == value, "too large");
+    return narrowed;
+  }
+
+  private static void requireDistinct(List<Object> keys) {
+    require(new HashSet<>(keys).size() == keys.size(), "duplicate");
+  }
+
+  private static void require(boolean condition, String reason) {
+    if (!condition) {
+      throw new Unbridgeable(reason);
+    }
+  }
+
+  // From the neutral form to Java objects, and from those to something that can be compared.
+
+  private static Object create(RandomType type, Type java, Object value)
+      throws ReflectiveOperationException {
+    Type[] parts =
+        java instanceof ParameterizedType generic
+            ? generic.getActualTypeArguments()
+            : new Type[] {((Class<?>) java).getComponentType()};
+    if (type.kind() == Kind.OPTIONAL) {
+      return Optional.ofNullable(create(type.part(0), parts[0], value));
+    } else if (value == null || type.kind() == Kind.SCALAR) {
+      return value;
+    } else if (value instanceof String constant) {
+      return accessible((Class<?>) java, constant).get(null);
+    } else if (value instanceof Map.Entry<?, ?> variant) {
+      Class<?> sealed = (Class<?>) java;
+      String name = (String) variant.getKey();
+      return create(
+          type.member(name).orElseThrow().type(),
+          sealed.getClassLoader().loadClass(sealed.getEnclosingClass().getName() + "$" + name),
+          variant.getValue());
+    } else if (value instanceof Map<?, ?> fields) {
+      return createStruct(type, (Class<?>) java, fields);
+    }
+    List<Object> elements = new ArrayList<>();
+    Map<Object, Object> entries = new LinkedHashMap<>();
+    for (Object each : (List<?>) value) {
+      if (type.kind() == Kind.MAP) {
+        entries.put(
+            create(type.part(0), parts[0], ((List<?>) each).get(0)),
+            create(type.part(1), parts[1], ((List<?>) each).get(1)));
+      } else {
+        elements.add(create(type.part(0), parts[0], each));
+      }
+    }
+    if (type.kind() == Kind.ARRAY) {
+      Object array = Array.newInstance((Class<?>) parts[0], elements.size());
+      IntStream.range(0, elements.size()).forEach(i -> Array.set(array, i, elements.get(i)));
+      return array;
+    }
+    return type.kind() == Kind.MAP
+        ? entries
+        : type.kind() == Kind.SET ? new LinkedHashSet<>(elements) : elements;
+  }
+
+  private static Object createStruct(RandomType type, Class<?> java, Map<?, ?> fields)
+      throws ReflectiveOperationException {
+    Map<Field, Object> values = new LinkedHashMap<>();
+    for (Member member : type.members()) {
+      Field field = accessible(java, member.name());
+      values.put(field, create(member.type(), field.getGenericType(), fields.get(member.name())));
+    }
+    Constructor<?> constructor = java.getDeclaredConstructors()[0];
+    constructor.setAccessible(true);
+    if (java.isRecord()) {
+      return constructor.newInstance(values.values().toArray());
+    }
+    Object bean = constructor.newInstance();
+    for (Map.Entry<Field, Object> each : values.entrySet()) {
+      each.getKey().set(bean, each.getValue());
+    }
+    return bean;
+  }
+
+  private static Field accessible(Class<?> owner, String name) throws NoSuchFieldException {
+    Field field = owner.getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
+  }
+
+  /** Replaces arrays and beans by lists, and makes the order of sets and maps count. */
+  static Object contentOf(Object value) throws ReflectiveOperationException {
+    List<Object> parts = new ArrayList<>();
+    if (value instanceof Optional<?> optional) {
+      Collections.addAll(parts, "optional", optional.orElse(null));
+    } else if (value instanceof Collection<?> collection) {
+      parts.add(value instanceof Set ? "set" : "list");
+      parts.addAll(collection);
+    } else if (value instanceof Map<?, ?> map) {
+      map.forEach((key, mapped) -> Collections.addAll(parts, key, mapped));
+    } else if (value instanceof byte[] bytes) {
+      return ByteBuffer.wrap(bytes);
+    } else if (value != null && value.getClass().isArray()) {
+      IntStream.range(0, Array.getLength(value)).forEach(i -> parts.add(Array.get(value, i)));
+    } else if (value == null
+        || value instanceof Enum
+        || Internals.isOfTheJdk(value.getClass())) {
+      return value;
+    } else {
+      parts.add(value.getClass());
+      for (Field field : value.getClass().getDeclaredFields()) {
+        field.setAccessible(true);
+        parts.add(field.get(value));
+      }
+    }
+    for (int i = 0; i < parts.size(); i++) {
+      parts.set(i, contentOf(parts.get(i)));
+    }
+    return parts;
+  }
+
+  private static String source(RandomType type) {
+    return type.reference()
+        + " root = "
+        + (type.isPrimitive() ? zero(type) : "null")
+        + ";\n"
+        + type.declarations("");
+  }
+
+  private static String zero(RandomType primitive) {
+    return primitive.name().equals("boolean") ? "false" : "0";
+  }
+
+  private URLClassLoader compile(List<RandomType> types) throws Exception {
+    StringBuilder all = new StringBuilder("import java.util.*; import io.ashlar.network.codec.*;");
+    for (int i = 0; i < types.size(); i++) {
+      all.append("interface V%d { %s }%n".formatted(i, source(types.get(i))));
+    }
+    Path file = Files.writeString(folder.resolve("All.java"), all);
+    Path codec = Path.of(Codec.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    assertThat(
+            ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, "-proc:none", "-cp", codec.toString(), file.toString()))
+        .isZero();
+    return new URLClassLoader(new URL[] {folder.toUri().toURL()});
+  }
+}
