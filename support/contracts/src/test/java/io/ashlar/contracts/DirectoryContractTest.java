@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks;
+package io.ashlar.contracts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

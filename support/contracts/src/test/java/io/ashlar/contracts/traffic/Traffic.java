@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks.traffic;
+package io.ashlar.contracts.traffic;
 
 import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks.traffic;
+package io.ashlar.contracts.traffic;
 
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.resilience.bulkhead.Bulkhead;

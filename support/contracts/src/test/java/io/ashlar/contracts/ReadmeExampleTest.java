@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks;
+package io.ashlar.contracts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -150,6 +150,6 @@ class ReadmeExampleTest {
 
   @Test
   void theReadmeShowsWhatRunsHere() {
-    MarkdownSnippets.assertTested("../README.md", "src/test/java");
+    MarkdownSnippets.assertTested("../../README.md", "src/test/java");
   }
 }

@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks;
+package io.ashlar.contracts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -144,7 +144,7 @@ class FailureTableTest {
   }
 
   static Stream<Arguments> rows() throws IOException {
-    return Files.readAllLines(MarkdownSnippets.moduleDirectory().resolve("../docs/failures.md"))
+    return Files.readAllLines(MarkdownSnippets.moduleDirectory().resolve("../../docs/failures.md"))
         .stream()
         .filter(line -> line.startsWith("| `"))
         .map(line -> line.replace("`", "").split("\\s*\\|\\s*"))
@@ -161,7 +161,7 @@ class FailureTableTest {
 
   @Test
   void javaInTheDocumentIsTested() {
-    MarkdownSnippets.assertTested("../docs/failures.md", "../resilience/src/test/java");
+    MarkdownSnippets.assertTested("../../docs/failures.md", "../../resilience/src/test/java");
   }
 
   @ParameterizedTest(name = "{0}")

@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks.traffic;
+package io.ashlar.contracts.traffic;
 
 /** What happens to the first of two servers, or to a cache's only store. It recovers afterwards. */
 enum Fault {

@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks;
+package io.ashlar.contracts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -89,7 +89,7 @@ class ApiGrammarTest {
 
   private static Set<String> exportedPackages() throws IOException {
     Set<String> packages = new TreeSet<>();
-    Path root = MarkdownSnippets.moduleDirectory().getParent();
+    Path root = MarkdownSnippets.moduleDirectory().resolve("../..");
     Matcher modules = MODULE.matcher(Files.readString(root.resolve("pom.xml")));
     while (modules.find()) {
       Path info = root.resolve(modules.group(1)).resolve("src/main/java/module-info.java");

@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks.traffic;
+package io.ashlar.contracts.traffic;
 
 import io.ashlar.cache.protection.GuardedCache;
 import io.ashlar.resilience.Guard;

@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks;
+package io.ashlar.contracts;
 
 import static io.ashlar.storage.log.StorageCodec.ints;
 import static java.nio.charset.StandardCharsets.UTF_8;

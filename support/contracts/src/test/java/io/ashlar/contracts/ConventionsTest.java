@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks;
+package io.ashlar.contracts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -61,7 +61,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The conventions of {@code docs/failures.md}. It is here because this module sees all others. */
+/** The conventions of {@code docs/failures.md}. */
 @Timeout(60)
 @SuppressWarnings("try")
 class ConventionsTest {

@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks.traffic;
+package io.ashlar.contracts.traffic;
 
 import io.ashlar.loadbalancer.Endpoint;
 import java.io.IOException;
