@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Writes are therefore as slow as that first replica, and have unknown outcomes while its
  * round-trip time exceeds about a third of the timeout. That node also needs room for several
  * copies of a value in its {@linkplain KvStoreBuilder#memoryBytes memory budget}. Otherwise writes
- * of the key fail, and so can reads through that node.
+ * of the key fail or have unknown outcomes, and so can reads through that node.
  *
  * <p>All writes fail in the same ways as {@link #put(Object, Object)}, and take effect at most
  * once. Contention alone causes no {@link UnknownOutcomeException}. A fault or the move of a

@@ -405,7 +405,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
 
   /**
    * Compacts a key range into the last level, and waits until that is done. Afterwards overwritten,
-   * deleted and expired data in the range takes no more space, unless a snapshot needs it.
+   * deleted and expired data in the range takes no more space, unless a snapshot needs it. This
+   * method also frees the unused files of the log, although its current file can keep its size.
    *
    * @param from the first key, inclusive
    * @param to the last key, inclusive. If it is less than {@code from}, the method does nothing
