@@ -25,6 +25,7 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class FencedResource<T> {
   @GuardedBy("lock")
   private final T resource;
+
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")

@@ -7,6 +7,10 @@ import io.ashlar.raft.engine.Tuning;
 public final class Internals {
   private Internals() {}
 
+  public static <R> R decodeResult(CommandTypes<?, R> types, byte[] bytes) {
+    return types.decodeResult(bytes);
+  }
+
   public static void instrument(RaftNodeBuilder builder, Tuning tuning, EngineObserver observer) {
     builder.instrument(tuning, observer);
   }

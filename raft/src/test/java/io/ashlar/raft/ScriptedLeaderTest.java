@@ -17,9 +17,9 @@ import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.wire.Handshake;
 import io.ashlar.raft.wire.MessageKind;
 import io.ashlar.raft.wire.MessageWriter;
+import io.ashlar.raft.wire.ObservedProgress;
 import io.ashlar.raft.wire.Progress;
 import io.ashlar.raft.wire.SnapshotFetch;
-import io.ashlar.raft.wire.ObservedProgress;
 import io.ashlar.resilience.Deadline;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -77,7 +77,15 @@ class ScriptedLeaderTest {
             .build();
     Progress progress = new Progress(2, 1, List.of(1L), 0, 0);
     connect(
-        new Handshake(progress, ObservedProgress.NONE, "beta:1", 1, List.of(), 0, Membership.NONE, List.of())
+        new Handshake(
+                progress,
+                ObservedProgress.NONE,
+                "beta:1",
+                1,
+                List.of(),
+                0,
+                Membership.NONE,
+                List.of())
             .encode(),
         "is connected");
     await().until(() -> alpha.describe().contains("is connected"));

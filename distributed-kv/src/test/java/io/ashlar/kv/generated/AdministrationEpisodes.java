@@ -164,9 +164,7 @@ final class AdministrationEpisodes {
     return stage.blocking(
         process,
         at ->
-            at.runtime().latestTopology().buckets().stream()
-                .map(BucketDefinition::name)
-                .toList());
+            at.runtime().latestTopology().buckets().stream().map(BucketDefinition::name).toList());
   }
 
   /** A bucket is dropped while replicas are away, and its name is used again. */

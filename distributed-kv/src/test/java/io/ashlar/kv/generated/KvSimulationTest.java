@@ -90,7 +90,9 @@ class KvSimulationTest {
 
   @Test
   void guaranteesHoldOnSlowDisksThatOftenLosePower() {
-    sweep(SimulatedCluster.checkOnSlowDisks(), SweepPlan.ofProperties(FIRST + 2_000, Tier.select(1, 1, 200)));
+    sweep(
+        SimulatedCluster.checkOnSlowDisks(),
+        SweepPlan.ofProperties(FIRST + 2_000, Tier.select(1, 1, 200)));
   }
 
   @Test

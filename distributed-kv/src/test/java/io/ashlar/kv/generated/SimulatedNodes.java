@@ -377,17 +377,18 @@ public final class SimulatedNodes implements NodeProgram {
         .clock(node.clock())
         .ticker(node.clock().ticker())
         .random(node.random());
-    Internals.setMachine(builder,
-            new Machine(
-                purpose ->
-                    purpose.equals("kv-group")
-                        ? task -> node.executor().execute(() -> reopenGroup(task))
-                        : threadOf(node, purpose),
-                () -> "boot " + boots.getOrDefault(node.name(), 0),
-                (path, lsm) -> open(path, lsm, node),
-                path -> usableBytes(node.name(), path),
-                group -> tuned(group, node),
-                blockingIn(node)));
+    Internals.setMachine(
+        builder,
+        new Machine(
+            purpose ->
+                purpose.equals("kv-group")
+                    ? task -> node.executor().execute(() -> reopenGroup(task))
+                    : threadOf(node, purpose),
+            () -> "boot " + boots.getOrDefault(node.name(), 0),
+            (path, lsm) -> open(path, lsm, node),
+            path -> usableBytes(node.name(), path),
+            group -> tuned(group, node),
+            blockingIn(node)));
     options.accept(builder);
     return builder;
   }
@@ -536,7 +537,8 @@ public final class SimulatedNodes implements NodeProgram {
   }
 
   /** Makes a call in a process, and runs the simulation until it has ended. */
-  public <T> CompletableFuture<T> call(String name, Function<Incarnation, CompletableFuture<T>> call) {
+  public <T> CompletableFuture<T> call(
+      String name, Function<Incarnation, CompletableFuture<T>> call) {
     CompletableFuture<T> result = begin(name, call);
     assertThat(simulation.runUntil(result::isDone, Duration.ofSeconds(30)))
         .as("the call has ended")
@@ -545,7 +547,8 @@ public final class SimulatedNodes implements NodeProgram {
   }
 
   /** Begins a call in a process. */
-  public <T> CompletableFuture<T> begin(String name, Function<Incarnation, CompletableFuture<T>> call) {
+  public <T> CompletableFuture<T> begin(
+      String name, Function<Incarnation, CompletableFuture<T>> call) {
     return CompletableFuture.supplyAsync(() -> incarnations.get(name), task -> execute(name, task))
         .thenCompose(call);
   }

@@ -3,8 +3,8 @@ package io.ashlar.raft.engine;
 import io.ashlar.raft.core.AppendResponse;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.storage.MemberRecord;
-import io.ashlar.raft.wire.Progress;
 import io.ashlar.raft.wire.ObservedProgress;
+import io.ashlar.raft.wire.Progress;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

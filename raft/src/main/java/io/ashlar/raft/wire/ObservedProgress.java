@@ -14,7 +14,8 @@ import io.ashlar.network.bytes.ByteOutput;
  * @param acknowledged the last entry that it has acknowledged in that term
  * @param committed the last committed entry that it has acknowledged in any term
  */
-public record ObservedProgress(int id, long run, long nonce, long term, long acknowledged, long committed) {
+public record ObservedProgress(
+    int id, long run, long nonce, long term, long acknowledged, long committed) {
   /** Stands for a member that was never seen. */
   public static final ObservedProgress NONE = new ObservedProgress(0, 0, 0, 0, 0, 0);
 

@@ -2,8 +2,8 @@ package io.ashlar.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.raft.generated.Sweeps;
 import io.ashlar.raft.core.WatchedCore.Letter;
+import io.ashlar.raft.generated.Sweeps;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.SweepPlan;

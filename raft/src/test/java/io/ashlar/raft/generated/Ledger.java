@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.raft.CommandTypes;
 import io.ashlar.raft.DurableStateMachine;
+import io.ashlar.raft.Internals;
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.QueryTypes;
 import io.ashlar.raft.QueryableStateMachine;
@@ -126,7 +127,7 @@ final class Ledger {
   }
 
   String decode(byte[] result) {
-    return kind == Kind.TYPED ? TYPES.decodeResult(result) : new String(result, UTF_8);
+    return kind == Kind.TYPED ? Internals.decodeResult(TYPES, result) : new String(result, UTF_8);
   }
 
   synchronized boolean isApplied(Command command) {

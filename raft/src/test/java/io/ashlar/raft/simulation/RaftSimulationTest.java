@@ -2,8 +2,8 @@ package io.ashlar.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.raft.generated.Sweeps;
 import io.ashlar.raft.engine.Tuning;
+import io.ashlar.raft.generated.Sweeps;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.simulation.Simulation;

@@ -11,7 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /** A transport whose connections a test can disturb. */
-public record TappedTransport(Transport delegate, List<Connection> connections) implements Transport {
+public record TappedTransport(Transport delegate, List<Connection> connections)
+    implements Transport {
   public TappedTransport(Transport delegate) {
     this(delegate, new CopyOnWriteArrayList<>());
   }

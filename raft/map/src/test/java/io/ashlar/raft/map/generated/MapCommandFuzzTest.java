@@ -59,8 +59,7 @@ public class MapCommandFuzzTest {
       boolean unused = isAdmitted(() -> map.poll(request).get());
       map.elapse(++index, 100);
     }
-    assertThat(map.poll(Internals.LIST_ALL).get().length)
-        .isLessThan(Request.MAX_CLIENT_BYTES);
+    assertThat(map.poll(Internals.LIST_ALL).get().length).isLessThan(Request.MAX_CLIENT_BYTES);
   }
 
   private static boolean isAdmitted(Supplier<?> request) {

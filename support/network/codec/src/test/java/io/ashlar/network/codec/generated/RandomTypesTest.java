@@ -456,9 +456,7 @@ class RandomTypesTest {
       return ByteBuffer.wrap(bytes);
     } else if (value != null && value.getClass().isArray()) {
       IntStream.range(0, Array.getLength(value)).forEach(i -> parts.add(Array.get(value, i)));
-    } else if (value == null
-        || value instanceof Enum
-        || Internals.isOfTheJdk(value.getClass())) {
+    } else if (value == null || value instanceof Enum || Internals.isOfTheJdk(value.getClass())) {
       return value;
     } else {
       parts.add(value.getClass());
