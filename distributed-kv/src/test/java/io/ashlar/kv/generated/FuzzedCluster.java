@@ -30,7 +30,7 @@ final class FuzzedCluster {
 
   /** Returns the cluster for the next input. */
   Scripts next() {
-    if (++inputs % INPUTS_PER_CLUSTER == 0) {
+    if (++inputs == INPUTS_PER_CLUSTER) {
       checkAndRelease();
     }
     if (cluster == null) {
@@ -44,6 +44,7 @@ final class FuzzedCluster {
   void checkAndRelease() {
     Scripts used = cluster;
     cluster = null;
+    inputs = 0;
     if (used != null) {
       try {
         used.restart("n1", CrashKind.PROCESS_KILL);
