@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A protocol that numbers the messages of each connection, and checks what a handler is promised:
  * connections and disconnections alternate, and messages arrive intact, in order and without gaps.
  */
-public class SequenceCheckingHandler implements PeerHandler {
+public final class SequenceCheckingHandler implements PeerHandler {
   public final List<String> violations = new CopyOnWriteArrayList<>();
   public final Map<String, PeerId> connected = new ConcurrentHashMap<>();
   public final List<Integer> sizes = new CopyOnWriteArrayList<>();
