@@ -43,6 +43,7 @@ class ArchitectureTest extends ModuleArchitecture {
             "java..",
             "javax.net.ssl..",
             "org.jspecify..",
+            "com.google.errorprone.annotations..",
             "org.slf4j..",
             "io.netty..",
             "io.ashlar.network.buffer..",
