@@ -310,7 +310,9 @@ final class Administrator {
       contents.verify("the backup", keys, entries);
       found.put(model, entries.keySet());
     });
-    Stream.of("linear", "last", "all", ColdKeys.BUCKET).forEach(restored::dropBucket);
+    // A restore of these buckets would be a write that their histories do not contain.
+    Stream.of("linear", "last", "all", "conditional", ColdKeys.BUCKET)
+        .forEach(restored::dropBucket);
     Path file = CrashFileSystem.create().getPath("/archive");
     restored.backup(file);
     return new Archive(file, found);
