@@ -151,7 +151,7 @@ class MembershipChangeProcessTest {
         IntStream.range(0, COLD_KEYS + DELETED_KEYS).mapToObj(key -> "cold " + key).toList();
     Map<String, String> expected = new HashMap<>();
     keys.forEach(key -> expected.put(key, key.repeat(2_000)));
-    retry(() -> bucket.putAll(expected));
+    expected.forEach((key, value) -> retry(() -> bucket.put(key, value)));
     // The deletions raise the purge floors, below which an absent key counts as deleted.
     for (String key : keys.subList(COLD_KEYS, keys.size())) {
       retry(() -> bucket.delete(key));
