@@ -62,7 +62,11 @@ public final class Neighbor {
   public void onHeartbeat(Heartbeat next, long nanos) {
     // The extra heartbeats after a change would teach the detector a wrong interval.
     if (heartbeat == null || nanos - detectedNanos > Heartbeat.INTERVAL.toNanos() / 2) {
-      detector.heartbeat(nanos);
+      if (isOverdue(nanos)) {
+        detector.resume(nanos);
+      } else {
+        detector.heartbeat(nanos);
+      }
       detectedNanos = nanos;
     }
     heartbeat = next;
@@ -75,7 +79,11 @@ public final class Neighbor {
   }
 
   void updateSuspicion(long nanos) {
-    isSuspected |= heartbeat != null && detector.phi(nanos) > SUSPICIOUS;
+    isSuspected |= isOverdue(nanos);
+  }
+
+  private boolean isOverdue(long nanos) {
+    return detector.phi(nanos) > SUSPICIOUS;
   }
 
   /** Returns whether it is connected and has introduced itself. */

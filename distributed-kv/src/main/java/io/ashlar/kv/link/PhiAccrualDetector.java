@@ -66,6 +66,16 @@ final class PhiAccrualDetector {
     lastHeartbeat = nowNanos;
   }
 
+  /**
+   * Records the first heartbeat after an outage. The outage does not count as an interval, because
+   * it would raise the deviation so much that the next failure went unnoticed for seconds.
+   *
+   * @param nowNanos the current monotonic time in nanoseconds
+   */
+  void resume(long nowNanos) {
+    lastHeartbeat = nowNanos;
+  }
+
   private void add(double interval) {
     int slot = count % SAMPLES;
     if (count >= SAMPLES) {
