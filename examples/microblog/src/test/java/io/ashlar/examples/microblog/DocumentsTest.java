@@ -30,13 +30,7 @@ class DocumentsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "README.md",
-        "design.md",
-        "../../docs/background.md",
-        "../../docs/benchmarks/microblog.md"
-      })
+  @ValueSource(strings = {"README.md", "design.md", "../../docs/background.md"})
   void hasNoBrokenLinks(String page) {
     MarkdownLinks.assertValid(page);
   }

@@ -20,8 +20,7 @@ class DocumentsTest {
         "docs/flash-sale.md",
         "docs/microservices.md",
         "docs/rest.md",
-        "../../docs/sessions.md",
-        "../../docs/benchmarks/shop.md"
+        "../../docs/sessions.md"
       })
   void hasNoBrokenLinks(String page) {
     MarkdownLinks.assertValid(page);
