@@ -41,6 +41,13 @@
       <artifactId>ashlar-examples-simulators</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <!-- Tests log with Logback, and SLF4J warns about a second logger. -->
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-simple</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- Contains the contract of a log, which a learner's log implements. -->
