@@ -54,12 +54,6 @@
     <module>extensions/logging</module>
     <module>extensions/kafka-streams</module>
     <module>extensions/spring-boot</module>
-    <module>support/contracts</module>
-    <module>benchmarks</module>
-    <module>examples</module>
-    <module>examples/launcher</module>
-    <module>examples/microblog</module>
-    <module>support/testkit/summary</module>
   </modules>
 
   <properties>
@@ -725,6 +719,63 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The modules that no user depends on. -->
+      <id>whole-project</id>
+      <activation>
+        <property>
+          <name>!libraries</name>
+        </property>
+      </activation>
+      <modules>
+        <module>support/contracts</module>
+        <module>benchmarks</module>
+        <module>examples</module>
+        <module>examples/launcher</module>
+        <module>examples/microblog</module>
+        <module>support/testkit/summary</module>
+      </modules>
+    </profile>
+
+    <profile>
+      <!-- ./mvnw install -Dlibraries installs the libraries with their sources, and builds no runnable jars. -->
+      <id>libraries</id>
+      <activation>
+        <property>
+          <name>libraries</name>
+        </property>
+      </activation>
+      <properties>
+        <skipTests>true</skipTests>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-shade-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <profile>
       <!-- Format, bug patterns and null contracts. These tools need JDK 21. -->
       <id>linters</id>

@@ -14,6 +14,11 @@
   <name>Ashlar raft</name>
   <description>Leader election and replicated state machines by the Raft consensus algorithm.</description>
 
+  <properties>
+    <!-- The simulation jar is made of test classes, so -Dlibraries must compile them too. -->
+    <maven.test.skip>false</maven.test.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>

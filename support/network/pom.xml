@@ -17,6 +17,8 @@
   <description>The connections between the nodes of a cluster; transports over TCP and TLS.</description>
 
   <properties>
+    <!-- The simulation jar is made of test classes, so -Dlibraries must compile them too. -->
+    <maven.test.skip>false</maven.test.skip>
     <ashlar.coverage.line>0.85</ashlar.coverage.line>
     <ashlar.coverage.branch>0.70</ashlar.coverage.branch>
   </properties>
