@@ -83,6 +83,7 @@ nav:
       - CONTRIBUTING.md
       - docs/architecture.md
       - docs/testing.md
+      - docs/stability-evidence.md
       - Formats: docs/formats/
       - Decisions: docs/adr/
       - RELEASING.md
