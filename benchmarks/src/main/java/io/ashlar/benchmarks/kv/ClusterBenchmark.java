@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.Warmup;
  * cannot size a real cluster. Hazelcast's documentation asks for the {@code --add} flags.
  */
 @Warmup(iterations = 4, time = 5)
-@Measurement(iterations = 2, time = 2)
+@Measurement(iterations = 4, time = 1)
 @Fork(
     value = 1,
     jvmArgs = {

@@ -27,7 +27,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 @Warmup(iterations = 3, time = 5)
-@Measurement(iterations = 2, time = 2)
+@Measurement(iterations = 4, time = 1)
 @Fork(
     value = 1,
     jvmArgs = {

@@ -94,7 +94,9 @@ public final class Bench {
       }
     }
     Path chart = Files.writeString(output.resolve("ratios.svg"), Charts.ratios(results));
-    System.out.printf("%n%s%nChart: %s%n", ResultTable.of(results), chart);
+    System.out.printf(
+        "%n%sA ratio above 1 means that Ashlar is better.%n%nChart: %s%n",
+        ResultTable.of(results), chart);
   }
 
   /** A tail latency and a cold JVM are noisy even on a quiet machine, and in a second run. */

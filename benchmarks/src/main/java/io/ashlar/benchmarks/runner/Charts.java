@@ -11,12 +11,12 @@ import java.util.List;
 /** Draws results as SVG images that suit light and dark pages. */
 final class Charts {
   private static final int WIDTH = 900;
-  private static final int ROW_HEIGHT = 24;
+  private static final int ROW_HEIGHT = 40;
 
   /** The horizontal position of the ratio 1, and the distance of the ratio 2 from it. */
-  private static final int TIE_X = 640;
+  private static final int LEVEL_X = 580;
 
-  private static final int PIXELS_PER_DOUBLING = 54;
+  private static final int PIXELS_PER_DOUBLING = 50;
   private static final double MIN_RATIO = 0.125;
   private static final double MAX_RATIO = 16;
 
@@ -28,7 +28,8 @@ final class Charts {
       <style>
       svg { font: 13px system-ui, sans-serif }
       rect.page { fill: #fff } text { fill: #1f2328 } line { stroke: #d1d9e0 }
-      .win { fill: #1a7f37 } .loss { fill: #cf222e } .tie { fill: #818b98 }
+      .win { fill: #1a7f37 } .loss { fill: #cf222e } .inconclusive { fill: #818b98 }
+      text.title { font-weight: 600 }
       line.range { stroke: #1f2328 } line.curve { stroke: #1a7f37; stroke-width: 2 }
       @media (prefers-color-scheme: dark) {
         rect.page { fill: #0d1117 } text { fill: #e6edf3 } line { stroke: #3d444d }
@@ -42,37 +43,62 @@ final class Charts {
 
   private Charts() {}
 
-  /** Draws one bar for each ratio, on a logarithmic axis, with the range of its single rounds. */
+  /** Draws one bar for each of the nine libraries that has a peer. */
+  static String overview(List<LibrarySummary> libraries) {
+    return bars(
+        libraries.stream()
+            .filter(LibrarySummary::isCoreLibrary)
+            .map(library -> new Bar(library.folder(), library.headline()))
+            .toList());
+  }
+
+  /** Draws one bar for each result that has a peer. */
   static String ratios(List<Comparison> results) {
-    List<Comparison> rows = results.stream().filter(Comparison::hasPeer).toList();
+    return bars(
+        results.stream().filter(Comparison::hasPeer).map(row -> new Bar("Ashlar", row)).toList());
+  }
+
+  private record Bar(String subject, Comparison result) {}
+
+  /** Draws ratios on a logarithmic axis, each with the range of its single rounds. */
+  private static String bars(List<Bar> bars) {
     Charts chart = new Charts();
-    int bottom = 50 + rows.size() * ROW_HEIGHT;
-    chart.text(TIE_X - 8, 16, "end", "← peer is faster");
-    chart.text(TIE_X + 8, 16, "start", "Ashlar is faster →");
+    int bottom = 50 + bars.size() * ROW_HEIGHT;
+    chart.text(LEVEL_X - 8, 16, "end", "← the peer is faster");
+    chart.text(LEVEL_X + 8, 16, "start", "Ashlar is faster →");
     for (double tick = MIN_RATIO; tick <= MAX_RATIO; tick *= 2) {
       chart.line("grid", ratioX(tick), 44, ratioX(tick), bottom);
       chart.text(ratioX(tick), 38, "middle", format(tick) + "×");
     }
-    int y = 50;
-    for (Comparison row : rows) {
-      int end = ratioX(row.ratio());
-      String kind = row.isTie() ? "tie" : row.ratio() > 1 ? "win" : "loss";
-      chart.text(8, y + 15, "start", row.fullLabel() + " vs. " + row.peer());
-      chart.body.append(
-          "<rect class=\"%s\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"14\"/>\n"
-              .formatted(kind, Math.min(end, TIE_X), y + 4, Math.max(2, Math.abs(end - TIE_X))));
-      chart.line("range", ratioX(row.lowestRatio()), y + 11, ratioX(row.highestRatio()), y + 11);
-      int right = Math.max(TIE_X, Math.max(end, ratioX(row.highestRatio())));
-      chart.text(right + 6, y + 15, "start", row.isTie() ? "tie" : format(row.ratio()) + "×");
-      y += ROW_HEIGHT;
+    int top = 50;
+    for (Bar bar : bars) {
+      chart.bar(bar.subject(), bar.result(), top);
+      top += ROW_HEIGHT;
     }
     return chart.toSvg(bottom + 8);
+  }
+
+  private void bar(String subject, Comparison row, int top) {
+    int end = ratioX(row.ratio());
+    String kind = row.isInconclusive() ? "inconclusive" : row.ratio() > 1 ? "win" : "loss";
+    body.append(
+        "<text class=\"title\" x=\"8\" y=\"%s\">%s</text>\n"
+            .formatted(top + 15, escape(subject + " vs. " + row.peer())));
+    text(8, top + 31, "start", row.fullLabel());
+    body.append(
+        "<rect class=\"%s\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"18\"/>\n"
+            .formatted(
+                kind, Math.min(end, LEVEL_X), top + 9, Math.max(2, Math.abs(end - LEVEL_X))));
+    line("range", ratioX(row.lowestRatio()), top + 18, ratioX(row.highestRatio()), top + 18);
+    int right = Math.max(LEVEL_X, Math.max(end, ratioX(row.highestRatio())));
+    String remark = row.isInconclusive() ? ", inconclusive" : row.isNoisy() ? ", noisy" : "";
+    text(right + 6, top + 22, "start", format(row.ratio()) + "×" + remark);
   }
 
   /** Ratios beyond the ends of the axis are drawn at those ends. */
   private static int ratioX(double ratio) {
     double doublings = Math.log(Math.max(MIN_RATIO, Math.min(MAX_RATIO, ratio))) / Math.log(2);
-    return TIE_X + (int) Math.round(doublings * PIXELS_PER_DOUBLING);
+    return LEVEL_X + (int) Math.round(doublings * PIXELS_PER_DOUBLING);
   }
 
   /** Draws Ashlar's result against the size, for each case that varies one numeric parameter. */
@@ -117,9 +143,13 @@ final class Charts {
   }
 
   private void text(int x, int y, String anchor, String text) {
-    String escaped = text.replace("&", "&amp;").replace("<", "&lt;");
     body.append(
-        "<text x=\"%s\" y=\"%s\" text-anchor=\"%s\">%s</text>\n".formatted(x, y, anchor, escaped));
+        "<text x=\"%s\" y=\"%s\" text-anchor=\"%s\">%s</text>\n"
+            .formatted(x, y, anchor, escape(text)));
+  }
+
+  private static String escape(String text) {
+    return text.replace("&", "&amp;").replace("<", "&lt;");
   }
 
   private void line(String kind, int x1, int y1, int x2, int y2) {

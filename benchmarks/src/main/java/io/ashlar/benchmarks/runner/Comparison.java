@@ -4,6 +4,8 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -30,6 +32,7 @@ record Comparison(
     double noise,
     String origin) {
   static final double MAX_NOISE = 0.15;
+  private static final Pattern SIZE = Pattern.compile("(\\w+)=(\\d+)");
 
   /** Compares scores of one variant. Each list has one score for each round. */
   static Comparison of(
@@ -86,7 +89,8 @@ record Comparison(
     return name.substring(0, name.indexOf('/'));
   }
 
-  boolean isTie() {
+  /** Returns whether each side has won at least one round. */
+  boolean isInconclusive() {
     return lowestRatio <= 1 && highestRatio >= 1;
   }
 
@@ -94,8 +98,21 @@ record Comparison(
     return noise > MAX_NOISE;
   }
 
+  /** Returns the label and the variant in plain words: {@code keys=1000} becomes "1,000 keys". */
   String fullLabel() {
-    return variant.isEmpty() ? label : label + ", " + variant;
+    if (variant.isEmpty()) {
+      return label;
+    }
+    String inWords =
+        SIZE.matcher(variant)
+            .replaceAll(size ->
+                String.format(Locale.US, "%,d %s,", Long.parseLong(size.group(2)), size.group(1)));
+    return label
+        + ", "
+        + inWords
+            .replace("p50", "median")
+            .replaceFirst("^(cold|warm)$", "$1 JVM")
+            .replaceFirst(",$", "");
   }
 
   private static double median(List<Score> scores) {

@@ -17,16 +17,13 @@ final class PublishedResults {
   private static final String HEADER =
       "# case | label | variant | peer | unit | Ashlar | peer's result | lowest ratio"
           + " | highest ratio | noise | origin\n";
-  private static final String TABLE_START = "<!-- results -->\n";
   private static final String TABLE_END = "<!-- end of results -->";
 
-  private final Path readme;
   private final Path folder;
   private final Path data;
   private final List<String> caseNames;
 
   PublishedResults(Path root) throws IOException {
-    this.readme = root.resolve("README.md");
     this.folder = root.resolve("docs/benchmarks");
     this.data = folder.resolve("results.txt");
     this.caseNames =
@@ -51,31 +48,33 @@ final class PublishedResults {
   /** Returns the content that each generated file should have. */
   Map<Path, String> generatedFiles() throws IOException {
     List<Comparison> rows = read();
-    List<LibrarySummary> libraries = LibrarySummary.of(rows);
-    List<Comparison> typicalAndWeakest =
-        libraries.stream()
-            .flatMap(library -> Stream.of(library.typical(), library.weakest()))
-            .distinct()
-            .toList();
+    Path page = folder.resolve("README.md");
+    String text = Files.readString(page);
+    for (String suite : rows.stream().map(Comparison::suite).distinct().toList()) {
+      List<Comparison> ofSuite = rows.stream().filter(row -> row.suite().equals(suite)).toList();
+      text = withTable(text, suite, ResultTable.of(ofSuite));
+    }
     return Map.ofEntries(
-        withTable(readme, LibrarySummary.table(libraries)),
-        withTable(folder.resolve("README.md"), ResultTable.of(rows)),
-        Map.entry(folder.resolve("overview.svg"), Charts.ratios(typicalAndWeakest)),
+        Map.entry(page, text),
+        Map.entry(folder.resolve("overview.svg"), Charts.overview(LibrarySummary.of(rows))),
         Map.entry(folder.resolve("curves.svg"), Charts.curves(rows)));
   }
 
-  private static Map.Entry<Path, String> withTable(Path page, String table) throws IOException {
-    String text = Files.readString(page);
-    return Map.entry(
-        page,
-        text.substring(0, text.indexOf(TABLE_START) + TABLE_START.length())
-            + "\n"
-            + table
-            + "\n"
-            + text.substring(text.indexOf(TABLE_END)));
+  private static String withTable(String page, String suite, String table) throws IOException {
+    String marker = "<!-- results of " + suite + " -->\n";
+    int start = page.indexOf(marker);
+    if (start < 0) {
+      throw new IOException("The results page needs a section with the line " + marker);
+    }
+    return page.substring(0, start)
+        + marker
+        + "\n"
+        + table
+        + "\n"
+        + page.substring(page.indexOf(TABLE_END, start));
   }
 
-  private List<Comparison> read() throws IOException {
+  List<Comparison> read() throws IOException {
     return BenchmarkCase.readColumns(data).stream().map(PublishedResults::parse).toList();
   }
 

@@ -37,7 +37,7 @@ final class ResultTable {
               .collect(joining(" | ", "| ", " |\n")));
     }
     return table
-        + "\nA ratio above 1 means that Ashlar is better. Measured with "
+        + "\nMeasured with "
         + IntStream.range(0, origins.size())
             .mapToObj(i -> (origins.size() > 1 ? "[" + (i + 1) + "] " : "") + origins.get(i))
             .collect(joining("; "))
@@ -56,7 +56,7 @@ final class ResultTable {
         ours,
         result.peer(),
         format(result.theirs()) + " " + result.unit(),
-        format(result.ratio()) + (result.isTie() ? ", a tie" : ""),
+        format(result.ratio()) + (result.isInconclusive() ? ", inconclusive" : ""),
         format(result.lowestRatio()) + " to " + format(result.highestRatio()),
         noise);
   }

@@ -26,7 +26,8 @@ class ResultsTest {
     Comparison row = compare(scores("ns/op", 90, 100.4, 300), scores("ns/op", 900, 249.6, 200));
 
     assertThat(ResultTable.of(List.of(row)))
-        .containsPattern("100 ns/op +\\| Peer +\\| 250 ns/op +\\| 2.5, a tie \\| 0.667 to 10 ");
+        .containsPattern(
+            "100 ns/op +\\| Peer +\\| 250 ns/op +\\| 2.5, inconclusive \\| 0.667 to 10 ");
   }
 
   @Test
@@ -36,8 +37,9 @@ class ResultsTest {
   }
 
   @Test
-  void winInEveryRoundIsNoTie() {
-    assertThat(compare(scores("ns/op", 10, 20), scores("ns/op", 11, 21)).isTie()).isFalse();
+  void winInEveryRoundIsConclusive() {
+    assertThat(compare(scores("ns/op", 10, 20), scores("ns/op", 11, 21)).isInconclusive())
+        .isFalse();
   }
 
   @Test
@@ -74,7 +76,7 @@ class ResultsTest {
   }
 
   @Test
-  void summaryHasTheStrongestPeerOfTheFirstCaseAndTheLowestRatioOfAll() {
+  void summaryHasTheFirstPeerOfTheFirstCaseAndTheLowestRatioOfAll() {
     List<Comparison> rows =
         List.of(
             row("kv/mixed", "Slow", 400),
@@ -84,9 +86,16 @@ class ResultsTest {
             row("kv/get", "HashMap (baseline)", 1),
             row("capacity/servers", "", 100));
 
-    assertThat(LibrarySummary.table(LibrarySummary.of(rows)).lines().skip(2))
-        .containsExactly(
-            "| [distributed-kv](distributed-kv/README.md#speed) | 2× | 0.5× | Slow, Fast |");
+    assertThat(LibrarySummary.of(rows))
+        .containsExactly(new LibrarySummary("distributed-kv", rows.get(0), rows.get(2)));
+  }
+
+  @Test
+  void labelsAreInPlainWords() {
+    assertThat(Stream.of("keys=1000", "nodes=3 p50 (closed loop)"))
+        .map(variant -> List.of(new Score(variant, 1, "ns/op")))
+        .map(scores -> compare(scores, scores).fullLabel())
+        .containsExactly("cache hit, 1,000 keys", "cache hit, 3 nodes, median (closed loop)");
   }
 
   /** Returns a result in which Ashlar takes 100 ns. */

@@ -1,33 +1,45 @@
 package io.ashlar.contracts;
 
+import static io.ashlar.storage.log.StorageCodec.doubles;
+import static io.ashlar.storage.log.StorageCodec.longs;
+import static io.ashlar.storage.log.StorageCodec.recordKeys;
+import static io.ashlar.storage.log.StorageCodec.strings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.LocalCache;
-import io.ashlar.cache.policy.PolicyFactory;
-import io.ashlar.capacity.Fleet;
+import io.ashlar.capacity.Percent;
 import io.ashlar.capacity.Rate;
 import io.ashlar.capacity.Traffic;
+import io.ashlar.capacity.queueing.MultiServerQueue;
+import io.ashlar.capacity.queueing.ServiceLevel;
 import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.kv.ConditionalBucket;
+import io.ashlar.kv.KvNode;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.LoadBalancer;
-import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.CommandTypes;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.TypedStateMachine;
 import io.ashlar.resilience.breaker.CircuitBreaker;
+import io.ashlar.resilience.pipeline.Pipeline;
+import io.ashlar.resilience.retry.Retry;
+import io.ashlar.resilience.timeout.TimeLimiter;
+import io.ashlar.rpc.RpcClient;
+import io.ashlar.rpc.RpcServer;
 import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.btree.Tree;
-import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.TypedStore;
 import io.ashlar.testkit.process.FreePorts;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,80 +49,130 @@ import org.junit.jupiter.api.io.TempDir;
 class ReadmeExampleTest {
   @TempDir Path folder;
 
+  private record User(long id) {}
+
+  private static final class Database {
+    final AtomicInteger queries = new AtomicInteger();
+
+    User findUser(long id) {
+      queries.incrementAndGet();
+      return new User(id);
+    }
+  }
+
+  /** A service whose first call fails. */
+  private static final class Warehouse {
+    final List<String> called = new ArrayList<>();
+
+    int count(String item) throws IOException {
+      called.add(item);
+      if (called.size() == 1) {
+        throw new IOException("connection reset");
+      }
+      return 7;
+    }
+
+    int count(Endpoint server, String item) throws IOException {
+      return count(item + " at " + server.id());
+    }
+  }
+
   @Test
-  void lruCacheEvictsTheLeastRecentlyUsedKey() {
+  void cacheLoadsAUserOnce() {
+    Database database = new Database();
     // snippet: cache
-    LocalCache<Integer, String> users =
-        Cache.builder().maximumSize(2).policy(PolicyFactory.LRU).build(id -> "user " + id);
-    List.of(1, 2, 1, 3).forEach(users::get); // one hit, three loads, and user 2 is evicted
+    Cache<Long, User> users =
+        Cache.builder()
+            .maximumSize(100_000)
+            .expireAfterWrite(Duration.ofMinutes(10))
+            .refreshAfterWrite(Duration.ofMinutes(1))
+            .build(database::findUser);
+    User user = users.get(42L);
     // end
-    assertThat(users.stats().hits()).isEqualTo(1);
-    assertThat(users.asMap()).containsOnlyKeys(1, 3);
+    assertThat(users.get(42L)).isSameAs(user);
+    assertThat(database.queries).hasValue(1);
   }
 
   @Test
-  void closedBreakerReturnsTheResultOfItsCall() {
-    LongSupplier warehouse = () -> 7;
-    // snippet: breaker
-    CircuitBreaker breaker = CircuitBreaker.builder().countWindow(20).failureRate(0.5).build();
-    long stock = breaker.call(warehouse::getAsLong); // fails immediately while the circuit is open
+  void pipelineRetriesAFailedCall() throws IOException {
+    Warehouse warehouse = new Warehouse();
+    // snippet: resilience
+    Pipeline stock =
+        Pipeline.builder()
+            .retry(Retry.ofDefaults("stock"))
+            .breaker(CircuitBreaker.ofDefaults("stock"))
+            .timeLimiter(TimeLimiter.of(Duration.ofSeconds(5)))
+            .build();
+    int left = stock.call(() -> warehouse.count("tea"));
     // end
-    assertThat(stock).isEqualTo(7);
+    assertThat(left).isEqualTo(7);
+    assertThat(warehouse.called).hasSize(2);
   }
 
   @Test
-  void balancerFollowsTheWeights() {
+  void retryGoesToAnotherServer() throws IOException {
+    Warehouse warehouse = new Warehouse();
+    Retry retry = Retry.ofDefaults("stock");
     // snippet: balancer
     EndpointSource servers =
-        EndpointSource.fixed(
-            Endpoint.of("a", "10.0.0.1", 80).withWeight(5),
-            Endpoint.of("b", "10.0.0.2", 80).withWeight(1),
-            Endpoint.of("c", "10.0.0.3", 80).withWeight(1));
-    LoadBalancer balancer =
-        LoadBalancer.builder().source(servers).policy(Policies.smoothWeightedRoundRobin()).build();
-    String server = balancer.call(Endpoint::id); // "a" in five of every seven calls
+        EndpointSource.fixed(Endpoint.of("a", "10.0.0.1", 80), Endpoint.of("b", "10.0.0.2", 80));
+    LoadBalancer balancer = LoadBalancer.builder().source(servers).build();
+    int left = retry.call(() -> balancer.call(server -> warehouse.count(server, "tea")));
     // end
-    try (balancer) {
-      List<String> chosen = new ArrayList<>(List.of(server));
-      while (chosen.size() < 7) {
-        chosen.add(balancer.call(Endpoint::id));
-      }
-      assertThat(chosen).containsExactlyInAnyOrder("a", "a", "a", "a", "a", "b", "c");
-    }
+    balancer.close();
+    assertThat(left).isEqualTo(7);
+    assertThat(warehouse.called).containsExactlyInAnyOrder("tea at a", "tea at b");
   }
 
   @Test
   void btreeCommitsBothSidesOfATransfer() {
     // snippet: btree
     try (BTreeStore store = BTreeStore.open(folder)) {
-      store.update(tx -> { // atomic, serializable and durable
-        Tree<String, Long> bank = tx.tree("bank", StorageCodec.strings(), StorageCodec.longs());
-        bank.put("Ann", bank.getOrDefault("Ann", 100L) - 30);
-        bank.put("Bob", bank.getOrDefault("Bob", 0L) + 30);
+      store.update(tx -> {
+        Tree<String, Long> balances = tx.tree("balances", strings(), longs());
+        balances.put("Ann", balances.getOrDefault("Ann", 0L) - 30);
+        balances.put("Bob", balances.getOrDefault("Bob", 0L) + 30);
       });
     }
     // end
     try (BTreeStore store = BTreeStore.open(folder)) {
-      Long balance =
-          store.read(
-              view -> view.tree("bank", StorageCodec.strings(), StorageCodec.longs()).get("Ann"));
-      assertThat(balance).isEqualTo(70);
+      Long balance = store.read(view -> view.tree("balances", strings(), longs()).get("Bob"));
+      assertThat(balance).isEqualTo(30);
     }
   }
 
   @Test
   void lsmStoreKeepsItsEntries() {
+    Instant now = Instant.now();
     // snippet: lsm
+    record Reading(String sensor, Instant time) {}
+
     try (LsmStore store = LsmStore.open(folder)) {
-      TypedStore<String, Integer> birds =
-          store.typed("birds", StorageCodec.strings(), StorageCodec.ints());
-      birds.put("owl", 3);
-      birds.forEach((bird, count) -> System.out.println(bird + ": " + count)); // in key order
+      TypedStore<Reading, Double> celsius =
+          store.typed("celsius", recordKeys(Reading.class), doubles());
+      celsius.put(new Reading("roof", now), 21.5, Duration.ofDays(30)); // expires after 30 days
     }
     // end
     try (LsmStore store = LsmStore.open(folder)) {
-      assertThat(store.typed("birds", StorageCodec.strings(), StorageCodec.ints()).get("owl"))
-          .isEqualTo(3);
+      var celsius = store.typed("celsius", recordKeys(Reading.class), doubles());
+      assertThat(celsius.get(new Reading("roof", now))).isEqualTo(21.5);
+    }
+  }
+
+  @Test
+  void rpcClientCallsTheServersImplementation() {
+    // snippet: rpc
+    interface Prices {
+      long centsOf(String item);
+    }
+
+    RpcServer server = RpcServer.builder().service(Prices.class, item -> 250).build();
+    RpcClient client = RpcClient.builder().address("localhost", server.port()).build();
+    long cents = client.service(Prices.class).centsOf("tea");
+    // end
+    try (server;
+        client) {
+      assertThat(cents).isEqualTo(250);
     }
   }
 
@@ -130,7 +192,7 @@ class ReadmeExampleTest {
           }
         };
     RaftNode node = RaftNode.builder(cluster).stateMachine(counter).build();
-    long total = node.client().call(types, 5L); // applied exactly once on every member
+    long total = node.client().call(types, 5L);
     // end
     try (node) {
       assertThat(total).isEqualTo(5);
@@ -139,13 +201,28 @@ class ReadmeExampleTest {
   }
 
   @Test
-  void millionUsersNeedSevenServers() {
+  void onlyOneUserGetsAName() {
+    Cluster cluster = Cluster.of("a", "a=localhost:" + FreePorts.next());
+    // snippet: kv
+    KvNode node = KvNode.builder(cluster).build();
+    ConditionalBucket<String, Long> names =
+        node.conditionalBucket("names", String.class, Long.class);
+    boolean isReserved = names.putIfAbsent("@ann", 42L);
+    // end
+    try (node) {
+      assertThat(isReserved).isTrue();
+      assertThat(names.putIfAbsent("@ann", 43L)).isFalse();
+    }
+  }
+
+  @Test
+  void poolIsLargerThanItsAverageLoad() {
     // snippet: capacity
     Rate peak = Traffic.peak(1_000_000, 20, 3); // users, daily requests of each, peak factor
-    long servers = Fleet.servers(peak, Rate.perSecond(100)); // 7 servers for 694 requests/s
+    ServiceLevel goal = ServiceLevel.ofWait(Percent.of(99), Duration.ofMillis(10));
+    int threads = MultiServerQueue.serversFor(peak, Duration.ofMillis(20), goal); // 20
     // end
-    assertThat(servers).isEqualTo(7);
-    assertThat(Math.round(peak.perSecond())).isEqualTo(694);
+    assertThat(threads).isEqualTo(20);
   }
 
   @Test
