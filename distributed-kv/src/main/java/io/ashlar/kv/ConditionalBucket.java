@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * long count = visits.update(page, old -> old == null ? 1 : old + 1);
  * }</pre>
  *
- * <p><b>This interface is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it and the data of its buckets.
- *
  * <p>Every call on a key is linearizable, and always uses a majority of the replicas. A write goes
  * to the key's first live replica, which decides it with two round trips to a majority, both of
  * which reach the storage. A read usually takes one round trip, as in other buckets.

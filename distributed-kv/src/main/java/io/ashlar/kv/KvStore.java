@@ -162,8 +162,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
   }
 
   /**
-   * {@return a bucket with the default options that supports conditional writes} This method is a
-   * preview, as {@link ConditionalBucket} is.
+   * {@return a bucket with the default options that supports conditional writes}
    *
    * @param name the name of the bucket, which is created if it is new
    * @param keys the class of the keys
@@ -178,8 +177,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
   }
 
   /**
-   * {@return a bucket that supports conditional writes} This method is a preview, as {@link
-   * ConditionalBucket} is.
+   * {@return a bucket that supports conditional writes}
    *
    * @param name the name of the bucket, which is created if it is new
    * @param keys the class of the keys
@@ -195,8 +193,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
   }
 
   /**
-   * {@return a bucket with generic types or other codecs that supports conditional writes} This
-   * method is a preview, as {@link ConditionalBucket} is.
+   * {@return a bucket with generic types or other codecs that supports conditional writes}
    *
    * @param name the name of the bucket, which is created if it is new
    * @param keys the type of the keys
