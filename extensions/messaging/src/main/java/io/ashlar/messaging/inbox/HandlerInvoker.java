@@ -140,7 +140,7 @@ final class HandlerInvoker {
     return true;
   }
 
-  Failure judge(ReceivedMessage message, int attempt, Throwable cause) {
+  Failure failureOf(ReceivedMessage message, int attempt, Throwable cause) {
     return new Failure(message, attempt, cause, settings.retries().delayMillis(attempt, cause));
   }
 

@@ -105,7 +105,7 @@ final class MessageProcessor {
         hasCalledHandler = true;
         invoker.call(transaction, message, 1);
       } else {
-        parked = invoker.judge(message, 1, message.failure);
+        parked = invoker.failureOf(message, 1, message.failure);
         parkedKeys.park(transaction.connection(), parked);
       }
     }

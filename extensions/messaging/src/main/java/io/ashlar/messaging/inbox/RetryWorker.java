@@ -52,7 +52,7 @@ final class RetryWorker implements Loop.Step {
       if (!invoker.counts(first.message(), e)) {
         return 0; // A backoff would hold up the other parked keys.
       }
-      HandlerInvoker.Failure failure = invoker.judge(first.message(), first.attempts() + 1, e);
+      HandlerInvoker.Failure failure = invoker.failureOf(first.message(), first.attempts() + 1, e);
       if (parkedKeys.recordFailure(first, failure)) {
         invoker.failed(failure);
       }
