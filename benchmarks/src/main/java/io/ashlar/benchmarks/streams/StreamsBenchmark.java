@@ -21,7 +21,7 @@ import org.openjdk.jmh.infra.Blackhole;
 
 /**
  * One thread of Kafka Streams processes eight partitions. Each record has one of a million keys,
- * chosen uniformly, and is a millisecond later than the previous one. The stores begin empty.
+ * chosen uniformly. The stores begin empty, and no window expires during a run.
  *
  * <p>Both engines have their defaults: Ashlar's stores share a quarter of the heap, and Kafka gives
  * each RocksDB 50 MiB of cache and three memtables of 16 MiB. The record cache has its default of
@@ -47,6 +47,12 @@ public class StreamsBenchmark {
   private static final int KEYS = 1_000_000;
   private static final long RECORD_CACHE_BYTES = 10 << 20;
 
+  /**
+   * Keeps the records' time close to the clock's. Kafka opens a new RocksDB for each minute of
+   * that time, so sparser records would make it do so far more often than in an application.
+   */
+  private static final int RECORDS_PER_MILLISECOND = 100;
+
   @Param("ashlar")
   public String library;
 
@@ -55,7 +61,7 @@ public class StreamsBenchmark {
   private final Partition[] partitions = new Partition[8];
   private final SplittableRandom random = new SplittableRandom(1);
   private TemporaryFolder folder;
-  private long timestamp;
+  private long records;
 
   @Setup
   public void open(Blackhole results) throws IOException {
@@ -79,6 +85,7 @@ public class StreamsBenchmark {
   @Benchmark
   public void process() {
     int key = random.nextInt(KEYS);
-    partitions[key % partitions.length].process("user" + key, timestamp++);
+    long timestamp = records++ / RECORDS_PER_MILLISECOND;
+    partitions[key % partitions.length].process("user" + key, timestamp);
   }
 }
