@@ -5,8 +5,10 @@ import static java.util.stream.Collectors.joining;
 import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Formats results as a Markdown table whose columns are aligned, so that it suits a terminal. */
@@ -19,9 +21,10 @@ final class ResultTable {
   static String of(List<Comparison> results) {
     List<String> origins = results.stream().map(Comparison::origin).distinct().toList();
     List<List<String>> rows = new ArrayList<>(List.of(HEADER));
+    Set<String> labels = new HashSet<>();
     for (Comparison result : results) {
       String note = origins.size() > 1 ? " [" + (origins.indexOf(result.origin()) + 1) + "]" : "";
-      rows.add(cells(result, note));
+      rows.add(cells(result, note, labels.add(result.name() + " " + result.variant())));
     }
     int[] widths =
         IntStream.range(0, HEADER.size())
@@ -44,7 +47,8 @@ final class ResultTable {
         + ".\n";
   }
 
-  private static List<String> cells(Comparison result, String note) {
+  /** A case has one row for each peer, and only the first of them has Ashlar's own figures. */
+  private static List<String> cells(Comparison result, String note, boolean isFirstPeer) {
     String label = result.fullLabel() + note;
     String ours = format(result.ours()) + " " + result.unit();
     String noise = Math.round(100 * result.noise()) + " %" + (result.isNoisy() ? ", noisy" : "");
@@ -52,13 +56,13 @@ final class ResultTable {
       return List.of(label, ours, "", "", "", "", noise);
     }
     return List.of(
-        label,
-        ours,
+        isFirstPeer ? label : "",
+        isFirstPeer ? ours : "",
         result.peer(),
         format(result.theirs()) + " " + result.unit(),
         format(result.ratio()) + (result.isInconclusive() ? ", inconclusive" : ""),
         format(result.lowestRatio()) + " to " + format(result.highestRatio()),
-        noise);
+        isFirstPeer ? noise : "");
   }
 
   /** Formats a number with at most three significant digits. */

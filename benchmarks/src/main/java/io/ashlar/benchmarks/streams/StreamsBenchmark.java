@@ -48,8 +48,8 @@ public class StreamsBenchmark {
   private static final long RECORD_CACHE_BYTES = 10 << 20;
 
   /**
-   * Keeps the records' time close to the clock's. Kafka opens a new RocksDB for each minute of
-   * that time, so sparser records would make it do so far more often than in an application.
+   * Keeps the records' time close to the clock's. Kafka opens a new RocksDB for each minute of that
+   * time, so sparser records would make it do so far more often than in an application.
    */
   private static final int RECORDS_PER_MILLISECOND = 100;
 

@@ -173,7 +173,7 @@ class LsmStoreExampleTest {
     try (LsmStore store = LsmStore.open(directory)) {
       store.put(bytes("ann"), number(70));
       store.put(bytes("bob"), number(0));
-      // snippet: conditional
+
       boolean done = false;
       while (!done) {
         try (Snapshot before = store.snapshot()) {
@@ -186,7 +186,6 @@ class LsmStoreExampleTest {
           done = store.writeIfUnchanged(transfer, before, List.of(bytes("ann"), bytes("bob")));
         }
       }
-      // end
 
       assertThat(number(store.get(bytes("ann")))).isEqualTo(65);
       assertThat(number(store.get(bytes("bob")))).isEqualTo(5);
