@@ -495,6 +495,11 @@
           <version>3.2.0</version>
         </plugin>
         <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>properties-maven-plugin</artifactId>
+          <version>1.2.1</version>
+        </plugin>
+        <plugin>
           <artifactId>maven-source-plugin</artifactId>
           <version>3.4.0</version>
         </plugin>
@@ -631,6 +636,11 @@
               <additionalOption>-Xmaxwarns</additionalOption>
               <additionalOption>1000</additionalOption>
             </additionalOptions>
+            <!-- Each module starts a JVM of its own, which ends before the optimizing compiler pays off. -->
+            <additionalJOptions>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+            </additionalJOptions>
           </configuration>
         </plugin>
         <plugin>
@@ -761,6 +771,27 @@
           </plugins>
         </pluginManagement>
         <plugins>
+          <plugin>
+            <!--
+              The compiler plugin warns the publisher of a module whose dependency has no module name, such as Kafka's
+              client. A user cannot act on that, and the plugin has no option for it, so only its errors are logged.
+            -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>set-system-properties</goal>
+                </goals>
+                <configuration>
+                  <properties>
+                    <org.slf4j.simpleLogger.log.org.apache.maven.plugin.compiler>error</org.slf4j.simpleLogger.log.org.apache.maven.plugin.compiler>
+                  </properties>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
             <executions>
@@ -1161,7 +1192,6 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>properties-maven-plugin</artifactId>
-            <version>1.2.1</version>
             <executions>
               <execution>
                 <phase>initialize</phase>
