@@ -2,7 +2,6 @@ package io.ashlar.capacity.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.MarkdownSnippets;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -10,12 +9,6 @@ import org.junit.jupiter.api.Test;
 
 /** The example of the README. */
 class EstimateTest {
-  @Test
-  void pagesShowOnlyJavaThatIsCompiledAndRun() {
-    MarkdownSnippets.assertTested("README.md", "src/test/java");
-    MarkdownSnippets.assertTested("docs/guide.md", "src/test/java");
-  }
-
   @Test
   void printsWhatItsCommentsSay() {
     PrintStream console = System.out;

@@ -2,9 +2,7 @@ package io.ashlar.coordination;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.conventions.ModuleArchitecture;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,12 +36,5 @@ class ArchitectureTest extends ModuleArchitecture {
         .dependOnClassesThat()
         .resideInAPackage(library)
         .check(mainClasses());
-  }
-
-  @Test
-  void documentsShowOnlyTestedCode() {
-    MarkdownSnippets.assertTested("README.md", "src/test/java");
-    MarkdownSnippets.assertTested("docs/design.md", "src/test/java");
-    MarkdownSnippets.assertTested("docs/guide.md", "src/test/java");
   }
 }

@@ -2,7 +2,6 @@ package io.ashlar.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.MarkdownLinks;
 import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.conventions.ModuleArchitecture;
 import org.junit.jupiter.api.Test;
@@ -13,9 +12,7 @@ class ArchitectureTest extends ModuleArchitecture {
   }
 
   @Test
-  void readmeIsTested() {
-    MarkdownSnippets.assertTested("README.md", "src/test/java");
-    MarkdownLinks.assertValid("README.md");
+  void readmeShowsTheTestedConfiguration() {
     assertThat(MarkdownSnippets.moduleDirectory().resolve("README.md"))
         .content()
         .contains(LoggingExampleTest.CONFIGURATION);

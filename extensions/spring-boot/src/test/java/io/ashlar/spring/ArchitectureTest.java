@@ -1,8 +1,6 @@
 package io.ashlar.spring;
 
-import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.conventions.ModuleArchitecture;
-import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
@@ -20,11 +18,5 @@ class ArchitectureTest extends ModuleArchitecture {
         "org.slf4j..",
         "org.springframework..",
         "reactor..");
-  }
-
-  @Test
-  void javaInTheDocumentsIsTested() {
-    MarkdownSnippets.assertTested("README.md", "src/test/java");
-    MarkdownSnippets.assertTested("docs/guide.md", "src/test/java");
   }
 }

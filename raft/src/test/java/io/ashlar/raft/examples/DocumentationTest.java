@@ -1,19 +1,11 @@
 package io.ashlar.raft.examples;
 
-import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.conventions.TestedTraps;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pages of the algorithm and its simulation agree with the tests. */
 class DocumentationTest {
-  @Test
-  void showsOnlyJavaThatIsCompiledAndRun() {
-    MarkdownSnippets.assertTested("docs/guide.md", "src/test/java");
-    MarkdownSnippets.assertTested("docs/operations.md", "src/test/java");
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"docs/design.md", "docs/operations.md"})
   void namesTestsThatExist(String page) {

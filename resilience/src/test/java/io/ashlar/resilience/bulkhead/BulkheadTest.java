@@ -106,6 +106,7 @@ class BulkheadTest {
     assertThat(Permits.areTakenWithin(Duration.ofSeconds(-1), System::nanoTime, bulkhead::acquire))
         .isFalse();
 
+    assertThat(bulkhead.rejected(Criticality.NORMAL)).isEqualTo(3);
     assertThat(bulkhead.waiting()).isZero();
     assertThat(bulkhead.inFlight()).isEqualTo(1);
   }
@@ -127,9 +128,7 @@ class BulkheadTest {
     assertThat(bulkhead.waiting()).isZero();
   }
 
-  /**
-   * Red when an interrupted waiter stays in the queue: it is handed a place it never gives back.
-   */
+  /** A waiter that stayed in the queue would be handed a permit that it never releases. */
   @Test
   void forgetsAWaiterThatIsInterrupted() {
     Bulkhead bulkhead = Bulkhead.builder(1).queue(1).build();
@@ -213,13 +212,10 @@ class BulkheadTest {
     Bulkhead bulkhead = Bulkhead.builder(1).build();
     assertThatThrownBy(() -> bulkhead.setLimit(0)).hasMessage("limit=0, must be >= 1");
     assertThatThrownBy(() -> bulkhead.call(null)).hasMessage("call");
-    assertThatThrownBy(() -> bulkhead.call(null)).hasMessage("call");
     assertThat(bulkhead.name()).isEqualTo("bulkhead");
   }
 
-  /**
-   * The place is given back a second time while it is being handed over to one whose time is over.
-   */
+  /** The permit is released again while it is being handed to a waiter that has timed out. */
   @Test
   void detectsADoubleReleaseWhileACallerWaits() {
     VirtualTime time = new VirtualTime();

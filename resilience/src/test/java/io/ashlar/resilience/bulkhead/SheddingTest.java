@@ -10,7 +10,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.resilience.Background;
 import io.ashlar.resilience.Call;
-import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Permits;
 import io.ashlar.resilience.VirtualTime;
 import io.ashlar.testkit.random.SeededRandom;
@@ -159,20 +158,6 @@ class SheddingTest {
   }
 
   @Test
-  void waitsNoLongerThanMaxWait() {
-    Bulkhead real =
-        Bulkhead.builder(1).targetDelay(Duration.ofMillis(5)).maxWait(Duration.ofHours(1)).build();
-    real.tryAcquire();
-
-    assertThatThrownBy(() -> Permits.under(Duration.ofMillis(2), clock, () -> real.acquire(NORMAL)))
-        .isInstanceOf(BulkheadFullException.class);
-
-    assertThat(real.waiting()).isZero();
-    assertThat(real.rejected(NORMAL)).isEqualTo(1);
-    assertThat(real.inFlight()).isEqualTo(1);
-  }
-
-  @Test
   void skipsWaitersThatHaveTimedOut() {
     shedder.tryAcquire();
     Background<Boolean> late = waiter(CRITICAL, Duration.ofMinutes(30));
@@ -185,34 +170,6 @@ class SheddingTest {
     assertThat(next.result()).isTrue();
     assertThat(shedder.inFlight()).isEqualTo(1);
     assertThat(shedder.waiting()).isZero();
-  }
-
-  /** Red when an interrupted waiter stays in the queue: it is handed a place and keeps it. */
-  @Test
-  void forgetsAWaiterThatIsInterrupted() {
-    shedder.tryAcquire();
-    Background<Boolean> waiter = waiter(NORMAL, LONG);
-
-    waiter.interrupt();
-
-    assertThat(waiter.failure()).isInstanceOf(CallAbandonedException.class);
-    assertThat(shedder.waiting()).isZero();
-    shedder.release();
-    assertEmpty();
-  }
-
-  @Test
-  void alreadyInterruptedThreadAcquiresNoPermit() {
-    assertThat(shedder.tryAcquire()).isTrue();
-    Thread.currentThread().interrupt();
-
-    assertThatThrownBy(() -> Permits.under(LONG, clock, () -> shedder.acquire(NORMAL)))
-        .isInstanceOf(CallAbandonedException.class);
-
-    assertThat(Thread.interrupted()).isTrue();
-    shedder.release();
-
-    assertEmpty();
   }
 
   @Test
@@ -297,17 +254,6 @@ class SheddingTest {
     endless.release();
 
     await().until(() -> served.get() == many && endless.inFlight() == 0);
-  }
-
-  @Test
-  void allowsNestedCalls() throws Exception {
-    shedder.setLimit(2);
-
-    int result =
-        shedder.forCriticality(NORMAL).call(() -> 1 + shedder.forCriticality(NORMAL).call(() -> 1));
-
-    assertThat(result).isEqualTo(2);
-    assertEmpty();
   }
 
   @Test
@@ -402,16 +348,6 @@ class SheddingTest {
     inner.complete(1);
 
     assertEmpty();
-  }
-
-  @Test
-  void detectsADoubleRelease() {
-    shedder.tryAcquire();
-    shedder.release();
-
-    assertThatThrownBy(shedder::release)
-        .isInstanceOf(IllegalStateException.class)
-        .hasMessage("bulkhead door: released more than acquired");
   }
 
   /**

@@ -2,7 +2,6 @@ package io.ashlar.examples.course;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.MarkdownLinks;
 import io.ashlar.conventions.MarkdownSnippets;
 import java.io.File;
 import java.io.IOException;
@@ -16,8 +15,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keeps the pages in {@code docs/course} correct. */
 class CoursePageTest {
@@ -27,12 +24,6 @@ class CoursePageTest {
   private static final Pattern TEST = Pattern.compile("\\b\\w+Test\\b");
   private static final Pattern MODULE = Pattern.compile("(?:-pl|test-module) ([\\w/-]+)");
   private static final Pattern SCRIPT = Pattern.compile("[`\n]\\./([\\w/-]+)");
-
-  @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/course/README.md", "examples/shop/README.md"})
-  void hasNoBrokenLinks(String page) {
-    MarkdownLinks.assertValid("../../" + page);
-  }
 
   @Test
   void countsTheExercisesThatItLinks() throws IOException {
@@ -63,9 +54,8 @@ class CoursePageTest {
   }
 
   @Test
-  void eachWeekHasValidLinksAndItsHomework() throws IOException {
+  void eachWeekNamesItsHomework() throws IOException {
     for (int week = 1; week <= WEEKS; week++) {
-      MarkdownLinks.assertValid(week(week).toString());
       assertThat(Files.readString(week(week)))
           .contains(
               Exercise.select(String.valueOf(week)).stream()

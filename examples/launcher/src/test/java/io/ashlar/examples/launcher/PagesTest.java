@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.capacity.planner.CapacityModel;
-import io.ashlar.conventions.MarkdownLinks;
 import io.ashlar.conventions.MarkdownSnippets;
 import java.io.File;
 import java.io.IOException;
@@ -44,16 +43,9 @@ class PagesTest {
             "## Picture",
             "## Code",
             "## Run",
-            "## Measured",
+            "## Measure it",
             "## Break it",
             "## What the real system does differently");
-    MarkdownLinks.assertValid(folder.resolve("README.md").toString());
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"README.md", "../README.md"})
-  void overviewHasNoBrokenLinks(String page) {
-    MarkdownLinks.assertValid(page);
   }
 
   @ParameterizedTest

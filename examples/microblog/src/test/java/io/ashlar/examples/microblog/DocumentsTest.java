@@ -4,14 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.capacity.planner.CapacityModel;
-import io.ashlar.conventions.MarkdownLinks;
 import io.ashlar.conventions.MarkdownSnippets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a change of the model, {@code -Dashlar.redraw=true} writes its picture again. */
 class DocumentsTest {
@@ -27,11 +24,5 @@ class DocumentsTest {
 
     assertThat(picture).content(UTF_8).isEqualTo(model.toDiagram());
     assertThat(Files.readString(HOME.resolve("design.md"))).contains(model.toSummary().strip());
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"README.md", "design.md", "../../docs/background.md"})
-  void hasNoBrokenLinks(String page) {
-    MarkdownLinks.assertValid(page);
   }
 }

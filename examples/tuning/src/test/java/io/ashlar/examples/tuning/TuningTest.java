@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.ashlar.conventions.MarkdownLinks;
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -164,10 +163,5 @@ class TuningTest {
           .content()
           .contains("Purchases.productName", "[Socket Read]");
     }
-  }
-
-  @Test
-  void readmeHasNoBrokenLinks() {
-    MarkdownLinks.assertValid("README.md");
   }
 }

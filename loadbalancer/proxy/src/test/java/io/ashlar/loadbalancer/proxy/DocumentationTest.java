@@ -24,9 +24,4 @@ class DocumentationTest {
 
     assertThat(config.settings.clusters()).containsOnlyKeys("shop", "carts");
   }
-
-  @Test
-  void showsOnlyJavaThatIsCompiledAndRun() {
-    MarkdownSnippets.assertTested("README.md", "src/test/java");
-  }
 }

@@ -2,7 +2,6 @@ package io.ashlar.loadbalancer.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.conventions.NettyLeaks;
 import io.ashlar.loadbalancer.proxy.message.StatusText;
 import java.io.IOException;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Sends the requests of {@code docs/design.md} to a running proxy. */
+/** Sends the requests of {@code framing-cases.txt} to a running proxy. */
 @ExtendWith(NettyLeaks.class)
 class FramingTest {
   private static Origin origin;
@@ -28,7 +27,7 @@ class FramingTest {
   private static Certificates ca;
   @TempDir static Path folder;
 
-  /** A line of the table. */
+  /** A line of that file. */
   record Case(String name, String request, String response) {}
 
   @BeforeAll
@@ -49,22 +48,17 @@ class FramingTest {
 
   static List<Case> cases() throws IOException {
     List<Case> cases =
-        Files.readAllLines(MarkdownSnippets.moduleDirectory().resolve("docs/design.md")).stream()
-            .dropWhile(line -> !line.equals("## Requests that the proxy rejects"))
-            .filter(line -> line.startsWith("| ") && line.contains("`"))
-            .map(line -> line.split("\\|", -1))
-            .map(cells -> new Case(cells[1].strip(), bytes(cells[2].strip()), cells[3].strip()))
+        Files.readAllLines(Path.of("src/test/resources/framing-cases.txt")).stream()
+            .filter(line -> !line.startsWith("#"))
+            .map(line -> line.split(" \\| "))
+            .map(cells -> new Case(cells[0], bytes(cells[1]), cells[2]))
             .toList();
     assertThat(cases).hasSizeGreaterThan(40);
     return cases;
   }
 
   private static String bytes(String code) {
-    return code.substring(1, code.length() - 1)
-        .replace("\\r", "\r")
-        .replace("\\n", "\n")
-        .replace("\\t", "\t")
-        .replace("\\0", "\0");
+    return code.replace("\\r", "\r").replace("\\n", "\n").replace("\\t", "\t").replace("\\0", "\0");
   }
 
   @ParameterizedTest

@@ -1,9 +1,6 @@
 package io.ashlar.rpc.grpc;
 
-import io.ashlar.conventions.MarkdownLinks;
-import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.conventions.ModuleArchitecture;
-import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
@@ -15,11 +12,5 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.rpc..",
         "io.ashlar.network..",
         "io.ashlar.resilience..");
-  }
-
-  @Test
-  void readmeShowsTestedCode() {
-    MarkdownSnippets.assertTested("README.md", "src/test/java");
-    MarkdownLinks.assertValid("README.md");
   }
 }

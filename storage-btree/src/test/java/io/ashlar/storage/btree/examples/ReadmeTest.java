@@ -17,12 +17,6 @@ import org.junit.jupiter.api.Test;
 
 class ReadmeTest {
   @Test
-  void showsOnlyJavaThatIsCompiledAndRun() {
-    MarkdownSnippets.assertTested("README.md", "src/test/java");
-    MarkdownSnippets.assertTested("docs/guide.md", "src/test/java");
-  }
-
-  @Test
   void guideShowsTheMeasuredIsolationTable() {
     assertThat(MarkdownSnippets.moduleDirectory().resolve("docs/guide.md"))
         .content()

@@ -2,7 +2,6 @@ package io.ashlar.storage.lsm.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.MarkdownSnippets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,12 +42,6 @@ class ReadmeTest {
           }
           // end
       """;
-
-  @Test
-  void showsOnlyJavaThatIsCompiledAndRun() {
-    MarkdownSnippets.assertTested("README.md", "src/test/java");
-    MarkdownSnippets.assertTested("docs/guide.md", "src/test/java");
-  }
 
   @Test
   @Tag("ci")

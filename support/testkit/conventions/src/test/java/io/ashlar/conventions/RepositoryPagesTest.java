@@ -6,6 +6,7 @@ import static io.ashlar.conventions.Repository.textOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -15,13 +16,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that concern the pages of all modules. */
-@Tag("lint")
 class RepositoryPagesTest {
   private static final Pattern LOCAL_LINK = Pattern.compile("]\\((?![a-z]+:)[^)\\s]+\\)");
   private static final Pattern EXPORT_TO_EVERYONE = Pattern.compile("exports ([\\w.]+);");
   private static final String DESCRIPTOR = "src/main/java/module-info.java";
 
+  /** The module {@code contracts} checks the pages that belong to no module. */
   @Test
+  void eachJavaBlockIsPartOfATestOfItsModule() {
+    List<Path> pages =
+        filesIn(ROOT.toFile(), ".md")
+            .filter(page -> !moduleOf(page).equals(ROOT) && textOf(page).contains("```java"))
+            .toList();
+
+    assertThat(pages).contains(ROOT.resolve("cache/docs/guide.md"));
+    for (Path page : pages) {
+      Path tests = moduleOf(page).resolve("src/test/java");
+      MarkdownSnippets.assertTested(page.toString(), tests.toString());
+    }
+  }
+
+  @Test
+  @Tag("lint")
   void noPageHasABrokenLink() {
     List<Path> pages =
         filesIn(ROOT.toFile(), ".md")
@@ -33,6 +49,7 @@ class RepositoryPagesTest {
   }
 
   @Test
+  @Tag("lint")
   void indexLinksToEveryExampleTest() {
     String index = textOf(ROOT.resolve("docs/example-tests.md"));
 
@@ -45,6 +62,7 @@ class RepositoryPagesTest {
   }
 
   @Test
+  @Tag("lint")
   void apiCheckCoversEveryExportedPackageOfAStableLibrary() {
     assertThat(librariesWhoseReadmeSays("is [stable]"))
         .isNotEmpty()
@@ -61,6 +79,7 @@ class RepositoryPagesTest {
   }
 
   @Test
+  @Tag("lint")
   void javadocOfAPreviewSaysThatItIsExempt() {
     assertThat(librariesWhoseReadmeSays("It is exempt from [the compatibility promise]"))
         .isNotEmpty()
@@ -68,6 +87,10 @@ class RepositoryPagesTest {
             assertThat(filesIn(library.resolve("src/main").toFile(), "-info.java"))
                 .as("the module and package comments of %s", library)
                 .anyMatch(file -> textOf(file).contains("This module is a preview.")));
+  }
+
+  private static Path moduleOf(Path file) {
+    return Files.exists(file.resolve("pom.xml")) ? file : moduleOf(file.getParent());
   }
 
   private static Stream<Path> librariesWhoseReadmeSays(String label) {

@@ -25,11 +25,6 @@ class DocumentationTest {
       Pattern.compile("```console\\n\\$ capacity (.*)\\n((?s:.*?))```");
 
   @Test
-  void showsOnlyJavaThatIsCompiledAndRun() {
-    MarkdownSnippets.assertTested("docs/guide.md", "src/test/java");
-  }
-
-  @Test
   @Tag("ci")
   void showsTheOutputOfEachCommand() throws IOException {
     int commands = 0;

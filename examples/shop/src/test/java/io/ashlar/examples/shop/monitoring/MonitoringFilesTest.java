@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ashlar.conventions.MarkdownLinks;
 import io.ashlar.examples.shop.observe.Server;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,8 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -71,21 +68,6 @@ class MonitoringFilesTest {
     assertThat(query.labels()).containsExactly("a_b", "f");
     assertThat(Query.ofPanels()).noneMatch(each -> each.selectors().isEmpty());
     assertThat(Query.ofRules()).noneMatch(each -> each.selectors().isEmpty());
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "../../docs/monitoring/README.md",
-        "../../docs/monitoring/runbooks.md",
-        "../../docs/monitoring/tracing.md",
-        "docs/monitoring.md",
-        "docs/incident-poison.md",
-        "docs/incident-pool.md",
-        "docs/incident-retries.md"
-      })
-  void hasNoBrokenLinks(String page) {
-    MarkdownLinks.assertValid(page);
   }
 
   @Test
