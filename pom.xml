@@ -925,7 +925,7 @@
     </profile>
 
     <profile>
-      <!-- The second tier: longer tests and coverage gates. In the folders that have a file .short-tests, it must be requested. -->
+      <!-- The second tier: longer tests and coverage gates. Below a folder that has a file .short-tests, it must be requested. -->
       <id>long-tests</id>
       <activation>
         <property>
@@ -940,7 +940,8 @@
         <ashlar.tier>ci</ashlar.tier>
         <ashlar.applicationTests>**/*Test.java</ashlar.applicationTests>
         <ashlar.excludedGroups>soak</ashlar.excludedGroups>
-        <ashlar.tier.argLine/>
+        <!-- With its default thresholds, the optimizing compiler takes 40 % of the tests' CPU time. Hot code still reaches it. -->
+        <ashlar.tier.argLine>-XX:Tier4InvocationThreshold=200000 -XX:Tier4MinInvocationThreshold=24000 -XX:Tier4CompileThreshold=600000 -XX:Tier4BackEdgeThreshold=1600000</ashlar.tier.argLine>
         <ashlar.startup.argLine/>
       </properties>
       <build>
