@@ -246,6 +246,7 @@ class CircuitBreakerTest {
     assertThat(stats.failed()).isEqualTo(1);
     assertThat(stats.slow()).isEqualTo(1);
     assertThat(stats.slowCallRate()).isEqualTo(1);
+    assertThat(builder().build().stats().slowCallRate()).as("without calls").isZero();
   }
 
   @Test

@@ -207,6 +207,8 @@ class BulkheadTest {
   void rejectsInvalidOptions() {
     assertThatThrownBy(() -> Bulkhead.builder(0)).hasMessage("limit=0, must be >= 1");
     assertThatThrownBy(() -> Bulkhead.builder(1).queue(-1)).hasMessage("queue=-1, must be >= 0");
+    assertThatThrownBy(() -> Bulkhead.builder(1).maxWait(LONG.negated()))
+        .hasMessage("maxWait=PT-1H, must not be negative");
     assertThatThrownBy(() -> Bulkhead.builder(1).name(" ")).hasMessageContaining("blank");
     assertThatThrownBy(() -> Bulkhead.builder(1).ticker(null)).hasMessage("ticker");
     Bulkhead bulkhead = Bulkhead.builder(1).build();

@@ -1,9 +1,12 @@
 package io.ashlar.resilience.retry;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.Call;
+import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.VirtualTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -47,6 +50,22 @@ class RetryStageTest {
 
   private static CompletableFuture<String> failed(Throwable failure) {
     return CompletableFuture.failedFuture(failure);
+  }
+
+  @Test
+  void beginsNoAttemptIfTheDeadlinePassesDuringTheBackoff() {
+    VirtualTime clock = new VirtualTime();
+    CompletableFuture<Void> timerMayRun = new CompletableFuture<>();
+    timer.execute(timerMayRun::join);
+    CompletableFuture<String> future =
+        Deadline.after(LONG, clock).callAsync(() -> builder().build().callAsync(this::begin));
+    begun.remove().completeExceptionally(new IOException("down"));
+
+    clock.advance(LONG);
+    timerMayRun.complete(null);
+
+    assertThatThrownBy(() -> future.get(20, SECONDS)).hasRootCauseMessage("down");
+    assertThat(begun).isEmpty();
   }
 
   @Test
