@@ -4,6 +4,7 @@ import static io.ashlar.examples.shop.RunningShop.concurrently;
 import static io.ashlar.examples.shop.RunningShop.product;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jwt.SignedJWT;
 import io.ashlar.examples.shop.attack.Visitor;
@@ -13,6 +14,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.text.ParseException;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.security.crypto.password.PasswordEncoder;
+import org.springframework.security.oauth2.core.OAuth2AuthenticationException;
+import org.springframework.security.oauth2.server.authorization.OAuth2Authorization;
+import org.springframework.security.oauth2.server.authorization.OAuth2AuthorizationService;
 
 @ExtendWith(RunningShop.Shared.class)
 class LoginTest {
@@ -58,25 +63,38 @@ class LoginTest {
     browser.refresh(second).expect(400);
   }
 
+  /** If the uses overlap in one process, Spring Security rejects the first one too. */
   @Test
   @Tag("ci")
-  void ofConcurrentRefreshesOnlyOneSucceeds() {
+  void ofConcurrentRefreshesAtMostOneSucceeds() {
     String token = browser.grant().text("refresh_token");
 
-    assertThat(concurrently(8, i -> browser.refresh(token).status()))
-        .containsOnly(200, 400)
-        .containsOnlyOnce(200);
+    assertAtMostOneSuccess(concurrently(8, i -> browser.refresh(token).status()));
   }
 
   @Test
   @Tag("ci")
-  void ofConcurrentUsesOfACodeOnlyOneSucceeds() {
+  void ofConcurrentUsesOfACodeAtMostOneSucceeds() {
     String verifier = "v".repeat(43);
     String code = Visitor.codeOf(browser.authorize(Visitor.CALLBACK, verifier));
 
-    assertThat(concurrently(8, i -> browser.redeem(code, verifier).status()))
-        .containsOnly(200, 400)
-        .containsOnlyOnce(200);
+    assertAtMostOneSuccess(concurrently(8, i -> browser.redeem(code, verifier).status()));
+  }
+
+  private static void assertAtMostOneSuccess(List<Integer> statuses) {
+    assertThat(statuses).filteredOn(status -> status != 400).isIn(List.of(), List.of(200));
+  }
+
+  /** Spring Security does not see the requests that another process of accounts serves. */
+  @Test
+  @Tag("ci")
+  void ofTwoProcessesThatHaveReadAGrantOnlyOneCanUseIt() {
+    OAuth2AuthorizationService grants = shop.context.getBean(OAuth2AuthorizationService.class);
+    OAuth2Authorization read = grants.findByToken(browser.grant().text("refresh_token"), null);
+
+    grants.save(read);
+
+    assertThatThrownBy(() -> grants.save(read)).isInstanceOf(OAuth2AuthenticationException.class);
   }
 
   @Test
