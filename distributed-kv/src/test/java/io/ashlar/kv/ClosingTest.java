@@ -3,6 +3,7 @@ package io.ashlar.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.peer.Peers;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +41,22 @@ class ClosingTest {
       assertThatIllegalStateException().isThrownBy(() -> capitals.get("France"));
       assertThat(ada.state()).isEqualTo(NodeState.CLOSED);
       assertThat(ada.describe()).isEqualTo("ada is closed");
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void blockingCallEndsAlthoughTheEventLoopHangs() {
+    try (LocalCluster cluster = LocalCluster.onDisk(directory, UnaryOperator.identity(), "ada");
+        Peers peers = Peers.open(cluster.cluster("ada"));
+        KvNode ada = LocalCluster.awaitServing(KvNode.builder(peers).build())) {
+      CompletableFuture<Void> loopMayRun = new CompletableFuture<>();
+      peers.executor().execute(loopMayRun::join);
+
+      Throwable failure = catchThrowable(() -> ada.plan(ClusterChange.leave("ada")));
+      loopMayRun.complete(null);
+
+      assertThat(failure).hasMessageContaining("the event loop of ada is blocked");
     }
   }
 

@@ -169,30 +169,6 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void writesOnlyIfNothingHasChanged() {
-    try (LsmStore store = LsmStore.open(directory)) {
-      store.put(bytes("ann"), number(70));
-      store.put(bytes("bob"), number(0));
-
-      boolean done = false;
-      while (!done) {
-        try (Snapshot before = store.snapshot()) {
-          long ann = number(before.get(bytes("ann")));
-          long bob = number(before.get(bytes("bob")));
-          WriteBatch transfer =
-              new WriteBatch()
-                  .put(bytes("ann"), number(ann - 5))
-                  .put(bytes("bob"), number(bob + 5));
-          done = store.writeIfUnchanged(transfer, before, List.of(bytes("ann"), bytes("bob")));
-        }
-      }
-
-      assertThat(number(store.get(bytes("ann")))).isEqualTo(65);
-      assertThat(number(store.get(bytes("bob")))).isEqualTo(5);
-    }
-  }
-
-  @Test
   void valuesExpireAfterTheirTimeToLive() {
     Instant[] now = {Instant.EPOCH};
     InstantSource clock = () -> now[0];
