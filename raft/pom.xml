@@ -102,10 +102,8 @@
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <additionalOptions combine.children="append">
-            <!-- Exported only to the replicated map, and no part of the API. -->
-            <additionalOption>-Xdoclint/package:-io.ashlar.raft.client,-io.ashlar.raft.wire</additionalOption>
-          </additionalOptions>
+          <!-- Exported only to the replicated map, and no part of the API. -->
+          <excludePackageNames>io.ashlar.raft.client,io.ashlar.raft.wire</excludePackageNames>
         </configuration>
       </plugin>
     </plugins>
