@@ -24,11 +24,38 @@ import java.util.stream.DoubleStream;
  * new KvMetrics(node).bindTo(registry);
  * }</pre>
  *
- * <p>The names begin with {@code ashlar.kv.}, and {@code docs/metrics.md} lists them. All have the
- * tags {@code name} and {@code cluster}. They are removed when the node or the client is closed.
+ * <p>All meters have the tags {@code name} and {@code cluster}, and are removed when the node or
+ * the client is closed. A client is named {@code client}, and lacks the last five in the table.
  *
  * <p>The durations are histograms, whose exemplars come from the spans of blocking calls. Needs
  * {@code io.micrometer:micrometer-core}, which is an optional dependency.
+ *
+ * <table>
+ *   <caption>Meters; the names begin with {@code ashlar.kv.}</caption>
+ *   <tr><th>name</th><th>type</th><th>what it is</th></tr>
+ *   <tr><td>{@code calls}</td><td>counter</td><td>calls that have ended, with the tags {@code call}
+ *   ({@code read}, {@code write} or {@code scan}) and {@code outcome} (such as {@code success},
+ *   {@code not_enough_replicas} or {@code unknown_outcome})</td></tr>
+ *   <tr><td>{@code duration}</td><td>histogram</td><td>call durations, with the tag {@code call},
+ *   in 13 buckets from 0.25 ms to 10 s</td></tr>
+ *   <tr><td>{@code inflight}</td><td>gauge</td><td>calls in progress</td></tr>
+ *   <tr><td>{@code connected}</td><td>gauge</td><td>other nodes with a connection</td></tr>
+ *   <tr><td>{@code members}</td><td>gauge</td><td>members of the cluster</td></tr>
+ *   <tr><td>{@code moving}</td><td>gauge</td><td>1 while partitions move</td></tr>
+ *   <tr><td>{@code memory.used}, {@code memory.limit}</td><td>gauge, bytes</td><td>the memory
+ *   budget</td></tr>
+ *   <tr><td>{@code repairs}</td><td>counter</td><td>cells that reads have sent to replicas without
+ *   them</td></tr>
+ *   <tr><td>{@code readable}</td><td>gauge</td><td>1 while the node serves</td></tr>
+ *   <tr><td>{@code tombstones}</td><td>gauge</td><td>tombstones that are not purged yet; it grows
+ *   while a replica is away</td></tr>
+ *   <tr><td>{@code diverged}</td><td>gauge</td><td>shards that differ from another replica beyond
+ *   repair; alert if it is above 0</td></tr>
+ *   <tr><td>{@code antientropy.bytes}</td><td>counter, bytes</td><td>requests and responses by
+ *   which the node has compared and copied</td></tr>
+ *   <tr><td>{@code antientropy.cells}</td><td>counter</td><td>cells that it has taken from other
+ *   replicas</td></tr>
+ * </table>
  */
 public final class KvMetrics implements MeterBinder {
   private static final Duration[] BUCKETS =

@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  *   data loss. It exists from the start, so an alert sees the first error</td></tr>
  *   <tr><td>{@code duration}</td><td>{@code method}</td><td>a histogram from 0.25 ms to 10 s, with
  *   exemplars if {@link RpcTracing} is used. A {@code MeterFilter} can change its buckets</td></tr>
+ *   <tr><td>{@code buffered}</td><td></td><td>on a server only: the bytes that count against {@code
+ *   maxBufferedBytes}</td></tr>
  * </table>
  *
  * <p>All meters also have the tag {@code name}. Client meters count attempts, so a retried call

@@ -12,6 +12,20 @@ import java.util.function.ToDoubleFunction;
 /**
  * Publishes {@link CoordinationStats} as the meters {@code ashlar.coordination.*}, with the tag
  * {@code name}. Closing the source removes them. Needs Micrometer.
+ *
+ * <table>
+ *   <caption>Meters; the names begin with {@code ashlar.coordination.}</caption>
+ *   <tr><th>name</th><th>type</th><th>what it is</th></tr>
+ *   <tr><td>{@code outages}</td><td>gauge</td><td>registrations, watches and leases whose last
+ *   attempt has failed; alert if it stays above 0</td></tr>
+ *   <tr><td>{@code failures}</td><td>counter</td><td>their failed attempts</td></tr>
+ *   <tr><td>{@code locks.held}</td><td>gauge</td><td>open holds</td></tr>
+ *   <tr><td>{@code locks.acquired}</td><td>counter</td><td>successful acquisitions</td></tr>
+ *   <tr><td>{@code locks.lost}</td><td>counter</td><td>holds that ended before their holder closed
+ *   them</td></tr>
+ *   <tr><td>{@code configs.rejected}</td><td>counter</td><td>stored versions that were invalid or
+ *   missing, and not applied</td></tr>
+ * </table>
  */
 public final class CoordinationMetrics implements MeterBinder {
   private static final String PREFIX = "ashlar.coordination.";

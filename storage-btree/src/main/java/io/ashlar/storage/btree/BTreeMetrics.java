@@ -19,6 +19,28 @@ import org.slf4j.LoggerFactory;
  * Publishes a store's {@link BTreeStats} as Micrometer meters named {@code ashlar.btree.*}, each
  * with the tag {@code name}. Closing the store removes them. Requires {@code
  * io.micrometer:micrometer-core}, which is not a transitive dependency of this module.
+ *
+ * <table>
+ *   <caption>Meters; the names begin with {@code ashlar.btree.}</caption>
+ *   <tr><th>name</th><th>type</th><th>what it is</th></tr>
+ *   <tr><td>{@code commits}, {@code conflicts}</td><td>counter</td><td>transactions that committed
+ *   writes, and that failed validation</td></tr>
+ *   <tr><td>{@code exclusive}</td><td>counter</td><td>transactions that ran alone after three
+ *   conflicts</td></tr>
+ *   <tr><td>{@code checkpoints}</td><td>counter</td><td>checkpoints since the store was
+ *   created</td></tr>
+ *   <tr><td>{@code pages.read}, {@code pages.written}</td><td>counter</td><td>pages of the data
+ *   file; reads are mostly cache misses</td></tr>
+ *   <tr><td>{@code readers}</td><td>gauge</td><td>open snapshots and transactions</td></tr>
+ *   <tr><td>{@code memory.clean}, {@code memory.dirty}</td><td>gauge, bytes</td><td>pages on the
+ *   heap; {@code memoryBytes} limits the sum</td></tr>
+ *   <tr><td>{@code file.size}, {@code file.free}</td><td>gauge, bytes</td><td>the data file, and
+ *   its reusable part</td></tr>
+ *   <tr><td>{@code retained}</td><td>gauge, bytes</td><td>replaced pages that readers or the last
+ *   checkpoint still reach</td></tr>
+ *   <tr><td>{@code log}</td><td>gauge, bytes</td><td>commits that a recovery would replay</td></tr>
+ *   <tr><td>{@code writable}</td><td>gauge</td><td>0 after a failed fsync</td></tr>
+ * </table>
  */
 public final class BTreeMetrics implements MeterBinder {
   private static final Logger LOG = LoggerFactory.getLogger(BTreeMetrics.class);

@@ -23,12 +23,60 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of an outbox, an inbox or a task queue, each with the tag {@code name}. {@code
- * docs/metrics.md} lists them. Closing the measured object removes them.
+ * The meters of an outbox, an inbox or a task queue, each with the tag {@code name}. Closing the
+ * measured object removes them.
  *
  * <p>Gauges of a backlog query the database, the broker or Redis at most once a second. They are
  * NaN if that fails or takes more than 2 seconds. They describe all instances, so aggregate them by
  * their maximum.
+ *
+ * <table>
+ *   <caption>Meters; the names begin with {@code ashlar.messaging.}</caption>
+ *   <tr><th>name</th><th>type</th><th>instances</th><th>what it is</th></tr>
+ *   <tr><td>{@code outbox.lag}</td><td>gauge, messages</td><td>all</td><td>committed, but not
+ *   acknowledged by the broker</td></tr>
+ *   <tr><td>{@code outbox.age}</td><td>gauge, seconds</td><td>all</td><td>age of the oldest of
+ *   these</td></tr>
+ *   <tr><td>{@code outbox.dead}</td><td>gauge, messages</td><td>all</td><td>messages that the
+ *   broker has rejected</td></tr>
+ *   <tr><td>{@code outbox.sent}</td><td>counter</td><td>this</td><td>acknowledged messages,
+ *   including those sent again</td></tr>
+ *   <tr><td>{@code outbox.failures}</td><td>counter</td><td>this</td><td>failed attempts of the
+ *   relay</td></tr>
+ *   <tr><td>{@code inbox.lag}</td><td>gauge, messages</td><td>all</td><td>on the bus, but not
+ *   committed by the group; on Kafka, transaction markers count, too</td></tr>
+ *   <tr><td>{@code inbox.age}</td><td>gauge, seconds</td><td>this</td><td>age of the oldest message
+ *   that is received but not processed</td></tr>
+ *   <tr><td>{@code inbox.retrying}</td><td>gauge, keys</td><td>all</td><td>parked keys that wait
+ *   for a retry</td></tr>
+ *   <tr><td>{@code inbox.dead}</td><td>gauge, messages</td><td>all</td><td>dead letters; alert
+ *   above 0</td></tr>
+ *   <tr><td>{@code inbox.stored}</td><td>gauge, messages</td><td>all</td><td>messages of parked
+ *   keys</td></tr>
+ *   <tr><td>{@code inbox.stopped}</td><td>gauge</td><td>all</td><td>partitions that are stopped
+ *   because messages may have been lost; alert if it stays above 0</td></tr>
+ *   <tr><td>{@code inbox.handled}</td><td>counter</td><td>this</td><td>messages whose handler has
+ *   committed</td></tr>
+ *   <tr><td>{@code inbox.duplicates}</td><td>counter</td><td>this</td><td>recognized
+ *   duplicates</td></tr>
+ *   <tr><td>{@code inbox.failures}</td><td>counter</td><td>this</td><td>failed attempts of the
+ *   handler</td></tr>
+ *   <tr><td>{@code inbox.timeouts}</td><td>counter</td><td>this</td><td>handlers that exceeded
+ *   their timeout, including those that still hang</td></tr>
+ *   <tr><td>{@code inbox.handler}</td><td>counter, seconds</td><td>this</td><td>time spent in the
+ *   handler</td></tr>
+ *   <tr><td>{@code tasks.ready}, {@code tasks.delayed}, {@code tasks.running},
+ *   {@code tasks.dead}</td><td>gauges</td><td>all</td><td>tasks in each state</td></tr>
+ *   <tr><td>{@code tasks.age}</td><td>gauge, seconds</td><td>all</td><td>how long ago the
+ *   longest-waiting ready task first became due</td></tr>
+ *   <tr><td>{@code tasks.completed},
+ *   {@code tasks.failures}</td><td>counters</td><td>this</td><td>successful and failed
+ *   attempts</td></tr>
+ *   <tr><td>{@code tasks.fenced}</td><td>counter</td><td>this</td><td>attempts that lost their
+ *   lease</td></tr>
+ *   <tr><td>{@code tasks.handler}</td><td>counter, seconds</td><td>this</td><td>time spent in the
+ *   handler</td></tr>
+ * </table>
  */
 public final class MessagingMetrics implements MeterBinder {
   private static final String PREFIX = "ashlar.messaging.";

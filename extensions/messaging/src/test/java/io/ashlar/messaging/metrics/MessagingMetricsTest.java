@@ -59,8 +59,8 @@ class MessagingMetricsTest {
     Inbox inbox = test.own(test.inbox().build(String.class, Fixture::record));
     TaskQueue<String> queue =
         test.own(TaskQueue.builder(redis, "mails", String.class).buildWithoutWorkers());
-    String page =
-        Files.readString(MarkdownSnippets.moduleDirectory().resolve("../../docs/metrics.md"));
+    String source = "src/main/java/io/ashlar/messaging/metrics/MessagingMetrics.java";
+    String javadoc = Files.readString(MarkdownSnippets.moduleDirectory().resolve(source));
 
     Stream.of(MessagingMetrics.of(outbox), MessagingMetrics.of(inbox), MessagingMetrics.of(queue))
         .forEach(metrics -> metrics.bindTo(registry));
@@ -68,7 +68,9 @@ class MessagingMetricsTest {
     assertThat(registry.getMeters())
         .hasSize(25)
         .allSatisfy(meter -> {
-          assertThat(page).contains("`" + meter.getId().getName() + "`");
+          String name = meter.getId().getName();
+          assertThat(name).startsWith("ashlar.messaging.");
+          assertThat(javadoc).contains("{@code " + name.replace("ashlar.messaging.", "") + "}");
           eventually(() -> assertThat(meter.measure().iterator().next().getValue()).isZero());
         });
 
