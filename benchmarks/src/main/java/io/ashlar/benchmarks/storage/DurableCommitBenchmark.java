@@ -17,8 +17,11 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Commits that overwrite one random entry and wait for an fsync, with 64 MiB of memory. The
- * measurement is long enough to include the B+tree's checkpoints. Add {@code -t 16} to let commits
- * share an fsync.
+ * measurement is long enough to include the B+tree's checkpoints.
+ *
+ * <p>Add {@code -t 16 -si false} to let commits share an fsync. JMH adds up the rates of its
+ * threads, and the second option makes them all start their clocks together. Without it, a thread
+ * that starves on an unfair lock starts late, and the sum can exceed what the disk can do.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
