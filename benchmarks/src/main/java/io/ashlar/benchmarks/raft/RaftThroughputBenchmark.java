@@ -26,7 +26,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
-@Warmup(iterations = 3, time = 5)
+@Warmup(iterations = 8, time = 5) // Three JVMs on two slow cores still get faster after 30 s.
 @Measurement(iterations = 4, time = 1)
 @Fork(
     value = 1,
