@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.Warmup;
  * <p>All processes share the cores of one machine, and there is no network delay, so the results
  * cannot size a real cluster. Hazelcast's documentation asks for the {@code --add} flags.
  */
-@Warmup(iterations = 4, time = 5)
+@Warmup(iterations = 12, time = 5) // On two slow cores, Hazelcast still gets faster after 50 s.
 @Measurement(iterations = 4, time = 1)
 @Fork(
     value = 1,

@@ -18,12 +18,12 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * One blocking call after another, to a server in a second process. The percentiles are those of a
- * closed loop. The warm-up is long because gRPC's rate keeps rising for about 20 seconds.
+ * closed loop. The warm-up is long because gRPC's rate keeps rising for up to 30 seconds.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
-@Warmup(iterations = 4, time = 5)
+@Warmup(iterations = 6, time = 5)
 @Measurement(iterations = 4, time = 1)
 @Fork(
     value = 1,

@@ -20,12 +20,12 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Concurrent calls on one connection, to a server in a second process. The warm-up is long because
- * gRPC's rate keeps rising for about 20 seconds.
+ * gRPC's rate keeps rising for up to a minute on two slow cores.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
-@Warmup(iterations = 4, time = 5)
+@Warmup(iterations = 12, time = 5)
 @Measurement(iterations = 4, time = 1)
 @Fork(
     value = 1,
@@ -77,6 +77,7 @@ public class RpcThroughputBenchmark {
 
   /** Both processes have the heap of a small container, where buffers are hardest to manage. */
   @Benchmark
+  @Warmup(iterations = 8, time = 5)
   @Fork(
       value = 1,
       jvmArgs = {"-Xms256m", "-Xmx256m"})
