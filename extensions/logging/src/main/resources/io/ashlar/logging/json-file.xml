@@ -7,7 +7,7 @@
       <maxFileSize>${LOG_MAX_FILE_SIZE:-10MB}</maxFileSize>
       <maxHistory>${LOG_MAX_DAYS:-7}</maxHistory>
       <totalSizeCap>${LOG_MAX_TOTAL_SIZE:-200MB}</totalSizeCap>
-      <cleanHistoryOnStart>true</cleanHistoryOnStart>
+      <!-- No cleanHistoryOnStart: it can race with the cleanup after the first rotation, and delete today's files. -->
     </rollingPolicy>
     <encoder class="io.ashlar.logging.JsonLineEncoder">
       <service>${SERVICE:-application}</service>

@@ -65,7 +65,9 @@ class LoggingExampleTest {
 
   @Test
   void rotationLosesNoLine() throws Exception {
-    LoggerContext context = start(CONFIGURATION);
+    // These files fill within milliseconds, which is too fast for Logback's cleanup of old ones.
+    String keepAllFiles = "<property name='LOG_MAX_DAYS' value='0'/>";
+    LoggerContext context = start(CONFIGURATION.replace("<include", keepAllFiles + "<include"));
 
     for (int i = 0; i < 300; i++) {
       context.getLogger("shop.Orders").info("line {}", i);
@@ -82,6 +84,21 @@ class LoggingExampleTest {
     }
     assertThat(lines).isEqualTo(300);
     assertThat(folder).isDirectoryContaining("glob:**.0");
+  }
+
+  /** A cleanup at the start once raced with that of the first rotation, and deleted today's log. */
+  @Test
+  void restartWithAFullFileKeepsItsLines() throws Exception {
+    Files.writeString(folder.resolve("orders.json"), "{}\n".repeat(5_000));
+    LoggerContext context = start(CONFIGURATION);
+
+    context.getLogger("shop.Orders").info("restarted");
+    context.stop();
+
+    assertThat(folder).isDirectoryContaining("glob:**.0");
+    assertThat(context.getStatusManager().getCopyOfStatusList())
+        .extracting(Status::getMessage)
+        .doesNotContain("Cleaning on start up");
   }
 
   @Test
