@@ -78,14 +78,16 @@
     <ashlar.criticalPathForks>2</ashlar.criticalPathForks>
     <!-- One name rule, checked by each module's ArchitectureTest: a test class ends in Test. -->
     <ashlar.tests>**/*Test.java</ashlar.tests>
-    <!-- The quick tier runs only the worked examples of the benchmarks and the applications. -->
-    <ashlar.applicationTests>**/*ExampleTest.java</ashlar.applicationTests>
+    <!-- The quick tier runs only the worked examples of the applications, the previews and the test tools. -->
+    <ashlar.examplesOrAllTests>**/*ExampleTest.java</ashlar.examplesOrAllTests>
     <ashlar.totalsOnly>${maven.test.redirectTestOutputToFile}</ashlar.totalsOnly>
     <!-- What tests print goes to target/surefire-reports, unless -Dtest selects some. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Applications have no API to document. -->
     <ashlar.skipJavadoc>false</ashlar.skipJavadoc>
     <skipTests>false</skipTests>
+    <!-- Coverage data of an earlier build belongs to other classes. -->
+    <jacoco.append>false</jacoco.append>
     <!-- No tests, no coverage to judge. -->
     <ashlar.skipCoverage>${skipTests}</ashlar.skipCoverage>
     <!-- Packages that only an optional server reaches have no coverage gate, because that server may be missing. -->
@@ -874,8 +876,7 @@
       </activation>
       <properties>
         <ashlar.excludedGroups>ci,soak</ashlar.excludedGroups>
-        <ashlar.applicationTests>**/*ExampleTest.java,**/ArchitectureTest.java,**/DocumentsTest.java</ashlar.applicationTests>
-        <ashlar.criticalPathForks>1</ashlar.criticalPathForks>
+        <ashlar.examplesOrAllTests>**/*ExampleTest.java,**/ArchitectureTest.java,**/DocumentsTest.java</ashlar.examplesOrAllTests>
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
       </properties>
       <build>
@@ -925,6 +926,23 @@
     </profile>
 
     <profile>
+      <!-- Adapters, tools and extensions run their worked examples every day, and their other tests in CI or with ./test-module. -->
+      <id>previews</id>
+      <activation>
+        <property>
+          <name>env.CI</name>
+          <value>!true</value>
+        </property>
+        <file>
+          <exists>${basedir}/../.short-tests</exists>
+        </file>
+      </activation>
+      <properties>
+        <ashlar.tests>${ashlar.examplesOrAllTests}</ashlar.tests>
+      </properties>
+    </profile>
+
+    <profile>
       <!-- The second tier: longer tests and coverage gates. Below a folder that has a file .short-tests, it must be requested. -->
       <id>long-tests</id>
       <activation>
@@ -938,7 +956,7 @@
       </activation>
       <properties>
         <ashlar.tier>ci</ashlar.tier>
-        <ashlar.applicationTests>**/*Test.java</ashlar.applicationTests>
+        <ashlar.examplesOrAllTests>**/*Test.java</ashlar.examplesOrAllTests>
         <ashlar.excludedGroups>soak</ashlar.excludedGroups>
         <!-- With its default thresholds, the optimizing compiler takes 40 % of the tests' CPU time. Hot code still reaches it. -->
         <ashlar.tier.argLine>-XX:Tier4InvocationThreshold=200000 -XX:Tier4MinInvocationThreshold=24000 -XX:Tier4CompileThreshold=600000 -XX:Tier4BackEdgeThreshold=1600000</ashlar.tier.argLine>
@@ -956,8 +974,6 @@
                   <goal>prepare-agent</goal>
                 </goals>
                 <configuration>
-                  <!-- Data of an earlier build belongs to other classes. -->
-                  <append>false</append>
                   <!-- Instrumenting Spring, Kafka and Netty would only cost time. -->
                   <includes>
                     <include>io.ashlar.*</include>
@@ -1102,7 +1118,7 @@
       <properties>
         <ashlar.tier>soak</ashlar.tier>
         <ashlar.criticalPathForks>1</ashlar.criticalPathForks>
-        <ashlar.applicationTests>**/*Test.java</ashlar.applicationTests>
+        <ashlar.examplesOrAllTests>**/*Test.java</ashlar.examplesOrAllTests>
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
         <ashlar.excludedGroups/>
         <ashlar.tier.argLine/>

@@ -16,7 +16,9 @@
   <description>Instruments that make "it never loses data" something one can check.</description>
 
   <properties>
+    <ashlar.tests>${ashlar.examplesOrAllTests}</ashlar.tests>
     <forkCount>${ashlar.criticalPathForks}</forkCount>
+    <jacoco.append>true</jacoco.append>
     <ashlar.coverage.server>io.ashlar.testkit.redis</ashlar.coverage.server>
   </properties>
 
@@ -60,4 +62,33 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Both test JVMs append to one coverage file, so the data of an earlier build must be deleted first. -->
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>old-coverage</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>jacoco.exec</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
