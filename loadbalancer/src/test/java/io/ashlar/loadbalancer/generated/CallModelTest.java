@@ -113,7 +113,7 @@ class CallModelTest {
         .build();
   }
 
-  @Seeds(value = 100, quick = 5)
+  @Seeds(100)
   void onlyLaterAttemptsAvoidEndpoints(SeededRandom random) {
     feed.publish(
         List.of(
@@ -179,7 +179,7 @@ class CallModelTest {
   }
 
   /** A retry with a key used to go to the same dead owner in every attempt. */
-  @Seeds(value = 50, quick = 5)
+  @Seeds(50)
   void keyedRetryVisitsTheSuccessiveOwnersOfItsKey(SeededRandom random) {
     feed.publish(weighted(random, 4));
     String policy = anyOf(random, List.of("ring", "rendezvous"));
@@ -206,7 +206,7 @@ class CallModelTest {
     }
   }
 
-  @Seeds(value = 100, quick = 5)
+  @Seeds(100)
   void callCountsAsRunningUntilItsWorkEnds(SeededRandom random) {
     feed.publish(endpoints(1));
     LoadBalancer balancer = builder(random, anyOf(random, POLICIES)).build();
@@ -259,7 +259,7 @@ class CallModelTest {
   }
 
   /** The marker used to cancel only the balancer's own future, so the request went on. */
-  @Seeds(value = 20, quick = 5)
+  @Seeds(20)
   void cancellableReachesTheWorkThroughTheBalancer(SeededRandom random) {
     feed.publish(endpoints(1));
     LoadBalancer balancer = builder(random, anyOf(random, POLICIES)).build();
@@ -312,7 +312,7 @@ class CallModelTest {
     assertThat(balancer.snapshot().availableCount()).isGreaterThanOrEqualTo(8);
   }
 
-  @Seeds(value = 30, quick = 5)
+  @Seeds(30)
   void deadEndpointIsTriedAgainEveryMinuteAndPassesItsOtherCallsOn(SeededRandom random) {
     feed.publish(
         List.of(
@@ -343,7 +343,7 @@ class CallModelTest {
     return shares;
   }
 
-  @Seeds(value = 30, quick = 5)
+  @Seeds(30)
   void sharesFollowWeightsAndSlowStart(SeededRandom random) {
     List<Endpoint> listed = weighted(random, random.nextInt(2, 5));
     feed.publish(listed.subList(1, listed.size()));
@@ -375,7 +375,7 @@ class CallModelTest {
         .toList();
   }
 
-  @Seeds(value = 40, quick = 5)
+  @Seeds(40)
   void keysDependOnlyOnTheCurrentEndpoints(SeededRandom random) {
     String policy =
         anyOf(random, List.of("ring", "bounded-ring", "rendezvous", "ketama", "maglev"));
@@ -431,7 +431,7 @@ class CallModelTest {
     assertThat(owners(builder(SeededRandom.of(1), policy).build()).hashCode()).isEqualTo(recorded);
   }
 
-  @Seeds(value = 50, quick = 5)
+  @Seeds(50)
   void healthFollowsTheRunsOfProbeResults(SeededRandom random) {
     int rise = random.nextInt(1, 4);
     int fall = random.nextInt(1, 4);
@@ -493,7 +493,7 @@ class CallModelTest {
   }
 
   /** The name server returns random addresses in random order, some of them twice, or it fails. */
-  @Seeds(value = 10, quick = 5)
+  @Seeds(10)
   void dnsSourceKeepsTheLastAnswer(SeededRandom random) throws UnknownHostException {
     List<InetAddress> answer = new ArrayList<>();
     EndpointSource source =
@@ -523,7 +523,7 @@ class CallModelTest {
   }
 
   /** Load probes respond, stay silent or throw. */
-  @Seeds(value = 20, quick = 5)
+  @Seeds(20)
   void prequalAndItsExplanationAvoidADrainedEndpointWhateverItReports(SeededRandom random) {
     feed.publish(endpoints(4));
     LoadProbe probe =
@@ -545,7 +545,7 @@ class CallModelTest {
     assertThat(balancer.explain(random.nextLong()).endpoint()).isNotEqualTo(endpoint(0));
   }
 
-  @Seeds(value = 10, quick = 5)
+  @Seeds(10)
   void fileSourceKeepsTheLastValidList(SeededRandom random, @TempDir Path folder)
       throws IOException {
     Path file = Files.writeString(folder.resolve("endpoints"), "10.0.0.0:80 10.0.0.0:80");

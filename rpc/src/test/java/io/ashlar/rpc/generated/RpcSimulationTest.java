@@ -65,12 +65,7 @@ class RpcSimulationTest {
 
   @Test
   void guaranteesHoldUnderFaults() {
-    SeedRange seeds = SeedRange.select(FIRST, Tier.select(3, 20, 300));
-    if (Tier.current() == Tier.QUICK) { // too few seeds to reach every situation
-      SimulationCheck.of(SimulatedCalls::run).sweep(seeds.first(), seeds.count());
-    } else {
-      sweep(seeds);
-    }
+    sweep(SeedRange.select(FIRST, Tier.select(14, 20, 300)));
   }
 
   private void sweep(SeedRange seeds) {

@@ -381,7 +381,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
 
   @Override
   protected int histories() {
-    return Tier.select(1, 30, 2_000);
+    return Tier.select(2, 30, 2_000);
   }
 
   @Override
