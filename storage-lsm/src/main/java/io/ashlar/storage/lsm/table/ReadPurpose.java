@@ -6,9 +6,10 @@ public enum ReadPurpose {
   QUERY(0, 256 << 10),
 
   /**
-   * A large scan that reads everything once: reads in large pieces and does not change the cache.
+   * A scan that reads its range once, and does not change the cache. It reads ahead like a query,
+   * because the range may turn out to be short.
    */
-  SCAN(256 << 10, 256 << 10),
+  SCAN(0, 256 << 10),
 
   /**
    * A compaction: reads a table once from beginning to end, in parallel with many others. Each
