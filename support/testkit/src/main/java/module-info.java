@@ -22,4 +22,5 @@ module io.ashlar.testkit {
   exports io.ashlar.testkit.recovery;
   exports io.ashlar.testkit.redis;
   exports io.ashlar.testkit.simulation;
+  exports io.ashlar.testkit.steady;
 }
