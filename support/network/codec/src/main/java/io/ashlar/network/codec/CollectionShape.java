@@ -116,7 +116,11 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
 
   @Override
   public Collection<?> elementsOf(Object value) {
-    return (Collection<?>) value;
+    Collection<?> elements = (Collection<?>) value;
+    if (isSet) {
+      HashCollisions.requireReadable(elements);
+    }
+    return elements;
   }
 
   @Override

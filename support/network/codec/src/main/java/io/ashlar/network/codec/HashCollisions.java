@@ -1,6 +1,7 @@
 package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.CodecException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +18,15 @@ final class HashCollisions {
 
   private int keys;
   private @Nullable Map<Integer, Integer> counts;
+
+  /**
+   * Fails if a reader would reject these keys, so that a store never accepts an unreadable value.
+   */
+  static void requireReadable(Collection<?> keys) {
+    if (keys.size() > MAX_EQUAL) {
+      keys.forEach(new HashCollisions()::check);
+    }
+  }
 
   /** Counts a key. Small containers are harmless, and cost nothing here. */
   void check(@Nullable Object key) {

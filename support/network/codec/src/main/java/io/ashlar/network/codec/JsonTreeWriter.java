@@ -2,6 +2,8 @@ package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class JsonTreeWriter {
   /** The floating-point values that a decimal number cannot represent. */
   static final Set<String> QUOTED_NUMBERS = Set.of("NaN", "Infinity", "-Infinity", "-0.0");
+
+  /** Keeps the exponent of a decimal within an {@code int}, beyond which parsers reject it. */
+  private static final int MAX_SCALE = 999_999_999;
 
   private JsonTreeWriter() {}
 
@@ -71,16 +76,16 @@ final class JsonTreeWriter {
       Object key = write(mapping.key(), entry.getKey(), depth);
       Object value = write(mapping.value(), entry.getValue(), depth);
       pairs.add(Arrays.<@Nullable Object>asList(key, value));
-      if (key instanceof String name && !isSurrogate(name)) {
+      if (key instanceof String name && !hasUnpairedSurrogate(name)) {
         members.put(name, value);
       }
     }
     return members.size() == pairs.size() ? members : pairs;
   }
 
-  /** A {@code char} can be half of a surrogate pair, which Jackson 3 rejects in a member's name. */
-  private static boolean isSurrogate(String text) {
-    return text.length() == 1 && Character.isSurrogate(text.charAt(0));
+  /** Jackson 3 writes half of a surrogate pair in a member's name, but cannot read it there. */
+  private static boolean hasUnpairedSurrogate(String text) {
+    return text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE);
   }
 
   private static Object scalar(Object value) {
@@ -90,6 +95,12 @@ final class JsonTreeWriter {
       return Base64.getEncoder().encodeToString(bytes);
     } else if (value instanceof Double || value instanceof Float) {
       return QUOTED_NUMBERS.contains(value.toString()) ? value.toString() : value;
+    } else if (value instanceof BigDecimal decimal
+        && Math.abs((long) decimal.scale()) > MAX_SCALE) {
+      throw new CodecException(
+          "the scale of a BigDecimal is " + decimal.scale() + ", but JSON allows only nine digits");
+    } else if (value instanceof BigDecimal || value instanceof BigInteger) {
+      ScalarShape.requireParsableLength(value.getClass(), value.toString());
     }
     return value instanceof Number || value instanceof Boolean ? value : value.toString();
   }

@@ -90,7 +90,9 @@ final class MapShape extends Shape implements TypeModel.Mapping {
 
   @Override
   public Map<?, ?> entriesOf(Object map) {
-    return (Map<?, ?>) map;
+    Map<?, ?> entries = (Map<?, ?>) map;
+    HashCollisions.requireReadable(entries.keySet());
+    return entries;
   }
 
   @Override

@@ -375,19 +375,22 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
 
   @Override
   public Object fromText(String text) {
-    if (type != String.class && text.length() > MAX_TEXT_LENGTH) {
-      throw new CodecException(
-          "a "
-              + name()
-              + " has "
-              + text.length()
-              + " characters, the maximum is "
-              + MAX_TEXT_LENGTH);
+    if (type != String.class) {
+      requireParsableLength(type, text);
     }
     try {
       return parse(text);
     } catch (RuntimeException e) {
       throw new CodecException("\"" + text + "\" is not a valid " + name(), e);
+    }
+  }
+
+  /** Both the writer and the reader of a text form apply this limit. */
+  static void requireParsableLength(Class<?> type, String text) {
+    if (text.length() > MAX_TEXT_LENGTH) {
+      throw new CodecException(
+          "a %s has %d characters, the maximum is %d; round a longer number, or declare a byte[]"
+              .formatted(type.getSimpleName(), text.length(), MAX_TEXT_LENGTH));
     }
   }
 

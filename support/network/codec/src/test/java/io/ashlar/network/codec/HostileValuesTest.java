@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -91,15 +90,20 @@ class HostileValuesTest {
 
   record Times(Set<LocalDateTime> times) {}
 
+  /** Has the same bytes, but its writer does not check hash codes. */
+  record ListedTimes(List<LocalDateTime> times) {}
+
   @Test
   void floodOfKeysThatAHashTableCannotCompareIsRejected() {
     Format<Times> format = CODEC.format(Times.class);
     byte[] colliding =
-        format.encode(
-            new Times(
-                LongStream.range(0, 600)
-                    .mapToObj(i -> LocalDate.EPOCH.atTime(LocalTime.ofNanoOfDay((i << 32) | i)))
-                    .collect(Collectors.toSet())));
+        CODEC
+            .format(ListedTimes.class)
+            .encode(
+                new ListedTimes(
+                    LongStream.range(0, 600)
+                        .mapToObj(i -> LocalDate.EPOCH.atTime(LocalTime.ofNanoOfDay((i << 32) | i)))
+                        .toList()));
 
     assertThatThrownBy(() -> format.decode(colliding)).hasMessageContaining("same hash code");
   }
