@@ -70,6 +70,7 @@ final class CommitPipeline {
   private final Maintenance maintenance;
   private final Flushes flushes;
   private final DiskReserve reserve;
+  private final WriteStalls stalls;
 
   /** Runs, without the lock, after memtables have been frozen. */
   private final Runnable whenFrozen;
@@ -125,6 +126,7 @@ final class CommitPipeline {
       Maintenance maintenance,
       Flushes flushes,
       DiskReserve reserve,
+      WriteStalls stalls,
       Runnable whenFrozen,
       Runnable flushUnlogged) {
     this.tree = tree;
@@ -138,6 +140,7 @@ final class CommitPipeline {
     this.maintenance = maintenance;
     this.flushes = flushes;
     this.reserve = reserve;
+    this.stalls = stalls;
     this.whenFrozen = whenFrozen;
     this.flushUnlogged = flushUnlogged;
     lastSequence = publication.visible();
@@ -248,9 +251,10 @@ final class CommitPipeline {
       lock.unlock();
       maintenance.wake(); // A failed flush may be due for its retry.
       long left = policy.longestWaitNanos() - (nanoTime.getAsLong() - begin);
-      if (!maintenance.await(flushes.unlessStuck(this::hasRoom), left)) {
-        throw new WriteStallException("all memtables wait to be flushed", RETRY);
-      }
+      stalls.await(
+          "all memtables wait to be flushed",
+          left,
+          nanos -> maintenance.await(flushes.unlessStuck(this::hasRoom), nanos));
       lock.lock();
       needsMemTable = large || isFull();
     } while (needsMemTable && !hasRoom());

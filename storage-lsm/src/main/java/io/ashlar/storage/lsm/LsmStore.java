@@ -269,7 +269,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
   /**
    * Applies all changes of a batch atomically, unless one of the given keys has changed since a
    * snapshot. Use this method for optimistic concurrency control: read from a snapshot, compute the
-   * changes, and retry with a new snapshot if it returns false.
+   * changes, and retry with a new snapshot if it returns false. As in any batch, a put replaces the
+   * whole entry, including its expiry.
    *
    * @param batch the changes, which must not be modified until this method returns
    * @param since a snapshot of this store
@@ -304,8 +305,10 @@ public final class LsmStore implements LsmView, AutoCloseable {
   }
 
   /**
-   * Atomically computes a new value for a key from its current value. The new value does not
-   * expire, even if the old one would have.
+   * Atomically computes a new value for a key from its current value. If the current value expires,
+   * the new one expires at the same time. A value with {@linkplain #merge operands} counts as one
+   * that does not expire. In contrast, {@code put} and {@link #writeIfUnchanged} replace the whole
+   * entry, including its expiry.
    *
    * @param key the key
    * @param function receives the present value, or null if there is none, and returns the new one,
@@ -317,12 +320,15 @@ public final class LsmStore implements LsmView, AutoCloseable {
       byte[] key, Function<byte @Nullable [], byte @Nullable []> function) {
     while (true) {
       try (Snapshot present = snapshot()) {
-        byte[] value = function.apply(present.get(key));
+        Reads.ExpiringValue old = engine.reads.getWithExpiry(key, present.sequence(engine.reads));
+        byte[] value = function.apply(old.value());
         WriteBatch batch = new WriteBatch();
         if (value == null) {
           batch.delete(key);
-        } else {
+        } else if (old.expiryMillis() == Long.MAX_VALUE) {
           batch.put(key, value);
+        } else {
+          batch.put(key, value, old.expiryMillis());
         }
         if (writeIfUnchanged(batch, present, List.of(key))) {
           return value;

@@ -95,6 +95,19 @@ final class Reads {
     }
   }
 
+  /** A copy of a value or null, and its {@linkplain Lookup#expiryMillis expiry time}. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record ExpiringValue(byte @Nullable [] value, long expiryMillis) {}
+
+  ExpiringValue getWithExpiry(byte[] key, long sequence) {
+    Lookup lookup = find(key, sequence);
+    try {
+      return new ExpiringValue(lookup.copy(), lookup.expiryMillis());
+    } finally {
+      end(lookup);
+    }
+  }
+
   /** Finds the value of a key. The result can be read until {@link #end}, which must follow. */
   private Lookup find(byte[] key, long sequence) {
     Lookup lookup = begin();

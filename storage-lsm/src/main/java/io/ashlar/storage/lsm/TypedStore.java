@@ -156,8 +156,9 @@ public final class TypedStore<K, V> {
   }
 
   /**
-   * Atomically computes a new value for a key from its current value. The new value does not
-   * expire, even if the old one would have.
+   * Atomically computes a new value for a key from its current value. If the current value expires,
+   * the new one expires at the same time. In contrast, {@code put} replaces the whole entry,
+   * including its expiry.
    *
    * @param key the key
    * @param function receives the present value or null, and returns the new one, or null to delete

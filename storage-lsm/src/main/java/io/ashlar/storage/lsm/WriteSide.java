@@ -29,7 +29,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +60,7 @@ final class WriteSide implements AutoCloseable {
   private final Engine engine;
   private final WriteAheadLog log;
   private final WriteThrottle throttle;
+  private final WriteStalls stalls;
   private final Flushes flushes;
   private final Maintenance maintenance;
   private final CommitPipeline pipeline;
@@ -109,6 +112,7 @@ final class WriteSide implements AutoCloseable {
     this.log = log;
     LsmOptions options = engine.options;
     throttle = new WriteThrottle(options.ticker, LockSupport::parkNanos);
+    stalls = new WriteStalls(engine.directory, options.ticker);
     reserve =
         new DiskReserve(
             new SpaceReserve(engine.directory),
@@ -155,6 +159,7 @@ final class WriteSide implements AutoCloseable {
             maintenance,
             flushes,
             reserve,
+            stalls,
             this::frozen,
             this::flushUnlogged);
     keyCheck =
@@ -392,39 +397,48 @@ final class WriteSide implements AutoCloseable {
   }
 
   private void awaitBudget(StallPolicy policy) {
-    long begin = engine.options.ticker.getAsLong();
     Runnable requireUsable =
         () -> {
           pipeline.requireUsable();
           flushes.requireNotStuck();
         };
-    boolean hasRoom = account.awaitRoom(requireUsable, policy.longestWaitNanos());
-    if (policy.longestWaitNanos() > 0) {
-      throttle.delayedSince(begin);
-    }
-    if (!hasRoom) {
-      throw new WriteStallException(
-          "the memtables of the stores in the memory budget wait to be flushed",
-          CommitPipeline.RETRY);
-    }
+
+    stalls.await(
+        "the memtables of the stores in the memory budget wait to be flushed",
+        policy.longestWaitNanos(),
+        nanos -> account.awaitRoom(requireUsable, nanos));
   }
 
   /** Precedes each logged write, because a crash must not keep it and lose an earlier write. */
   private void flushUnlogged() {
     if (pipeline.hasUnloggedAfter(flushedSequence)) {
-      flushUsingReserve();
+      Runnable flush =
+          () ->
+              flush(timedWait ->
+                  stalls.await(
+                      "earlier writes of Durability.NONE wait to be flushed",
+                      Long.MAX_VALUE,
+                      timedWait));
+      runWithFallback(flush, flush);
     }
   }
 
   /** Waits until everything written before the call is in tables. */
   void flush() {
+    flush(timedWait -> {
+      boolean unused = timedWait.test(Long.MAX_VALUE);
+    });
+  }
+
+  /** Flushes, and leaves the waiting to a caller: see {@link WriteStalls#await}. */
+  private void flush(Consumer<LongPredicate> waiter) {
     flushes.endPause();
     long last = pipeline.freeze();
     Tree tree = engine.tree;
-    maintenance.await(
+    BooleanSupplier isFlushed =
         flushes.unlessStuck(
-            () -> tree.frozen().stream().noneMatch(table -> table.lastSequence() <= last)),
-        Long.MAX_VALUE);
+            () -> tree.frozen().stream().noneMatch(table -> table.lastSequence() <= last));
+    waiter.accept(nanos -> maintenance.await(isFlushed, nanos));
     flushedSequence = last;
   }
 
@@ -498,8 +512,8 @@ final class WriteSide implements AutoCloseable {
         tableBytesWritten.sum(),
         strategy.debtBytes(state.tables.version),
         maintenance.tasks(),
-        throttle.delayedWrites(),
-        throttle.delayedNanos(),
+        throttle.delayedWrites() + stalls.stalledWrites(),
+        throttle.delayedNanos() + stalls.stalledNanos(),
         compactions.corruption());
   }
 

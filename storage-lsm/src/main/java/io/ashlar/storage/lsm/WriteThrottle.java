@@ -159,14 +159,9 @@ final class WriteThrottle {
     long wait = reserve(now, (long) (bytes * delay), policy.longestWaitNanos());
     if (wait >= GRAIN_NANOS) {
       sleep(now + wait, delay);
-      delayedSince(now);
+      delayedNanos.add(nanoTime.getAsLong() - now);
+      delayedWrites.increment();
     }
-  }
-
-  /** Counts a write that has waited since the given time. */
-  void delayedSince(long beginNanos) {
-    delayedNanos.add(nanoTime.getAsLong() - beginNanos);
-    delayedWrites.increment();
   }
 
   /** Waits until the given time, or less if the pressure falls meanwhile. */

@@ -88,4 +88,21 @@ class ExpiryClockTest extends InMemoryStoreFixture {
       assertThat(store.stats().tableBytes()).as("the clock is right after all").isZero();
     }
   }
+
+  @Test
+  void updateKeepsTheExpiryOfALiveValue() {
+    try (LsmStore store = LsmStore.open(directory, options().build())) {
+      store.put(key(1), VALUE, Duration.ofSeconds(10));
+      now = now.plusSeconds(9);
+
+      store.update(key(1), old -> key(2));
+
+      assertThat(store.get(key(1))).isEqualTo(key(2));
+      now = now.plusSeconds(1);
+      assertThat(store.get(key(1))).isNull();
+      store.update(key(1), old -> key(3));
+      now = now.plusSeconds(30);
+      assertThat(store.get(key(1))).isEqualTo(key(3));
+    }
+  }
 }

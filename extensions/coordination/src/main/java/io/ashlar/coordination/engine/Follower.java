@@ -53,7 +53,10 @@ final class Follower<T> {
         outage.record(e);
         attempted.countDown();
       }
-      LockSupport.parkNanos(Workers.backoffNanos(failures));
+      Thread.interrupted(); // A listener may have left the flag set, which would prevent parking.
+      if (!isClosed) {
+        LockSupport.parkNanos(Workers.backoffNanos(failures));
+      }
     }
   }
 

@@ -93,7 +93,11 @@ final class CommitLock {
   /** The lock is unfair, so a loop that takes it again immediately would starve other threads. */
   void yieldToWaiters() {
     if (lock.hasQueuedThreads()) {
+      boolean interrupted = Thread.interrupted(); // An interrupted thread would not park.
       LockSupport.parkNanos(HAND_OVER_NANOS);
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 }

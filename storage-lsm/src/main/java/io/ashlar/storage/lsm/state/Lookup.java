@@ -52,6 +52,7 @@ public final class Lookup {
   private byte @Nullable [] value;
   private int valueOffset;
   private int valueLength;
+  private long expiryMillis;
 
   /** The number of tables that the filters have excluded. */
   private long spared;
@@ -93,6 +94,7 @@ public final class Lookup {
     head = order.head(key, 0, key.length);
     hash = KeyHash.of(key, 0, key.length);
     deletedAt = -1;
+    expiryMillis = Long.MAX_VALUE;
     value = null;
     if (!search() && !operands.isEmpty()) {
       merge(null);
@@ -262,10 +264,7 @@ public final class Lookup {
     }
     return switch (Trailer.kind(trailer)) {
       case Trailer.PUT -> hasValue(0);
-      case Trailer.PUT_UNTIL ->
-          clock.isOver(BatchFormat.longAt(found.value(), found.offset()))
-              ? hasNoValue()
-              : hasValue(Long.BYTES);
+      case Trailer.PUT_UNTIL -> hasValueUntil(BatchFormat.longAt(found.value(), found.offset()));
       case Trailer.MERGE -> {
         if (operands.isEmpty()) {
           operands = new ArrayList<>();
@@ -275,6 +274,16 @@ public final class Lookup {
       }
       default -> hasNoValue();
     };
+  }
+
+  private boolean hasValueUntil(long untilMillis) {
+    if (clock.isOver(untilMillis)) {
+      return hasNoValue();
+    }
+    if (operands.isEmpty()) { // Otherwise the key outlives this value.
+      expiryMillis = untilMillis;
+    }
+    return hasValue(Long.BYTES);
   }
 
   private boolean hasValue(int skip) {
@@ -330,5 +339,10 @@ public final class Lookup {
     return value == null
         ? null
         : ByteBuffer.wrap(value, valueOffset, valueLength).slice().asReadOnlyBuffer();
+  }
+
+  /** Returns when the key loses its value, or {@link Long#MAX_VALUE} if that never happens. */
+  public long expiryMillis() {
+    return expiryMillis;
   }
 }

@@ -76,8 +76,8 @@ public final class SequencePublisher {
    */
   public long ticket(long lastSequence) {
     long ticket = nextTicket;
-    for (int tries = 0; ticket - oldest.get() >= SLOTS; tries++) {
-      pause(tries);
+    if (ticket - oldest.get() >= SLOTS) {
+      awaitVisible(last.get(slot(ticket))); // The previous write in this slot.
     }
     nextTicket = ticket + 1;
     last.set(slot(ticket), lastSequence);
@@ -103,11 +103,21 @@ public final class SequencePublisher {
 
   /**
    * Waits until readers can see a sequence number. The wait is short, because writers hold no lock
-   * meanwhile.
+   * meanwhile. An interrupt does not end it, and the interrupt status is preserved.
    */
   public void awaitVisible(long sequence) {
-    for (int tries = 0; visible < sequence; tries++) {
-      pause(tries);
+    boolean interrupted = false;
+    try {
+      for (int tries = 0; visible < sequence; tries++) {
+        // An interrupted thread does not park. As a virtual thread, it would keep the carrier that
+        // the earlier writer needs.
+        interrupted |= Thread.interrupted();
+        pause(tries);
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

@@ -163,6 +163,14 @@ class LsmStoreModelTest {
     }
   }
 
+  private record Update(int key, int value) implements Step {
+    @Override
+    public void run(World world) {
+      world.store.update(keyOf(key), old -> valueOf(value, 7));
+      world.model.update(keyOf(key), valueOf(value, 7), world.now);
+    }
+  }
+
   private record Delete(int key) implements Step {
     @Override
     public void run(World world) {
@@ -401,6 +409,7 @@ class LsmStoreModelTest {
           .with(40, r -> new Put(r.nextInt(KEYS), r.nextInt(1000), r.nextInt(120)))
           .with(2, r -> new Put(r.nextInt(KEYS), r.nextInt(1000), 1000 + r.nextInt(9000)))
           .with(6, r -> new PutForAWhile(r.nextInt(KEYS), r.nextInt(1000), 1 + r.nextInt(50)))
+          .with(8, r -> new Update(r.nextInt(KEYS), r.nextInt(1000)))
           .with(12, r -> new Delete(r.nextInt(KEYS)))
           .with(3, r -> new DeleteRange(r.nextInt(KEYS), r.nextInt(KEYS)))
           .with(8, r -> new Merge(r.nextInt(KEYS), r.nextInt(1000)))

@@ -62,6 +62,13 @@ public final class StoreModel {
     held.put(key, new Held(value, until, null));
   }
 
+  /** Replaces a value, and keeps its expiry unless it has passed or operands outlive it. */
+  public void update(byte[] key, byte[] value, long now) {
+    Held old = held.get(key);
+    boolean expires = old != null && old.merged == null && old.until > now;
+    put(key, value, expires ? old.until : Long.MAX_VALUE);
+  }
+
   public void delete(byte[] key) {
     held.remove(key);
   }
