@@ -40,6 +40,11 @@
       <artifactId>ashlar-kafka-streams</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams</artifactId>
+      <version>${kafka.version}</version>
+    </dependency>
     <!-- The embedded broker. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
