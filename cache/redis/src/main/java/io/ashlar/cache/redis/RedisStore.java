@@ -150,7 +150,7 @@ public final class RedisStore extends RemoteStore {
    * @throws IllegalArgumentException if there is no address, or one is invalid
    */
   public static RedisStoreBuilder builder(String... uris) {
-    return new RedisStoreBuilder(Arrays.stream(uris).map(RedisURI::create).toList());
+    return new RedisStoreBuilder(Arrays.stream(uris).map(RedisStore::parseUri).toList());
   }
 
   /**
@@ -342,5 +342,15 @@ public final class RedisStore extends RemoteStore {
     Thread thread = new Thread(null, task, "redis-heartbeat", 0, false);
     thread.setDaemon(true);
     return thread;
+  }
+
+  /** The parser's exception quotes the address with its password, so it must not be the cause. */
+  private static RedisURI parseUri(String uri) {
+    try {
+      return RedisURI.create(uri);
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      throw new IllegalArgumentException(
+          "an address must have the form redis://[user:password@]host[:port][/database], with special characters percent-encoded");
+    }
   }
 }

@@ -92,7 +92,7 @@ record RedisSettings(
     }
     RedisURI server =
         url != null
-            ? RedisURI.create(url)
+            ? parseUri(url)
             : withLogin(
                 RedisURI.Builder.redis(host, port).withDatabase(database), username, password);
     server.setSsl(server.isSsl() || ssl.isEnabled());
@@ -111,6 +111,16 @@ record RedisSettings(
         : cluster.nodes.stream()
             .map(node -> parse(node).withAuthentication(server).withSsl(server).build())
             .toList();
+  }
+
+  /** The parser's exception quotes the address with its password, so it must not be the cause. */
+  private static RedisURI parseUri(String uri) {
+    try {
+      return RedisURI.create(uri);
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      throw new IllegalArgumentException(
+          "url must have the form redis://[user:password@]host[:port][/database], with special characters percent-encoded");
+    }
   }
 
   private static RedisURI.Builder parse(String node) {

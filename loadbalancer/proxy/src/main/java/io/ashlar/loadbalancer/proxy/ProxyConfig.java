@@ -72,7 +72,7 @@ public final class ProxyConfig {
    */
   public static ProxyConfig parse(String name, String yaml, Map<String, String> variables) {
     try {
-      return new ProxyConfig(Settings.parse(name, yaml, variables));
+      return new ProxyConfig(Settings.parse(yaml, variables));
     } catch (IllegalArgumentException e) {
       throw new ProxyConfigException(name + ": " + e.getMessage(), e);
     }

@@ -89,7 +89,7 @@ final class WarmUp {
           routes: [{path: /a, cluster: a}, {cluster: a}]
           """
               .formatted(transport.name(), server.getLocalPort());
-      Settings settings = Settings.parse("warm-up", yaml, Map.of());
+      Settings settings = Settings.parse(yaml, Map.of());
       Engine engine = new Engine(group, settings, AccessLog.open(null), System::nanoTime);
       try {
         MetricsPage unused =

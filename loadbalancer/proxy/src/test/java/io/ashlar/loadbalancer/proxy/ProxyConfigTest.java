@@ -94,7 +94,7 @@ class ProxyConfigTest {
           listen: [{address: '127.0.0.1:0', redirectToHttps: true}] | | | needs a listener with certificates
           listen: [{address: '127.0.0.1:0', proxyProtocol: true}] | | | needs trustedProxies
           listen: ['127.0.0.1:81', '127.0.0.1:81'] | | | listed twice
-          listen: {address: '127.0.0.1:0', certificates: {certificate: no.pem, key: no.key}} | | | no.pem
+          listen: {address: '127.0.0.1:0', certificates: {certificate: no.pem, key: no.key}} | | | certificate at line 1, column 62: the value is not the path of a readable file
           | check: health | | begins with a slash
           | check: /is alive | | has no spaces
           | check: {path: tcp, host: a} | | no host and no status
@@ -104,7 +104,7 @@ class ProxyConfigTest {
           | key: client | | ignores keys
           | protocol: https | | not http1 or http2
           | tls: on | | not true, false or a map
-          | tls: {ca: no.pem} | | no.pem
+          | tls: {ca: no.pem} | | tls.ca at line 2
           | ejection: {failureRate: 0} | | clusters.a.ejection
           | source: registry | | either endpoints or a source
           | | {host: 'shop.example:8080', cluster: a} | without scheme and port
@@ -122,8 +122,8 @@ class ProxyConfigTest {
           | | {respond: 200, retries: 1} | no effect
           | | {respond: {status: 204, body: a}} | has no body
           | | {redirect: {to: /a, status: 304}} | is not 301
-          | | {redirect: 'https://$host/'} | $host is not a placeholder
-          | | {redirect: 'https://a{uri}'} | {uri} is not a placeholder
+          | | {redirect: 'https://$host/'} | a variable of nginx
+          | | {redirect: 'https://a{uri}'} | an unknown placeholder
           | | {cluster: a, requestHeaders: {set: {Host: a}}} | use rewriteHost
           | | {cluster: a, responseHeaders: {remove: Content-Length}} | managed by the proxy
           """)
@@ -145,25 +145,27 @@ class ProxyConfigTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "timeout: 2m | timeout: 2w | lb: timeout: 2w is not a duration",
-        "timeout: 2m | timeot: 2m | lb: timeot is unknown, there are [accessLog, admin",
-        "timeout: 2m | transport: fast | lb: transport: transport fast is not auto or nio",
-        "timeout: 2m | threads: many | lb: threads: many is not a number",
+        "timeout: 2m | timeout: 2w | lb: timeout at line 2, column 10: the value is not a duration",
+        "timeout: 2m | timeot: 2m | lb: the file has an unknown option at line 2, column 1; there are [accessLog, admin",
+        "timeout: 2m | transport: fast | lb: transport at line 2, column 12: the value is not auto or nio",
+        "timeout: 2m | threads: many | lb: threads at line 2, column 10: the value is not a number",
         "timeout: 2m | timeout: [1] | lb: timeout is not a single value",
-        "timeout: 2m | trustedProxies: [10.0.0.0/33] | trustedProxies: 10.0.0.0/33 is not an IP",
-        "timeout: 2m | trustedProxies: [front] | lb: trustedProxies: front is not an IP address",
-        "127.0.0.1:8080 | 8080 | lb: listen[0].address: 8080 is not host:port",
-        "127.0.0.1:9001 | 10.0.0.300:1 | clusters.shop.endpoints: 10.0.0.300:1 is not host:port",
-        "weight=3 | weight=x | clusters.shop.endpoints: x is not a number",
+        "timeout: 2m | trustedProxies: [10.0.0.0/33] | trustedProxies at line 2, column 18: the value is not an IP",
+        "timeout: 2m | trustedProxies: [front] | lb: trustedProxies at line 2, column 18: the value is not an IP address",
+        "127.0.0.1:8080 | 8080 | lb: listen[0].address at line 1, column 9: the value is not host:port",
+        "127.0.0.1:9001 | 10.0.0.300:1 | clusters.shop.endpoints at line 5, column 17: the value is not host:port",
+        "weight=3 | weight=x | clusters.shop.endpoints at line 5, column 35: the value is not a number",
         "endpoints: | policy: best, endpoints: | lb: ",
         "[::1]:9002 | 127.0.0.1:9001 | endpoints: 127.0.0.1:9001 is listed twice",
-        "endpoints: | servers: | lb: clusters.shop.servers is unknown",
+        "endpoints: | servers: | lb: clusters.shop has an unknown option at line 5, column 5",
         "- cluster: shop | - path: / | lb: routes[0] needs exactly one of",
-        "- cluster: shop | - cluster: stop | there is no cluster stop, only [shop]",
-        "- cluster: shop | - {cluster: shop, path: a} | routes[0].path: a does not begin with a slash",
+        "- cluster: shop | - cluster: stop | there is no such cluster, only [shop]",
+        "- cluster: shop | - {cluster: shop, path: a} | routes[0].path at line 7, column 27: the value does not begin with a slash",
         "- cluster: shop | [] | lb: routes is not a list with at least one item",
-        "routes: | routes: { | lb: ",
-        "  shop: | '  a b:' | lb: clusters: a b is not a name",
+        "routes: | routes: { | lb: line 7, column 3: expected the node content",
+        "timeout: 2m | timeout: [2m | expected ',' or ']', in the part that begins at line 2, column 10",
+        "timeout: 2m | listen: none | lb: line 2, column 1: found duplicate key",
+        "  shop: | '  a b:' | lb: clusters at line 4, column 5: a name may have only",
       })
   void namesTheOptionInErrors(String text, String replacement, String message) {
     assertThat(VALID).contains(text);
@@ -180,7 +182,8 @@ class ProxyConfigTest {
     assertThatExceptionOfType(ProxyConfigException.class)
         .isThrownBy(
             () -> ProxyConfig.parse("lb", VALID.replace("  shop:\n", "  shop:\n    key: x\n")))
-        .withMessage("lb: clusters.shop.key: key x is not none, client, path or header NAME");
+        .withMessage(
+            "lb: clusters.shop.key at line 5, column 10: the value is not none, client, path or header NAME");
     assertThatExceptionOfType(ProxyConfigException.class)
         .isThrownBy(() -> ProxyConfig.load(Path.of("nothing.yaml")))
         .withMessageStartingWith("nothing.yaml cannot be read");

@@ -96,7 +96,7 @@ class ReloadTest {
 
       assertThatExceptionOfType(ProxyConfigException.class)
           .isThrownBy(() -> proxy.reload(next))
-          .withMessage("accessLog needs a restart to change from none to /tmp/other.log");
+          .withMessage("accessLog needs a restart to change from none");
 
       assertThat(client.get("/").response()).isEqualTo(BackEnd.RESPONSE);
       assertThat(metrics(proxy)).contains("reloads_total{result=\"rejected\"} 1");

@@ -71,9 +71,7 @@ public final class Clusters {
         throw new IllegalArgumentException(
             "clusters."
                 + name
-                + ".source: "
-                + config.source()
-                + " was not passed to ReverseProxy.start, only "
+                + ".source was not passed to ReverseProxy.start, only "
                 + feeds.keySet());
       }
     });

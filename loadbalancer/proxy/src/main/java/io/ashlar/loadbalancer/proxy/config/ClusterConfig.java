@@ -103,6 +103,9 @@ public record ClusterConfig(
 
   /** Tries the policy, because some fail only when a balancer creates them. */
   private static PolicyFactory policy(String name) {
+    if (!Policies.names().contains(name)) {
+      throw new IllegalArgumentException("there is no such policy, only " + Policies.names());
+    }
     PolicyFactory policy = Policies.named(name);
     try {
       LoadBalancer.builder()
@@ -128,7 +131,7 @@ public record ClusterConfig(
     String[] words = text.strip().split("\\s+", -1);
     Endpoint endpoint = new Endpoint(text, Values.address(words[0]), 1, "", 0, Map.of());
     if (endpoint.address().getPort() == 0) {
-      throw new IllegalArgumentException(text + " has the port 0");
+      throw new IllegalArgumentException("the value has the port 0");
     }
     boolean isDrained = false;
     for (String word : List.of(words).subList(1, words.length)) {
@@ -139,7 +142,7 @@ public record ClusterConfig(
       } else if (word.equals("drain")) {
         isDrained = true;
       } else {
-        throw new IllegalArgumentException(word + " is not weight=N, backup or drain");
+        throw new IllegalArgumentException("only weight=N, backup or drain may follow the address");
       }
     }
     return new Endpoint(

@@ -30,7 +30,7 @@ public final class ConfigDiff {
       }
       if (NEEDS_RESTART.matcher(option).matches()) {
         throw new IllegalArgumentException(
-            option + " needs a restart to change from " + shown(before) + " to " + shown(after));
+            option + " needs a restart to change from " + shown(before));
       }
       if (option.startsWith("routes")) {
         changes.add("routes have changed");

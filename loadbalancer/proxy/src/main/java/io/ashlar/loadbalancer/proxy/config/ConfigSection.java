@@ -14,7 +14,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A map of the configuration file with typed access. Its errors name the option. */
+/**
+ * A map of the configuration file with typed access.
+ *
+ * <p>An error names the option or the line, but never quotes a key or a value that is invalid. A
+ * typo can move a secret into any place, and errors appear in the log and on the status page. The
+ * parsers of values follow the same rule.
+ */
 final class ConfigSection {
   private static final Pattern VARIABLE =
       Pattern.compile("\\$(\\$)(?=\\{)|\\$\\{(\\w+)(?::-([^}]*))?}|\\$\\{");
@@ -60,11 +66,16 @@ final class ConfigSection {
         known.add(rest);
       }
     }
-    for (String key : values.keySet()) {
-      if (!known.contains(key)) {
-        throw new IllegalArgumentException(path + key + " is unknown, there are " + known);
+    for (Object key : map.keySet()) {
+      if (!known.contains(String.valueOf(key))) {
+        throw new IllegalArgumentException(
+            name() + " has an unknown option" + placeOf(key) + "; there are " + known);
       }
     }
+  }
+
+  private static String placeOf(@Nullable Object node) {
+    return node instanceof YamlReader.Scalar scalar ? " at " + scalar.place() : "";
   }
 
   String name() {
@@ -95,7 +106,12 @@ final class ConfigSection {
   }
 
   boolean is(String key, String word) {
-    return value(key) instanceof String text && expand(key, text).equals(word);
+    return isScalar(value(key)) && scalar(key, value(key)).equals(word);
+  }
+
+  /** A value from the file has a place, whereas a default is a plain string. */
+  private static boolean isScalar(@Nullable Object value) {
+    return value instanceof YamlReader.Scalar || value instanceof String;
   }
 
   boolean isNone(String key) {
@@ -141,17 +157,16 @@ final class ConfigSection {
   }
 
   private String scalar(String key, @Nullable Object value) {
-    if (value == null || value instanceof Map || value instanceof List) {
+    if (!isScalar(value)) {
       throw new IllegalArgumentException(path + key + " is not a single value");
     }
-    return expand(key, value.toString());
+    return expand(key, String.valueOf(value));
   }
 
   /** Converts a value and adds the option's name to errors. */
   <T> T parsed(String key, Function<String, T> parser) {
-    String text = scalar(key, value(key));
-    read.put(path + key, List.of(text));
-    return converted(key, text, parser);
+    read.put(path + key, List.of(scalar(key, value(key))));
+    return converted(key, value(key), parser);
   }
 
   /** Converts a value, or returns null if it is {@code none}. */
@@ -159,11 +174,12 @@ final class ConfigSection {
     return isNone(key) ? null : parsed(key, parser);
   }
 
-  private <T> T converted(String key, String text, Function<String, T> parser) {
+  private <T> T converted(String key, @Nullable Object node, Function<String, T> parser) {
+    String text = scalar(key, node);
     try {
       return parser.apply(text);
     } catch (IllegalArgumentException e) {
-      throw error(key, e.getMessage());
+      throw error(key + placeOf(node), e.getMessage());
     }
   }
 
@@ -178,7 +194,7 @@ final class ConfigSection {
   <T> List<T> list(String key, Function<String, T> parser) {
     List<String> texts = items(key).stream().map(item -> scalar(key, item)).toList();
     read.put(path + key, texts);
-    return texts.stream().map(text -> converted(key, text, parser)).toList();
+    return items(key).stream().map(item -> converted(key, item, parser)).toList();
   }
 
   private List<?> items(String key) {
@@ -199,11 +215,8 @@ final class ConfigSection {
     Map<String, T> map = new LinkedHashMap<>();
     entries(key)
         .forEach((name, item) -> {
-          String text = scalar(key + "." + name, item);
-          read.put(path + key + "." + name, List.of(text));
-          map.put(
-              converted(key, String.valueOf(name), names),
-              converted(key + "." + name, text, parser));
+          read.put(path + key + "." + name, List.of(scalar(key + placeOf(name), item)));
+          map.put(converted(key, name, names), converted(key, item, parser));
         });
     return Collections.unmodifiableMap(map);
   }
@@ -232,7 +245,7 @@ final class ConfigSection {
         return null;
       }
       if (shorthand == null && !text.equals("true")) {
-        throw error(key, text + " is not true, false or a map");
+        throw error(key, "the value is not true, false or a map");
       }
       value = shorthand == null ? Map.of() : Map.of(shorthand, value);
     }
@@ -270,14 +283,19 @@ final class ConfigSection {
         .forEach((name, item) -> {
           String text = String.valueOf(name);
           if (!text.matches("[\\w.-]+")) {
-            throw error(key, text + " is not a name");
+            throw error(
+                key + placeOf(name),
+                "a name may have only letters, digits, dots, hyphens and underscores");
+          }
+          if (!(item instanceof Map)) {
+            throw error(key + placeOf(name), "the name is not followed by a map");
           }
           sections.put(
               text,
               new ConfigSection(
                   path + key + "." + text + ".",
                   pattern + key + ".NAME.",
-                  item == null ? "" : item,
+                  item,
                   environment,
                   read));
         });

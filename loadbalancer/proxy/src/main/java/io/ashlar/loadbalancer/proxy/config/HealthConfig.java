@@ -72,7 +72,7 @@ public record HealthConfig(@Nullable Check check, @Nullable Ejection ejection, F
             text -> {
               if (!text.matches("tcp|/[!-~&&[^#]]*")) {
                 throw new IllegalArgumentException(
-                    text + " is not tcp, or a path that begins with a slash and has no spaces");
+                    "the value is not tcp, or a path that begins with a slash and has no spaces");
               }
               return text;
             });

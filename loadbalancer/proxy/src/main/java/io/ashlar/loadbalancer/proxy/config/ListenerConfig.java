@@ -58,8 +58,8 @@ public record ListenerConfig(
   }
 
   private static TlsContext certificate(ConfigSection section) {
-    Path chain = section.parsed("certificate", Path::of);
-    Tls files = Tls.ofIdentity(chain, section.parsed("key", Path::of));
+    Path chain = section.parsed("certificate", Values::readableFile);
+    Tls files = Tls.ofIdentity(chain, section.parsed("key", Values::readableFile));
     return section.validated(() -> Values.tls(files));
   }
 

@@ -128,25 +128,23 @@ final class RouteParser {
     String host = text.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
     if (!HOST.matcher(host).matches()) {
       throw new IllegalArgumentException(
-          text
-              + " is not an ASCII name such as shop.example or *.example, without scheme and port; omit the option to match all hosts");
+          "the value is not an ASCII name such as shop.example or *.example, without scheme and port; omit the option to match all hosts");
     }
     return host;
   }
 
   private static String path(String text) {
     if (!text.startsWith("/")) {
-      throw new IllegalArgumentException(text + " does not begin with a slash");
+      throw new IllegalArgumentException("the value does not begin with a slash");
     }
     if (!text.matches("[^*?#;{}^$|\\p{Cntrl}]*") || text.contains("/:")) {
       throw new IllegalArgumentException(
-          text
-              + " is not a plain path; /api already matches all paths below it, and special characters must be percent-encoded");
+          "the value is not a plain path; /api already matches all paths below it, and special characters must be percent-encoded");
     }
     try {
       RequestTarget.check("GET", text);
     } catch (MalformedMessageException e) {
-      throw new IllegalArgumentException(text + " can never match: " + e.getMessage(), e);
+      throw new IllegalArgumentException("the value can never match: " + e.getMessage(), e);
     }
     return RequestTarget.normalPath(bytes(text));
   }
@@ -175,8 +173,7 @@ final class RouteParser {
     UnaryOperator<String> known =
         name -> {
           if (!clusters.contains(name)) {
-            throw new IllegalArgumentException(
-                "there is no cluster " + name + ", only " + clusters);
+            throw new IllegalArgumentException("there is no such cluster, only " + clusters);
           }
           return name;
         };
@@ -199,7 +196,7 @@ final class RouteParser {
             "contentType",
             text -> {
               if (!text.matches("[ -~]+")) {
-                throw new IllegalArgumentException(text + " is not a media type");
+                throw new IllegalArgumentException("the value is not a media type");
               }
               return text;
             });

@@ -21,7 +21,7 @@ public record ServerProtocol(boolean http2, @Nullable TlsContext tls, @Nullable 
             text -> {
               if (!text.equals("http1") && !text.equals("http2")) {
                 throw new IllegalArgumentException(
-                    text + " is not http1 or http2; TLS is the option tls");
+                    "the value is not http1 or http2; TLS is the option tls");
               }
               return text.equals("http2");
             });
@@ -29,11 +29,11 @@ public record ServerProtocol(boolean http2, @Nullable TlsContext tls, @Nullable 
     if (tls == null) {
       return new ServerProtocol(http2, null, null);
     }
-    Path authorities = tls.optional("ca", Path::of);
+    Path authorities = tls.optional("ca", Values::readableFile);
     Tls options = authorities == null ? Tls.ofDefaults() : Tls.ofDefaults().withTrust(authorities);
     return new ServerProtocol(
         http2,
         tls.validated(() -> Values.tls(options)),
-        tls.optional("serverName", name -> new SNIHostName(name).getAsciiName()));
+        tls.optional("serverName", name -> new SNIHostName(Values.authority(name)).getAsciiName()));
   }
 }

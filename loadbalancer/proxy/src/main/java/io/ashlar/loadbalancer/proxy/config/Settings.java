@@ -7,7 +7,6 @@ import io.ashlar.loadbalancer.proxy.route.TrustedProxies;
 import io.ashlar.resilience.limiter.Limit;
 import io.netty.util.internal.PlatformDependent;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -16,11 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.nodes.Tag;
-import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
 /**
  * A validated configuration, with options named as in the file. Everything that can fail is done
@@ -45,7 +39,6 @@ public record Settings(
     Map<String, ClusterConfig> clusters,
     List<Route> routes,
     Map<String, List<String>> values) {
-  private static final int MAX_CHARACTERS = 1 << 20;
   private static final int MAX_THREADS = 1_024;
 
   /** The time limits of clients. */
@@ -66,25 +59,9 @@ public record Settings(
    *
    * @throws IllegalArgumentException if it has an error
    */
-  public static Settings parse(String name, String yaml, Map<String, String> environment) {
+  public static Settings parse(String yaml, Map<String, String> environment) {
     requireNetty();
-    // Scalars stay strings, because 1.10 in a header is not the number 1.1.
-    LoadSettings options =
-        LoadSettings.builder()
-            .setSchema(new FailsafeSchema())
-            .setTagConstructors(Map.of(Tag.NULL, node -> ""))
-            .setLabel(name)
-            .setCodePointLimit(MAX_CHARACTERS)
-            .setMaxAliasesForCollections(0)
-            .build();
-    try {
-      Object file = new Load(options).loadFromString(yaml);
-      return parse(ConfigSection.ofFile(file == null ? "" : file, environment));
-    } catch (YamlEngineException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    } catch (StackOverflowError e) {
-      throw new IllegalArgumentException("the file is nested too deeply", e);
-    }
+    return parse(ConfigSection.ofFile(YamlReader.read(yaml), environment));
   }
 
   private static void requireNetty() {
@@ -128,7 +105,7 @@ public record Settings(
         file.number("threads", 0, MAX_THREADS),
         file.parsed("transport", Transport::parse),
         file.parsed("warmUp", Values::duration),
-        file.optional("accessLog", text -> Path.of(text).toString()),
+        file.optional("accessLog", text -> Values.path(text).toString()),
         file.isNone("traceSampling") ? -1 : file.parsed("traceSampling", Values::share),
         timeouts,
         limits,
@@ -148,7 +125,7 @@ public record Settings(
         Math.min(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
     long bytes = text.equals("auto") ? available / 4 : Values.size(text);
     if (bytes < 1 << 20) {
-      throw new IllegalArgumentException(text + " is less than 1MiB");
+      throw new IllegalArgumentException("the value is less than 1MiB");
     }
     return bytes;
   }

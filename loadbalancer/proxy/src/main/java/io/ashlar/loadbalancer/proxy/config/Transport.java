@@ -31,7 +31,7 @@ public record Transport(
     return switch (name) {
       case "nio" -> nio();
       case "auto" -> hasEpoll() ? epoll() : nio();
-      default -> throw new IllegalArgumentException("transport " + name + " is not auto or nio");
+      default -> throw new IllegalArgumentException("the value is not auto or nio");
     };
   }
 

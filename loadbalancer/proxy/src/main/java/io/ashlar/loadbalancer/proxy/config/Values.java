@@ -9,6 +9,9 @@ import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
@@ -17,7 +20,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Parsers for the values of options. Each error names the value and the accepted forms. */
+/**
+ * Parsers for the values of options. Each error names the accepted forms, but not the value, which
+ * could be a misplaced secret.
+ */
 final class Values {
   /** Stands for a timeout of {@code none}. Deadlines can add it without an overflow. */
   static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
@@ -38,7 +44,7 @@ final class Values {
 
   static int number(String text, int min, int max) {
     if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < min || Integer.parseInt(text) > max) {
-      throw new IllegalArgumentException(text + " is not a number from " + min + " to " + max);
+      throw new IllegalArgumentException("the value is not a number from " + min + " to " + max);
     }
     return Integer.parseInt(text);
   }
@@ -50,14 +56,14 @@ final class Values {
 
   static boolean flag(String text) {
     if (!text.equals("true") && !text.equals("false")) {
-      throw new IllegalArgumentException(text + " is not true or false");
+      throw new IllegalArgumentException("the value is not true or false");
     }
     return text.equals("true");
   }
 
   static double share(String text) {
     if (!text.matches("[01]|\\d?\\.\\d+") || Double.parseDouble(text) > 1) {
-      throw new IllegalArgumentException(text + " is not a share from 0 to 1");
+      throw new IllegalArgumentException("the value is not a share from 0 to 1");
     }
     return Double.parseDouble(text);
   }
@@ -65,11 +71,12 @@ final class Values {
   static Duration duration(String text) {
     Matcher parts = DURATION.matcher(text);
     if (!parts.matches()) {
-      throw new IllegalArgumentException(text + " is not a duration such as 500ms, 30s, 2m or 1h");
+      throw new IllegalArgumentException(
+          "the value is not a duration such as 500ms, 30s, 2m or 1h");
     }
     Duration duration = unit(parts.group(2)).multipliedBy(Long.parseLong(parts.group(1)));
     if (duration.compareTo(MAX_DURATION) > 0) {
-      throw new IllegalArgumentException(text + " exceeds the maximum of 365d");
+      throw new IllegalArgumentException("the value exceeds the maximum of 365d");
     }
     return duration;
   }
@@ -87,7 +94,7 @@ final class Values {
   static Duration positiveDuration(String text) {
     Duration duration = duration(text);
     if (duration.isZero()) {
-      throw new IllegalArgumentException(text + " is not above 0");
+      throw new IllegalArgumentException("the value is not above 0");
     }
     return duration;
   }
@@ -98,7 +105,7 @@ final class Values {
       return FOREVER_NANOS;
     }
     if (text.matches("0+[a-z]*")) {
-      throw new IllegalArgumentException(text + " is not above 0; write none for no time limit");
+      throw new IllegalArgumentException("the value is not above 0; write none for no time limit");
     }
     return duration(text).toNanos();
   }
@@ -111,7 +118,7 @@ final class Values {
     Matcher parts = SIZE.matcher(text);
     if (!parts.matches() || Long.parseLong(parts.group(1)) == 0) {
       throw new IllegalArgumentException(
-          text + " is not none or a positive size such as 512KiB or 10MiB");
+          "the value is not none or a positive size such as 512KiB or 10MiB");
     }
     int power =
         parts.group(2) == null ? 0 : "kmg".indexOf(parts.group(2).toLowerCase(Locale.ROOT)) + 1;
@@ -123,7 +130,7 @@ final class Values {
   static Limit rate(String text) {
     Matcher parts = RATE.matcher(text);
     if (!parts.matches()) {
-      throw new IllegalArgumentException(text + " is not a rate such as 10/s or 100/m burst=20");
+      throw new IllegalArgumentException("the value is not a rate such as 10/s or 100/m burst=20");
     }
     long permits = Long.parseLong(parts.group(1));
     Limit limit =
@@ -147,7 +154,7 @@ final class Values {
         return IntStream.rangeClosed(first, last).boxed().collect(Collectors.toUnmodifiableSet());
       }
     }
-    throw new IllegalArgumentException(text + " is not a status such as 200, 200-299 or 2xx");
+    throw new IllegalArgumentException("the value is not a status such as 200, 200-299 or 2xx");
   }
 
   /** Parses {@code host:port} without resolving the host. */
@@ -159,7 +166,7 @@ final class Values {
         return InetSocketAddress.createUnresolved(host, Integer.parseInt(parts.group(3)));
       }
     }
-    throw new IllegalArgumentException(text + " is not host:port");
+    throw new IllegalArgumentException("the value is not host:port");
   }
 
   /** Parses and resolves an address of this machine. */
@@ -167,23 +174,43 @@ final class Values {
     InetSocketAddress parsed = address(text);
     InetSocketAddress address = new InetSocketAddress(parsed.getHostString(), parsed.getPort());
     if (address.isUnresolved()) {
-      throw new IllegalArgumentException("unknown host " + parsed.getHostString());
+      throw new IllegalArgumentException("the host is unknown");
     }
     return address;
   }
 
   static String authority(String text) {
     if (!HeadParser.isAuthority(text)) {
-      throw new IllegalArgumentException(text + " is not a host with an optional port");
+      throw new IllegalArgumentException("the value is not a host with an optional port");
     }
     return text;
   }
 
   static String token(String text) {
     if (!HeadParser.isToken(text)) {
-      throw new IllegalArgumentException(text + " is not a valid name");
+      throw new IllegalArgumentException("the value is not a valid name");
     }
     return text;
+  }
+
+  static Path path(String text) {
+    try {
+      return Path.of(text);
+    } catch (InvalidPathException e) {
+      throw new IllegalArgumentException("the value is not a path: " + e.getReason());
+    }
+  }
+
+  /**
+   * Parses the path of an existing file. Later errors may quote it, because it cannot be a pasted
+   * key.
+   */
+  static Path readableFile(String text) {
+    Path file = path(text);
+    if (!Files.isReadable(file)) {
+      throw new IllegalArgumentException("the value is not the path of a readable file");
+    }
+    return file;
   }
 
   static String secret(String text) {

@@ -26,7 +26,7 @@ public record AddressRange(InetAddress network, int bits) {
       }
     }
     throw new IllegalArgumentException(
-        text + " is not an IP address or a range such as 10.0.0.0/8");
+        "the value is not an IP address or a range such as 10.0.0.0/8");
   }
 
   /** Returns an IP address, or null if the string is not one. Host names are not resolved. */

@@ -27,8 +27,7 @@ public record RequestKey(Source source, String header) {
       default -> {
         String header = text.startsWith("header ") ? text.substring(7).strip() : "";
         if (!HeadParser.isToken(header)) {
-          throw new IllegalArgumentException(
-              "key " + text + " is not none, client, path or header NAME");
+          throw new IllegalArgumentException("the value is not none, client, path or header NAME");
         }
         yield new RequestKey(Source.HEADER, header);
       }

@@ -44,16 +44,15 @@ public final class Template {
     if (text.chars().anyMatch(c -> c < ' ' || c == 127)) {
       throw new IllegalArgumentException("the value contains a control character");
     }
-    Matcher foreign = NGINX_VARIABLE.matcher(text);
-    if (foreign.find()) {
-      throw unknown(foreign.group());
+    if (NGINX_VARIABLE.matcher(text).find()) {
+      throw unknown("a variable of nginx");
     }
     Matcher placeholder = PLACEHOLDER.matcher(text);
     int end = 0;
     while (placeholder.find()) {
       Function<Values, String> value = KNOWN.get(placeholder.group(1));
       if (value == null) {
-        throw unknown(placeholder.group());
+        throw unknown("an unknown placeholder");
       }
       addLiteral(text.substring(end, placeholder.start()));
       parts.add(value);
@@ -62,10 +61,11 @@ public final class Template {
     addLiteral(text.substring(end));
   }
 
-  private static IllegalArgumentException unknown(String placeholder) {
+  private static IllegalArgumentException unknown(String problem) {
     return new IllegalArgumentException(
-        placeholder
-            + " is not a placeholder; use {client}, {scheme}, {host}, {target} or {requestId}");
+        "the value contains "
+            + problem
+            + "; use {client}, {scheme}, {host}, {target} or {requestId}");
   }
 
   private void addLiteral(String text) {
