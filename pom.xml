@@ -405,12 +405,11 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- What every module has: annotations for nulls and locks that only the compiler needs, and the tests' tools. -->
+  <!-- What every module has: annotations for nulls and locks, and the tests' tools. Kotlin users need JSpecify to compile. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>com.google.errorprone</groupId>

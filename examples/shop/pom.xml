@@ -213,11 +213,6 @@
       <artifactId>logback-classic</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <dependency>
-      <!-- Spring reads these annotations at run time. -->
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
 
     <!-- The launcher's servers and its certificate. A deployment would leave them out. -->
     <dependency>

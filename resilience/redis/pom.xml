@@ -26,6 +26,15 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <!-- Declared before Lettuce, so that users get the Netty that we test rather than its older one. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-resolver-dns</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
     </dependency>

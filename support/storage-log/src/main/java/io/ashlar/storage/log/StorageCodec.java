@@ -67,7 +67,8 @@ public interface StorageCodec<T> {
    * components, but <b>must not reorder them</b>, add or remove one, or change a type, once keys
    * are stored. Decoding throws an {@link IllegalArgumentException} if the types do not match.
    *
-   * @param type the record. In a named module, its package must be open
+   * @param type the record. A Kotlin data class needs {@code @JvmRecord}. In a named module, its
+   *     package must be open
    * @param <R> the type of the keys
    * @return the codec
    * @throws IllegalArgumentException if a component has another type. The message names it
