@@ -2,6 +2,7 @@ package io.ashlar.raft.snapshot;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.file.StoreDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -54,7 +55,7 @@ public final class SnapshotStore {
     this.directory = directory;
     try {
       if (!Files.isDirectory(directory)) {
-        forceName(Files.createDirectories(directory));
+        forceName(Files.createDirectories(directory, StoreDirectory.ownerOnly(directory)));
       }
     } catch (IOException e) {
       throw new StorageException("cannot create " + directory, e);

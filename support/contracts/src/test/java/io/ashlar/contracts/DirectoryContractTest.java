@@ -22,11 +22,15 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Scanner;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -149,6 +153,30 @@ class DirectoryContractTest {
     int replies = secondProcess.acknowledged().size();
     secondProcess.send(user + " " + home);
     return secondProcess.awaitAcknowledged(replies + 1).get(replies);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void createdDirectoriesArePrivateAndAnExistingOneKeepsItsMode(User user) throws IOException {
+    Set<PosixFilePermission> shared = PosixFilePermissions.fromString("rwxr-x---");
+    Path existing =
+        Files.setPosixFilePermissions(Files.createDirectory(home.resolve("existing")), shared);
+
+    for (Path directory : List.of(existing, home.resolve("new/data"))) {
+      try (Opened store = open(user, directory)) {
+        store.write.run();
+      }
+    }
+
+    assertThat(Files.getPosixFilePermissions(existing)).isEqualTo(shared);
+    try (Stream<Path> paths =
+        Stream.concat(Files.list(existing), Files.walk(home.resolve("new"), 2))) {
+      for (Path created : paths.filter(Files::isDirectory).toList()) {
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(created)))
+            .as("%s", created)
+            .isEqualTo("rwx------");
+      }
+    }
   }
 
   @ParameterizedTest

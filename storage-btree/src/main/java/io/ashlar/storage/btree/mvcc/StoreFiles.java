@@ -84,7 +84,7 @@ final class StoreFiles {
     try {
       Path marker = target.resolve(UNFINISHED_BACKUP);
       if (!StoreDirectory.exists(target.resolve(PAGES)) && !StoreDirectory.exists(marker)) {
-        Files.createDirectories(target);
+        Files.createDirectories(target, StoreDirectory.ownerOnly(target));
         Files.createFile(marker);
       }
     } catch (IOException | StorageException e) {

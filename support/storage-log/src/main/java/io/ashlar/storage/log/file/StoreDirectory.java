@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -119,6 +121,18 @@ public final class StoreDirectory implements AutoCloseable {
         : readOnly(directory);
   }
 
+  /**
+   * Returns the attributes with which every data directory is created, so that other users of the
+   * machine cannot read its files. There are none on a file system without POSIX permissions.
+   */
+  public static FileAttribute<?>[] ownerOnly(Path directory) {
+    FileAttribute<?> mode =
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+    return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
+        ? new FileAttribute<?>[] {mode}
+        : new FileAttribute<?>[0];
+  }
+
   /** Also fsyncs the name of a directory that exists: its creator may not have done so. */
   private static void create(Path directory) {
     Path parent = directory.getParent();
@@ -129,7 +143,7 @@ public final class StoreDirectory implements AutoCloseable {
     if (found == null || !found.isDirectory()) {
       create(parent);
       try {
-        Files.createDirectory(directory);
+        Files.createDirectory(directory, ownerOnly(directory));
       } catch (IOException e) {
         if (!Files.isDirectory(directory)) {
           throw new StorageException("cannot create the directory " + directory, e);
