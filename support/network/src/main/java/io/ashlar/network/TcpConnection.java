@@ -3,6 +3,7 @@ package io.ashlar.network;
 import io.ashlar.network.buffer.UnreadBytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -25,6 +26,7 @@ import java.security.cert.CertificateExpiredException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -100,6 +102,11 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
   /** Whether the last bytes went into the handler's own buffer, so that the next ones may, too. */
   private boolean peeking;
+
+  /**
+   * The steps of the TLS handshake that another thread has yet to finish. One can start the next.
+   */
+  private int pendingHandshakeSteps;
 
   private @Nullable IOException cause;
 
@@ -391,7 +398,48 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   public void channelActive(ChannelHandlerContext ctx) {
     if (ctx.pipeline().get(SslHandler.class) == null) {
       opened(ctx);
+    } else {
+      ctx.pipeline().addFirst(new ReadGate());
     }
+  }
+
+  /**
+   * Hands a computation of the TLS handshake to another thread, and stops reading until it is done.
+   * The TLS handler consumes nothing meanwhile, so it would buffer new bytes without a limit, and
+   * lose them if the stream ended.
+   */
+  void runHandshakeStep(Runnable step) {
+    Channel channel = context().channel();
+    channel.config().setAutoRead(false);
+    pendingHandshakeSteps++;
+    Runnable computation =
+        () -> {
+          try {
+            if (channel.isOpen()) {
+              step.run();
+              loop.execute(this::afterHandshakeStep);
+            }
+          } catch (RejectedExecutionException e) {
+            // The transport was closed, and its threads have ended.
+          }
+        };
+    Objects.requireNonNull(tls)
+        .handshakes()
+        .execute(computation, () -> loop.execute(this::dropHandshake));
+  }
+
+  private void afterHandshakeStep() {
+    boolean isPausedByHandler = state == State.OPEN && (paused || resuming);
+    if (--pendingHandshakeSteps == 0 && !isPausedByHandler) {
+      context().channel().config().setAutoRead(true);
+    }
+  }
+
+  private void dropHandshake() {
+    if (state == State.CONNECTING) {
+      rejected(new IOException("too many TLS handshakes are waiting"));
+    }
+    abort(context());
   }
 
   @Override
@@ -400,7 +448,6 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     if (event instanceof SslHandshakeCompletionEvent handshake) {
       if (handshake.isSuccess()) {
         TlsContext.forbidRenegotiation(ctx.pipeline().get(SslHandler.class).engine());
-        ctx.pipeline().addFirst(new ReadGate());
         opened(ctx);
       } else if (ctx == context && state == State.CONNECTING) {
         rejected(handshake.cause());
@@ -589,8 +636,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   }
 
   /**
-   * Keeps the TLS handler from reading on its own while the connection is paused. It would reach
-   * the end of the stream, which closes the connection and drops the unconsumed bytes.
+   * Keeps the TLS handler from reading on its own while the connection is paused, or waits for a
+   * handshake step. It would reach the end of the stream, which closes the connection and drops the
+   * unconsumed bytes.
    */
   private static final class ReadGate extends ChannelOutboundHandlerAdapter {
     @Override

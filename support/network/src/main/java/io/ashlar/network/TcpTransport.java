@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * Connections over TCP, optionally encrypted.
  *
  * <p>Names are resolved at each connect, in threads of their own, because a lookup can take
- * seconds. If a name has several addresses, they are tried one after the other. The threads are
- * daemons. Thread-safe.
+ * seconds. If a name has several addresses, they are tried one after the other. TLS handshakes also
+ * compute in threads of their own, so that new connections cannot starve the open ones. The threads
+ * are daemons. Thread-safe.
  *
  * <p>Buffers come from Netty's pooled allocator. The default allocator of Netty 4.2 stops pooling
  * large buffers if the heap has 512 MiB or less, which makes large messages four times slower.
@@ -65,7 +67,10 @@ public final class TcpTransport implements Transport {
 
   TcpTransport(TcpTransportBuilder options) {
     NettyInitializer.ensure();
-    tls = options.tls == null ? null : new TlsHandlers(options.tls);
+    tls =
+        options.tls == null
+            ? null
+            : new TlsHandlers(options.tls, daemonThreads(options.name + "-tls"));
     hosts = options.hosts;
     loops = eventLoops(options);
     threads = options.threads;
@@ -77,11 +82,7 @@ public final class TcpTransport implements Transport {
             1,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            task -> {
-              Thread thread = new Thread(task, options.name + "-resolver");
-              thread.setDaemon(true);
-              return thread;
-            });
+            daemonThreads(options.name + "-resolver"));
     resolvers.allowCoreThreadTimeOut(true);
     WriteBufferWaterMark waterMark =
         new WriteBufferWaterMark(options.maxUnsentBytes / 2, options.maxUnsentBytes);
@@ -103,6 +104,14 @@ public final class TcpTransport implements Transport {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark);
+  }
+
+  private static ThreadFactory daemonThreads(String name) {
+    return task -> {
+      Thread thread = new Thread(task, name);
+      thread.setDaemon(true);
+      return thread;
+    };
   }
 
   @SuppressWarnings("deprecation") // Its replacement in Netty 4.2 does not exist in 4.1.
@@ -178,7 +187,11 @@ public final class TcpTransport implements Transport {
                   @Override
                   protected void initChannel(SocketChannel channel) {
                     if (tls != null) {
-                      channel.pipeline().addLast(tls.forClient(connection.remoteAddress()));
+                      channel
+                          .pipeline()
+                          .addLast(
+                              tls.forClient(
+                                  connection.remoteAddress(), connection::runHandshakeStep));
                     }
                     channel.pipeline().addLast(connection);
                   }
@@ -225,15 +238,15 @@ public final class TcpTransport implements Transport {
   }
 
   private void accept(SocketChannel channel, HandlerFactory handlers) {
+    TcpConnection connection =
+        new TcpConnection(channel.eventLoop(), channel.remoteAddress(), connections, tls);
     if (tls != null) {
       HandlerFactory.HttpResponder probes = handlers.plainHttp();
       if (probes != null) {
         channel.pipeline().addLast(new PlainHttp(probes));
       }
-      channel.pipeline().addLast(tls.forServer());
+      channel.pipeline().addLast(tls.forServer(connection::runHandshakeStep));
     }
-    TcpConnection connection =
-        new TcpConnection(channel.eventLoop(), channel.remoteAddress(), connections, tls);
     connection.begin(handlers.create(connection));
     channel.pipeline().addLast(connection);
   }
@@ -260,6 +273,9 @@ public final class TcpTransport implements Transport {
     }
     listeners.forEach(Listener::close);
     resolvers.shutdownNow();
+    if (tls != null) {
+      tls.handshakes().close();
+    }
     // A thread that ends drops its unsent bytes without an error, so the connections end first.
     Object unused =
         CompletableFuture.allOf(

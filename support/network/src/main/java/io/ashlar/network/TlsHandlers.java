@@ -4,6 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.network.log.ThrottledLog;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +18,7 @@ final class TlsHandlers {
   private final Tls options;
 
   private final TlsContext context;
+  private final HandshakeExecutor handshakes;
 
   /** The failed handshakes that were logged in the last minute. */
   @GuardedBy("this")
@@ -26,17 +29,23 @@ final class TlsHandlers {
   @GuardedBy("this")
   private long loggedSince = System.nanoTime();
 
-  TlsHandlers(Tls options) {
+  TlsHandlers(Tls options, ThreadFactory handshakeThreads) {
     this.options = options;
     this.context = TlsContext.of(options);
+    this.handshakes = new HandshakeExecutor(handshakeThreads);
   }
 
-  SslHandler forClient(InetSocketAddress address) {
-    return new SslHandler(context.newClientEngine(address.getHostString(), address.getPort()));
+  HandshakeExecutor handshakes() {
+    return handshakes;
   }
 
-  SslHandler forServer() {
-    return new SslHandler(context.newServerEngine());
+  SslHandler forClient(InetSocketAddress address, Executor handshakeSteps) {
+    return new SslHandler(
+        context.newClientEngine(address.getHostString(), address.getPort()), handshakeSteps);
+  }
+
+  SslHandler forServer(Executor handshakeSteps) {
+    return new SslHandler(context.newServerEngine(), handshakeSteps);
   }
 
   /** Checks that this side can be a server. */

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.Principal;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,8 +29,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509TrustManager;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -138,6 +143,62 @@ class TlsTransportTest extends TransportContractTest {
     await(() -> seenByClient.get() != null && seenByServer.get() != null);
     assertThat(seenByClient.get().getName()).isEqualTo("CN=server");
     assertThat(seenByServer.get().getName()).isEqualTo("CN=client");
+  }
+
+  /** A hundred handshakes a second once took the whole event loop of a Raft leader. */
+  @Test
+  void slowHandshakeNeitherBlocksTheEventLoopNorLosesTheBytesBehindIt() throws Exception {
+    Semaphore verdict = new Semaphore(0);
+    Transport slow =
+        transport(
+            Tls.ofContext(contextThatAwaits(verdict)).withClientAuth(Tls.ClientAuth.REQUIRED));
+    Recorder receiver = new Recorder();
+    Recorder sender = new Recorder();
+    sender.connection =
+        client.connect(
+            slow.listen(address(), connection -> receiver).address(), connection -> sender);
+
+    try {
+      // In TLS 1.3, a client sends before the server has checked its certificate.
+      await(() -> sender.opened && verdict.hasQueuedThreads());
+      sender.write("last words");
+      sender.run(Connection::close);
+      await(() -> sender.closes.get() == 1);
+      assertThat(slow.executor().submit(() -> "responsive").get(1, TimeUnit.MINUTES))
+          .isEqualTo("responsive");
+    } finally {
+      verdict.release();
+    }
+
+    await(() -> receiver.closes.get() == 1);
+    assertThat(receiver.text()).isEqualTo("last words");
+  }
+
+  private SSLContext contextThatAwaits(Semaphore verdict) throws Exception {
+    X509TrustManager trust =
+        new X509TrustManager() {
+          @Override
+          public void checkClientTrusted(X509Certificate[] chain, String type) {
+            verdict.acquireUninterruptibly();
+          }
+
+          @Override
+          public void checkServerTrusted(X509Certificate[] chain, String type) {}
+
+          @Override
+          public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+          }
+        };
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(
+        BUNDLES
+            .get(List.of("server", authority, "localhost"))
+            .toKeyManagerFactory()
+            .getKeyManagers(),
+        new X509TrustManager[] {trust},
+        null);
+    return context;
   }
 
   /** Returns what a client learns that tries to connect to a server. */
