@@ -1,3 +1,6 @@
+# This example has no login, so both of its servers listen only on loopback.
+server.address: 127.0.0.1
+
 ashlar:
   cache.caches.prices:
     maximum-size: 1000
@@ -10,7 +13,7 @@ ashlar:
     coupons:
       rate-limit: {permits: 1, period: 1m, per-key: true}
   rpc:
-    server: {port: 9090, drain-time: 20s}
+    server: {address: 127.0.0.1, port: 9090, drain-time: 20s}
     clients.remote:
       services: com.example.prices.Prices
       addresses: localhost:9090

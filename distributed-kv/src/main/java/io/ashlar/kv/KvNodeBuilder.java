@@ -105,8 +105,9 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
   }
 
   /**
-   * Sets the certificates of clients that may change the members from other machines. Default:
-   * none, so membership changes require a loopback connection.
+   * Sets the certificates of clients that may change the members. Once there is a list, only the
+   * list counts, even over loopback. Default: no list, which admits the clients that connect over
+   * loopback.
    *
    * @param names the common names or DNS names in the certificates
    * @return this builder

@@ -276,8 +276,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    *
    * <p>The move does not depend on the caller: it continues after an exception, an interrupt or the
    * caller's {@link Deadline}, and resumes after crashes. Another change redirects it. A {@link
-   * KvClient} must connect over loopback or as an {@linkplain KvNodeBuilder#administrators
-   * administrator}.
+   * KvClient} must be an {@linkplain KvNodeBuilder#administrators administrator}.
    *
    * @param change the change
    * @throws KvException if the change is not possible, if a later one cancels it, or if the move

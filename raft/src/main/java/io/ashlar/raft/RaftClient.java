@@ -225,8 +225,8 @@ public final class RaftClient implements AutoCloseable {
 
   /**
    * Changes the group. The call takes up to a minute, or until the current {@link Deadline}. A
-   * change that has begun continues after a timeout. An outside client must connect over loopback,
-   * or have an {@linkplain RaftNodeBuilder#administrators administrator's certificate}.
+   * change that has begun continues after a timeout. An outside client must be an {@linkplain
+   * RaftNodeBuilder#administrators administrator}.
    *
    * @param change the change
    * @return completes when the change is committed. Fails with an {@link IllegalArgumentException}

@@ -187,8 +187,9 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Sets the certificates of outside clients that may change the membership and make backups from
-   * other machines. Default: none, so these operations require a loopback connection.
+   * Sets the certificates of outside clients that may change the membership and make backups. Once
+   * there is a list, only the list counts, even over loopback. Default: no list, which admits the
+   * clients that connect over loopback.
    *
    * @param names the common names or DNS names in the certificates
    * @return this builder

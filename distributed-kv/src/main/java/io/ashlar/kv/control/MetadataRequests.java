@@ -82,7 +82,7 @@ public final class MetadataRequests {
         && request.receiver == null
         && !links.all().isEmpty()) {
       return new KvException(
-          "no node admits this client as an administrator: connect over loopback, or with a certificate that the nodes list in administrators");
+          "no node admits this client as an administrator: use a certificate that the nodes list in administrators, or connect over loopback if they have no list");
     }
     String subject =
         request.request instanceof Request.Refresh

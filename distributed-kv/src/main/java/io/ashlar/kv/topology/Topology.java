@@ -4,6 +4,7 @@ import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -195,8 +196,12 @@ public record Topology(
   }
 
   static Host readHost(ByteInput in) {
-    return new Host(
-        Fields.readText(in), Fields.readText(in), Double.longBitsToDouble(in.readLong()));
+    try {
+      return new Host(
+          Fields.readText(in), Fields.readText(in), Double.longBitsToDouble(in.readLong()));
+    } catch (IllegalArgumentException e) {
+      throw new CodecException("invalid host: " + e.getMessage(), e);
+    }
   }
 
   private static SortedMap<Integer, List<ReplicaSet>> readTables(ByteInput in) {

@@ -162,7 +162,7 @@ public final class RemoteRoute implements Route {
     Channel used = kind.isAdministrative() ? Objects.requireNonNull(adminChannel) : channel;
     if (kind.isAdministrative() && adminTarget().isEmpty()) {
       String reason =
-          "the members permit administration only over loopback or with a listed certificate";
+          "the members permit administration only with a listed certificate, or over loopback if they have no list";
       caller.schedule(() -> onReply.accept(Reply.of(Reply.Status.REJECTED, reason)), 0);
     } else {
       String member = kind.isAdministrative() ? adminTarget().orElseThrow() : target;

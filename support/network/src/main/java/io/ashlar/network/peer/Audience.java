@@ -7,8 +7,8 @@ public enum Audience {
   /** Members and clients. */
   CLIENTS,
   /**
-   * Peers that connect over loopback, and those with a {@linkplain PeersBuilder#administrators
-   * listed certificate}.
+   * Peers with a {@linkplain PeersBuilder#administrators listed certificate}. Without such a list,
+   * the peers that connect over loopback.
    */
   ADMINISTRATORS
 }

@@ -62,7 +62,7 @@ final class FrameFormat {
   // The texts of two rejections are part of the protocol, because the other side acts on them.
   static final String NO_CLIENTS = "it has no channel for clients";
   static final String NOT_AN_ADMINISTRATOR =
-      "administration needs loopback or a listed certificate";
+      "administration needs a listed certificate, or loopback if there is no list";
 
   private FrameFormat() {}
 

@@ -332,13 +332,22 @@ final class Mesh implements Connector {
     if (!peer.isClient()) {
       audiences.add(Audience.MEMBERS);
     }
-    InetAddress address = link.connection.remoteAddress().getAddress();
-    Set<String> names = CertificateNames.of(link.connection.tlsSession());
-    if ((address != null && address.isLoopbackAddress())
-        || !Collections.disjoint(names, settings.administrators())) {
+    if (isAdministrator(link.connection)) {
       audiences.add(Audience.ADMINISTRATORS);
     }
     return audiences;
+  }
+
+  /**
+   * Loopback does not overrule a list, because any local application or tunnel connects from there.
+   */
+  private boolean isAdministrator(Connection connection) {
+    if (settings.administrators().isEmpty()) {
+      InetAddress address = connection.remoteAddress().getAddress();
+      return address != null && address.isLoopbackAddress();
+    }
+    return !Collections.disjoint(
+        CertificateNames.of(connection.tlsSession()), settings.administrators());
   }
 
   // The end of connections

@@ -105,8 +105,9 @@ public final class PeersBuilder {
   }
 
   /**
-   * Sets the certificates that may use channels for {@link Audience#ADMINISTRATORS} from other
-   * machines. Default: none.
+   * Sets the certificates that may use channels for {@link Audience#ADMINISTRATORS}. Once there is
+   * a list, only the list counts, even over loopback. Default: no list, which admits the peers that
+   * connect over loopback.
    *
    * @param names their common names or DNS names
    * @return this builder

@@ -410,7 +410,7 @@ abstract class PeersContractTest {
 
     waitUntil(() -> allowed.sizes.size() == 1);
     awaitState(client, forbidden.channel, "the channel is for members only");
-    awaitState(client, admin.channel, isLoopback() ? "is connected" : "needs loopback or a listed");
+    awaitState(client, admin.channel, isLoopback() ? "is connected" : "needs a listed certificate");
     assertThat(caller.isClient()).isTrue();
     assertThat(internal.connected).isEmpty();
     Future<Boolean> tooLong =

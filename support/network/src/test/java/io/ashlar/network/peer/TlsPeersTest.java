@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract over mutual TLS, and the binding of names to certificates. */
 @Tag("ci")
@@ -160,12 +162,19 @@ class TlsPeersTest extends TcpPeersTest {
     }
   }
 
-  @Test
-  void listedCertificateAdministersFromAnotherMachine() {
+  /**
+   * Loopback once overruled the list, so any application on a member's machine could remove a node.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyAListedCertificateAdministersOnceThereIsAList(boolean isLoopback) {
+    Transport transport = newTransport("ada", "ada");
     Cluster cluster = Cluster.of("ada", members("ada"));
     Peers ada =
         start(
-            cluster, remote(newTransport("ada", "ada")), builder -> builder.administrators("ops"));
+            cluster,
+            isLoopback ? transport : remote(transport),
+            builder -> builder.administrators("ops"));
     record(ada, "admin", Audience.ADMINISTRATORS);
 
     Peers listed = start("ops", Cluster.ofClient(members("ada")), builder -> builder);
